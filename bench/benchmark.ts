@@ -1,5 +1,5 @@
 /** A figure against what it is compared with; `ratio` is value / against. */
-export interface Figure {
+export interface Measurement {
   readonly name: string;
   readonly value: number;
   readonly unit: string;
@@ -12,15 +12,15 @@ export interface Benchmark {
   readonly name: string;
   /** why it cannot run on this machine; undefined: it can */
   skip?(): string | undefined;
-  run(): Promise<readonly Figure[]>;
+  run(): Promise<readonly Measurement[]>;
 }
 
-export function figure(
+export function createMeasurement(
   name: string,
   value: number,
   unit: string,
-  against: Figure['against'] = null,
-): Figure {
+  against: Measurement['against'] = null,
+): Measurement {
   const rounded = Number(value.toPrecision(4));
   if (against === null) return { name, value: rounded, unit, against, ratio: null };
   const ratio = Number((value / against.value).toPrecision(3));

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { imagesAtHand } from '../src/engine/raise-lab.ts';
+import { locateImageLayers } from '../src/engine/raise-lab.ts';
 import type { LabImages } from '../src/image/tree.ts';
 import { netnsDriver } from '../src/lab/netns/netns-driver.ts';
 import { images } from '../src/service/registry.ts';
-import type { Image } from '../src/service/service.ts';
-import { startRoom } from '../src/wire/room/client.ts';
+import type { ImageDefinition } from '../src/service/service.ts';
+import { startLinkNamespace } from '../src/wire/room/client.ts';
 import { chainTopology } from './chain-topology.ts';
 
 /**
@@ -14,7 +14,7 @@ import { chainTopology } from './chain-topology.ts';
  */
 
 /** What a node with services gets, without a service: the directories of a router image, and an init. */
-const withInit: Image = {
+const imageWithInit: ImageDefinition = {
   name: 'bench-init',
   about: '',
   standsFor: [],
@@ -27,63 +27,67 @@ const withInit: Image = {
   start: () => ({ files: {}, setUp: [], services: [], configure: [] }),
 };
 
-type Measured = readonly [upMs: number, downMs: number, kilobytes: number];
+type MeasuredTuple = readonly [upMs: number, downMs: number, kilobytes: number];
 
-async function ours(n: number, image: string, runDirectory: string): Promise<Measured> {
+async function measureChaos(
+  n: number,
+  image: string,
+  runDirectory: string,
+): Promise<MeasuredTuple> {
   const topology = chainTopology(n, image);
   const { trees } = JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')) as LabImages;
   const [key = ''] = Object.keys(trees);
   const ofNode = Object.fromEntries(topology.nodes.map(({ name }) => [name, key]));
-  const before = memory();
+  const before = readKernelMemoryKb();
   const started = performance.now();
-  const room = startRoom(process.hrtime.bigint(), { sendAhead: false });
+  const linkNamespace = startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
   const lab = await netnsDriver.start(topology, {
-    room,
+    linkNamespace,
     runDirectory,
-    ...imagesAtHand({ trees, ofNode }, process.env['CHAOS_LAYERS']),
+    ...locateImageLayers({ trees, ofNode }, process.env['CHAOS_LAYERS']),
     signal: new AbortController().signal,
     onEvent: () => undefined,
   });
   const up = performance.now();
-  const kilobytes = memory() - before;
-  const downFrom = performance.now();
+  const kilobytes = readKernelMemoryKb() - before;
+  const downStarted = performance.now();
   await lab.stop();
-  await room.close();
-  return [up - started, performance.now() - downFrom, kilobytes];
+  await linkNamespace.close();
+  return [up - started, performance.now() - downStarted, kilobytes];
 }
 
 /** The same nodes and links by iproute2: no wires in between. A batch cannot change namespace: one `ip -n` a node. */
-function iproute(n: number): Measured {
+function measureIproute(n: number): MeasuredTuple {
   const nodes = Array.from({ length: n }, (_, i) => i);
-  const before = memory();
+  const before = readKernelMemoryKb();
   const started = performance.now();
-  batch(nodes.map((i) => `netns add n${i}`));
-  batch(
+  runIpBatch(nodes.map((i) => `netns add n${i}`));
+  runIpBatch(
     nodes.slice(1).map((i) => `link add eth2 netns n${i - 1} type veth peer name eth1 netns n${i}`),
   );
   for (const i of nodes) {
     const ends = [...(i > 0 ? ['eth1'] : []), ...(i < n - 1 ? ['eth2'] : [])];
-    batch(
+    runIpBatch(
       ['lo', ...ends].map((end) => `link set ${end} up`),
       ['-n', `n${i}`],
     );
   }
   const up = performance.now();
-  const kilobytes = memory() - before;
-  const downFrom = performance.now();
-  batch(nodes.map((i) => `netns del n${i}`));
-  return [up - started, performance.now() - downFrom, kilobytes];
+  const kilobytes = readKernelMemoryKb() - before;
+  const downStarted = performance.now();
+  runIpBatch(nodes.map((i) => `netns del n${i}`));
+  return [up - started, performance.now() - downStarted, kilobytes];
 }
 
 /** What the kernel holds for everybody, and files in memory: what nodes are made of. In kB, of the whole machine. */
-function memory(): number {
+function readKernelMemoryKb(): number {
   const text = readFileSync('/proc/meminfo', 'utf8');
   return ['Slab', 'KernelStack', 'PageTables', 'Percpu', 'Shmem']
     .map((name) => Number(new RegExp(`^${name}: +(\\d+) kB$`, 'm').exec(text)?.[1]))
     .reduce((a, b) => a + b, 0);
 }
 
-function batch(lines: readonly string[], options: readonly string[] = []): void {
+function runIpBatch(lines: readonly string[], options: readonly string[] = []): void {
   const { status, stderr } = spawnSync('ip', [...options, '-batch', '-'], {
     input: `${lines.join('\n')}\n`,
     encoding: 'utf8',
@@ -92,12 +96,12 @@ function batch(lines: readonly string[], options: readonly string[] = []): void 
 }
 
 const [, , runDirectory = '', kind = '', count = ''] = process.argv;
-(images as Record<string, Image>)[withInit.name] = withInit;
+(images as Record<string, ImageDefinition>)[imageWithInit.name] = imageWithInit;
 const n = Number(count);
 const measured =
   kind === 'ip'
-    ? iproute(n)
-    : await ours(n, kind === 'net' ? 'linux' : withInit.name, runDirectory);
+    ? measureIproute(n)
+    : await measureChaos(n, kind === 'net' ? 'linux' : imageWithInit.name, runDirectory);
 const [upMs, downMs, kilobytes] = measured;
 const result = { upMs, downMs, kilobytes };
 process.stdout.write(`${JSON.stringify({ result })}\n`, () => process.exit(0));

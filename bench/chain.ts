@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { abilities } from '../src/kernel/abilities.ts';
-import { hostLacks } from '../src/kernel/choose.ts';
+import { detectHostFeatures } from '../src/kernel/abilities.ts';
+import { findMissingHostFeatures } from '../src/kernel/choose.ts';
 import { startSandbox } from '../src/kernel/start-sandbox.ts';
-import { treesFor } from '../test/lab-trees.ts';
+import { prepareLabImages } from '../test/lab-trees.ts';
 import { chainTopology } from './chain-topology.ts';
-import { figure, median, type Benchmark, type Figure } from './benchmark.ts';
+import { createMeasurement, median, type Benchmark, type Measurement } from './benchmark.ts';
 
 const ROUNDS = 5;
 const SIZES = [10, 100, 300];
@@ -16,10 +16,10 @@ const here = fileURLToPath(new URL('.', import.meta.url));
 /** below node_modules, so that koffi is found from there */
 const out = join(here, '..', 'node_modules', '.cache', 'chaos-bench');
 
-export type Kind = 'ip' | 'net' | 'init';
+export type ChainKind = 'ip' | 'net' | 'init';
 
 /** A sandbox runs compiled programs; the room looks for its worker beside the program. */
-export async function compile(): Promise<string> {
+export async function compileChainProgram(): Promise<string> {
   mkdirSync(out, { recursive: true });
   await build({
     entryPoints: {
@@ -40,7 +40,7 @@ export async function compile(): Promise<string> {
   return join(out, 'chain-program.js');
 }
 
-interface Measured {
+interface ChainResult {
   readonly upMs: number;
   readonly downMs: number;
   readonly kilobytes: number;
@@ -48,10 +48,14 @@ interface Measured {
 
 /** Of every node: that of the smallest image with services. */
 async function routerLayers(runDirectory: string): Promise<readonly string[]> {
-  return treesFor(chainTopology(1, 'frr'), runDirectory);
+  return prepareLabImages(chainTopology(1, 'frr'), runDirectory);
 }
 
-export async function once(program: string, kind: Kind, n: number): Promise<Measured> {
+export async function measureChain(
+  program: string,
+  kind: ChainKind,
+  n: number,
+): Promise<ChainResult> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     const sandbox = await startSandbox({
@@ -61,9 +65,9 @@ export async function once(program: string, kind: Kind, n: number): Promise<Meas
       module: program,
       args: [kind, String(n)],
     });
-    let measured: Measured | undefined;
+    let measured: ChainResult | undefined;
     sandbox.onLine((line) => {
-      measured = (JSON.parse(line) as { result: Measured }).result;
+      measured = (JSON.parse(line) as { result: ChainResult }).result;
     });
     await sandbox.exited;
     if (measured === undefined) throw new Error(`chain of ${n}, ${kind}: ${sandbox.output()}`);
@@ -73,61 +77,71 @@ export async function once(program: string, kind: Kind, n: number): Promise<Meas
   }
 }
 
-async function chainOf(program: string, n: number): Promise<Figure[]> {
-  const rounds: Record<Kind, Measured>[] = [];
+async function benchmarkChain(program: string, n: number): Promise<Measurement[]> {
+  const rounds: Record<ChainKind, ChainResult>[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     // one right after the other: whatever else the machine does, it does to all
-    const ip = await once(program, 'ip', n);
-    const net = await once(program, 'net', n);
-    rounds.push({ ip, net, init: await once(program, 'init', n) });
+    const ip = await measureChain(program, 'ip', n);
+    const net = await measureChain(program, 'net', n);
+    rounds.push({ ip, net, init: await measureChain(program, 'init', n) });
   }
-  const raw = `ip -batch, chain of ${n}`;
+  const baselineName = `ip -batch, chain of ${n}`;
   return [
-    ...compare(rounds, 'net', `chain of ${n} bare nodes`, raw, n),
-    ...compare(rounds, 'init', `chain of ${n} nodes with their own root filesystems`, raw, n),
+    ...compare(rounds, 'net', `chain of ${n} bare nodes`, baselineName, n),
+    ...compare(
+      rounds,
+      'init',
+      `chain of ${n} nodes with their own root filesystems`,
+      baselineName,
+      n,
+    ),
   ];
 }
 
 /** The ratio is the median of those within a round. */
 function compare(
-  rounds: readonly Readonly<Record<Kind, Measured>>[],
-  kind: Kind,
+  rounds: readonly Readonly<Record<ChainKind, ChainResult>>[],
+  kind: ChainKind,
   name: string,
-  raw: string,
+  baselineName: string,
   n: number,
-): Figure[] {
-  const timeOf = ({ upMs, downMs }: Measured): number => upMs + downMs;
-  const memoryOf = ({ kilobytes }: Measured): number => kilobytes / n;
-  const pair = (what: string, unit: string, of: (measured: Measured) => number): Figure => {
-    const against = { name: raw, value: median(rounds.map(({ ip }) => of(ip))) };
-    const value = median(rounds.map((round) => of(round[kind])));
-    const ratio = median(rounds.map((round) => of(round[kind]) / of(round.ip)));
+): Measurement[] {
+  const totalMs = ({ upMs, downMs }: ChainResult): number => upMs + downMs;
+  const kbPerNode = ({ kilobytes }: ChainResult): number => kilobytes / n;
+  const measure = (
+    metric: string,
+    unit: string,
+    select: (measured: ChainResult) => number,
+  ): Measurement => {
+    const against = { name: baselineName, value: median(rounds.map(({ ip }) => select(ip))) };
+    const value = median(rounds.map((round) => select(round[kind])));
+    const ratio = median(rounds.map((round) => select(round[kind]) / select(round.ip)));
     return {
-      ...figure(`${name}, ${what}`, value, unit, against),
+      ...createMeasurement(`${name}, ${metric}`, value, unit, against),
       ratio: Number(ratio.toPrecision(3)),
     };
   };
-  return [pair('up and down', 'ms', timeOf), pair('memory per node', 'kB', memoryOf)];
+  return [measure('up and down', 'ms', totalMs), measure('memory per node', 'kB', kbPerNode)];
 }
 
 /** Chains of nodes, up and down, on the host's kernel, in turns with raw iproute2 doing nodes and links alone. */
-export const chain: Benchmark = {
+export const chainBenchmark: Benchmark = {
   name: 'chain',
   skip() {
-    const lacks = hostLacks({ netem: false }, abilities());
-    return lacks.length === 0 ? undefined : `the host has no ${lacks[0]?.what ?? ''}`;
+    const missing = findMissingHostFeatures({ netem: false }, detectHostFeatures());
+    return missing.length === 0 ? undefined : `the host has no ${missing[0]?.name ?? ''}`;
   },
   async run() {
-    const program = await compile();
-    const figures: Figure[] = [];
+    const program = await compileChainProgram();
+    const measurements: Measurement[] = [];
     for (const n of SIZES) {
       try {
-        figures.push(...(await chainOf(program, n)));
+        measurements.push(...(await benchmarkChain(program, n)));
       } catch (error) {
         console.error(`bench: chain of ${n}: ${String(error)}`);
         process.exitCode = 1;
       }
     }
-    return figures;
+    return measurements;
   },
 };

@@ -1,23 +1,23 @@
 // Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named and takes it down, and
 // prints {upMs, downMs}. Arguments: the run directory, the driver.
 import { readFileSync } from 'node:fs';
-import { imagesAtHand } from '/chaos/dist/engine/raise-lab.js';
+import { locateImageLayers } from '/chaos/dist/engine/raise-lab.js';
 import { drivers } from '/chaos/dist/lab/registry.js';
-import { startRoom } from '/chaos/dist/wire/room/client.js';
+import { startLinkNamespace } from '/chaos/dist/wire/room/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));
 const started = performance.now();
-const room = await startRoom(process.hrtime.bigint(), { sendAhead: false });
+const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const signal = new AbortController().signal;
 const images = JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8'));
 const context = {
-  ...{ room, runDirectory, signal, onEvent: () => undefined },
-  ...imagesAtHand(images, process.env.CHAOS_LAYERS),
+  ...{ linkNamespace, runDirectory, signal, onEvent: () => undefined },
+  ...locateImageLayers(images, process.env.CHAOS_LAYERS),
 };
 const lab = await drivers[driver].start(topology, context);
 const up = performance.now();
 await lab.stop();
-await room.close();
+await linkNamespace.close();
 console.log(JSON.stringify({ upMs: up - started, downMs: performance.now() - up }));
 process.exit(0);

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cached } from '../src/kernel/find-kernel.ts';
-import { figure, type Benchmark, type Figure } from './benchmark.ts';
+import { listCachedKernels } from '../src/kernel/find-kernel.ts';
+import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -26,7 +26,7 @@ const SCENARIO = {
   recovery: '1s',
 };
 
-interface Edge {
+interface BoundaryEvent {
   readonly type: string;
   readonly edge: string;
   readonly scheduled: number;
@@ -34,27 +34,39 @@ interface Edge {
   readonly to: number;
 }
 
-function edgesIn(kernel: string, clock: string): Figure[] {
+function measureFaultTiming(kernel: string, clock: string): Measurement[] {
   const out = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     const file = join(out, 'edges.yml');
     writeFileSync(file, JSON.stringify(SCENARIO));
-    const where = ['--kernel', kernel, '--clock', clock, '--seed', '1', '--out', join(out, 'run')];
-    const argv = [join(root, 'dist/cli/main.js'), 'run', file, '--quiet', ...where];
+    const options = [
+      '--kernel',
+      kernel,
+      '--clock',
+      clock,
+      '--seed',
+      '1',
+      '--out',
+      join(out, 'run'),
+    ];
+    const argv = [join(root, 'dist/cli/main.js'), 'run', file, '--quiet', ...options];
     spawnSync(process.execPath, argv);
     const lines = readFileSync(join(out, 'run/events.ndjson'), 'utf8').trimEnd().split('\n');
-    const edges = lines
-      .map((line) => JSON.parse(line) as Edge)
+    const boundaries = lines
+      .map((line) => JSON.parse(line) as BoundaryEvent)
       .filter(({ type, edge }) => type === 'edge' && ['on', 'off'].includes(edge));
     // the moment lies between the two: what is sent before `from` does not meet it, what is sent after `to` does
     return (['from', 'to'] as const).flatMap((end) => {
-      const late = edges.map((each) => (each[end] - each.scheduled) / 1e3).sort((a, b) => a - b);
-      const at = (share: number): number => late[Math.floor(share * (late.length - 1))] ?? NaN;
+      const delaysUs = boundaries
+        .map((event) => (event[end] - event.scheduled) / 1e3)
+        .sort((a, b) => a - b);
+      const percentile = (ratio: number): number =>
+        delaysUs[Math.floor(ratio * (delaysUs.length - 1))] ?? NaN;
       const label = `fault timing, ${kernel} kernel, ${clock} clock: delay until the change ${end === 'from' ? 'begins' : 'is complete'}`;
       return [
-        figure(`${label}, p50 of ${late.length} samples`, at(0.5), 'us'),
-        figure(`${label}, p99`, at(0.99), 'us'),
-        figure(`${label}, max`, at(1), 'us'),
+        createMeasurement(`${label}, p50 of ${delaysUs.length} samples`, percentile(0.5), 'us'),
+        createMeasurement(`${label}, p99`, percentile(0.99), 'us'),
+        createMeasurement(`${label}, max`, percentile(1), 'us'),
       ];
     });
   } finally {
@@ -63,11 +75,17 @@ function edgesIn(kernel: string, clock: string): Figure[] {
 }
 
 /** How late an edge of a fault is. */
-export const edges: Benchmark = {
+export const faultTimingBenchmark: Benchmark = {
   name: 'edges',
   skip: () => {
     if (process.getuid?.() !== 0) return 'the host kernel needs root';
-    return cached().length > 0 ? undefined : 'the embedded kernel is not built: chaos kernel build';
+    return listCachedKernels().length > 0
+      ? undefined
+      : 'the embedded kernel is not built: chaos kernel build';
   },
-  run: () => Promise.resolve([...edgesIn('host', 'real'), ...edgesIn('embedded', 'warp')]),
+  run: () =>
+    Promise.resolve([
+      ...measureFaultTiming('host', 'real'),
+      ...measureFaultTiming('embedded', 'warp'),
+    ]),
 };

@@ -1,37 +1,37 @@
-import { passed, Rack, whyNoRack } from '../test/lab/remote/rack.ts';
-import { figure, median, type Benchmark, type Figure } from './benchmark.ts';
+import { assertPassed, SshTestbed, findTestbedProblem } from '../test/lab/remote/rack.ts';
+import { createMeasurement, median, type Benchmark, type Measurement } from './benchmark.ts';
 
 const ROUNDS = 5;
 
 /** What `--on` adds to a run, by an sshd on the loopback; in turns with the same run at home. */
-export const labHost: Benchmark = {
+export const labHostBenchmark: Benchmark = {
   name: 'lab-host',
-  skip: whyNoRack,
+  skip: findTestbedProblem,
   async run() {
-    const rack = await Rack.start();
-    const seconds = async (words: string): Promise<number> => {
+    const host = await SshTestbed.start();
+    const seconds = async (command: string): Promise<number> => {
       const started = performance.now();
-      passed(await rack.chaos(words));
+      assertPassed(await host.chaos(command));
       return (performance.now() - started) / 1000;
     };
     try {
-      const figures: Figure[] = [];
+      const measurements: Measurement[] = [];
       for (const scenario of ['two-nodes', 'flaky-wan']) {
-        const [home, there]: [number[], number[]] = [[], []];
+        const [local, remote]: [number[], number[]] = [[], []];
         for (let round = 0; round < ROUNDS; round++) {
-          home.push(await seconds(`run ${scenario}`));
-          there.push(await seconds(`run ${scenario} --on labhost`));
+          local.push(await seconds(`run ${scenario}`));
+          remote.push(await seconds(`run ${scenario} --on labhost`));
         }
-        figures.push(
-          figure(`${scenario} --on`, median(there), 's', {
+        measurements.push(
+          createMeasurement(`${scenario} --on`, median(remote), 's', {
             name: 'local run',
-            value: median(home),
+            value: median(local),
           }),
         );
       }
-      return figures;
+      return measurements;
     } finally {
-      await rack.remove();
+      await host.remove();
     }
   },
 };

@@ -1,31 +1,31 @@
-import type { Benchmark, Figure } from './benchmark.ts';
-import { beside } from './beside.ts';
-import { chain } from './chain.ts';
-import { driversOfLabs } from './drivers.ts';
-import { edges } from './edges.ts';
-import { labHost } from './lab-host.ts';
-import { mininet } from './mininet.ts';
-import { clusters, pace } from './pace.ts';
-import { reportOfMany } from './report.ts';
-import { observedRouters, routers } from './routers.ts';
-import { startUp } from './start-up.ts';
-import { throughput } from './throughput.ts';
+import type { Benchmark, Measurement } from './benchmark.ts';
+import { underLoadBenchmark } from './beside.ts';
+import { chainBenchmark } from './chain.ts';
+import { driversBenchmark } from './drivers.ts';
+import { faultTimingBenchmark } from './edges.ts';
+import { labHostBenchmark } from './lab-host.ts';
+import { mininetBenchmark } from './mininet.ts';
+import { clustersBenchmark, warpSpeedBenchmark } from './pace.ts';
+import { reportBenchmark } from './report.ts';
+import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
+import { startUpBenchmark } from './start-up.ts';
+import { throughputBenchmark } from './throughput.ts';
 
 /** `npm run bench -- [--json] [NAME...]`: every benchmark, or those that are named. */
 const benchmarks: readonly Benchmark[] = [
-  startUp,
-  chain,
-  beside,
-  driversOfLabs,
-  mininet,
-  pace,
-  clusters,
-  routers,
-  observedRouters,
-  throughput,
-  edges,
-  reportOfMany,
-  labHost,
+  startUpBenchmark,
+  chainBenchmark,
+  underLoadBenchmark,
+  driversBenchmark,
+  mininetBenchmark,
+  warpSpeedBenchmark,
+  clustersBenchmark,
+  routersBenchmark,
+  observedRoutersBenchmark,
+  throughputBenchmark,
+  faultTimingBenchmark,
+  reportBenchmark,
+  labHostBenchmark,
 ];
 
 const argv = process.argv.slice(2);
@@ -38,16 +38,16 @@ if (unknown !== undefined) {
   process.exit(64);
 }
 
-const figures: Figure[] = [];
+const measurements: Measurement[] = [];
 for (const benchmark of benchmarks) {
   if (names.length > 0 && !names.includes(benchmark.name)) continue;
   const skip = benchmark.skip?.();
-  if (skip === undefined) figures.push(...(await benchmark.run()));
+  if (skip === undefined) measurements.push(...(await benchmark.run()));
   else console.error(`bench: skipped ${benchmark.name}: ${skip}`);
 }
-if (argv.includes('--json')) console.log(JSON.stringify(figures, null, 2));
+if (argv.includes('--json')) console.log(JSON.stringify(measurements, null, 2));
 else {
-  for (const { name, value, unit, against, ratio } of figures) {
+  for (const { name, value, unit, against, ratio } of measurements) {
     const compared =
       against === null ? '' : `  ${against.name} ${against.value} ${unit}: ${String(ratio)}x`;
     console.log(`${name}  ${value} ${unit}${compared}`);

@@ -1,22 +1,24 @@
 import { spawnSync } from 'node:child_process';
-import { chain } from './chain.ts';
-import { figure, median, type Benchmark, type Figure } from './benchmark.ts';
+import { chainBenchmark } from './chain.ts';
+import { createMeasurement, median, type Benchmark, type Measurement } from './benchmark.ts';
 
 const ROUNDS = 3;
 const SIZES = [10, 100];
 
 /** Mininet's own chain (hosts behind a line of switches), up and down, against ours; only where `mn` is installed. */
-export const mininet: Benchmark = {
+export const mininetBenchmark: Benchmark = {
   name: 'mininet',
   skip() {
     const found = spawnSync('mn', ['--version'], { stdio: 'ignore' }).error === undefined;
-    return found ? chain.skip?.() : 'mininet is not installed';
+    return found ? chainBenchmark.skip?.() : 'mininet is not installed';
   },
   async run() {
-    const own = await chain.run();
-    return SIZES.flatMap((n): Figure[] => {
-      const mine = own.find(({ name }) => name === `chain of ${n} bare nodes, up and down`);
-      if (mine === undefined) return [];
+    const measurements = await chainBenchmark.run();
+    return SIZES.flatMap((n): Measurement[] => {
+      const chaosResult = measurements.find(
+        ({ name }) => name === `chain of ${n} bare nodes, up and down`,
+      );
+      if (chaosResult === undefined) return [];
       const times = Array.from({ length: ROUNDS }, () => {
         const started = performance.now();
         const argv = [
@@ -35,9 +37,9 @@ export const mininet: Benchmark = {
       });
       const against = { name: `mn --topo linear,${n}`, value: median(times) };
       return [
-        figure(
+        createMeasurement(
           `chain of ${n} bare nodes, up and down, compared with mininet`,
-          mine.value,
+          chaosResult.value,
           'ms',
           against,
         ),

@@ -3,16 +3,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cached } from '../src/kernel/find-kernel.ts';
-import { figure, type Benchmark, type Figure } from './benchmark.ts';
+import { listCachedKernels } from '../src/kernel/find-kernel.ts';
+import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-interface Pace {
+interface RunTimes {
   readonly run: { readonly durationMs: number; readonly wallMs: number };
 }
 
-function paceOf(label: string, scenario: string): Figure[] {
+function measureSpeed(label: string, scenario: string): Measurement[] {
   const out = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     const started = performance.now();
@@ -29,17 +29,17 @@ function paceOf(label: string, scenario: string): Figure[] {
     );
     const wallMs = performance.now() - started;
     if (stdout === '') throw new Error(`${scenario}: ${stderr}`);
-    const { run } = JSON.parse(stdout) as Pace;
-    const pace = run.durationMs / wallMs;
+    const { run } = JSON.parse(stdout) as RunTimes;
+    const speed = run.durationMs / wallMs;
     const real = { name: 'real time', value: 1 };
     return [
-      figure(
+      createMeasurement(
         `${label}: lab seconds per real second, including startup and evaluation`,
-        pace,
+        speed,
         's/s',
         real,
       ),
-      figure(`${label}: total run time`, wallMs / 1000, 's', {
+      createMeasurement(`${label}: total run time`, wallMs / 1000, 's', {
         name: 'lab time',
         value: run.durationMs / 1000,
       }),
@@ -49,28 +49,30 @@ function paceOf(label: string, scenario: string): Figure[] {
   }
 }
 
-export const skip = (): string | undefined =>
-  cached().length > 0 ? undefined : 'the embedded kernel is not built: chaos kernel build';
+export const skipWithoutKernel = (): string | undefined =>
+  listCachedKernels().length > 0
+    ? undefined
+    : 'the embedded kernel is not built: chaos kernel build';
 
 /** How much faster than the lab's own time a run is in the warp clock, everything included. */
-export const pace: Benchmark = {
+export const warpSpeedBenchmark: Benchmark = {
   name: 'pace',
-  skip,
+  skip: skipWithoutKernel,
   run: () =>
     Promise.resolve([
-      ...paceOf('flaky-wan', 'flaky-wan.yml'),
-      ...paceOf('VRRP pair', 'vrrp-loss.yml'),
+      ...measureSpeed('flaky-wan', 'flaky-wan.yml'),
+      ...measureSpeed('VRRP pair', 'vrrp-loss.yml'),
     ]),
 };
 
 /** The same of clusters, whose daemons and clients have more to do. */
-export const clusters: Benchmark = {
+export const clustersBenchmark: Benchmark = {
   name: 'clusters',
-  skip,
+  skip: skipWithoutKernel,
   run: () =>
     Promise.resolve([
-      ...paceOf('etcd', 'two-sites-and-a-witness.yml'),
-      ...paceOf('PostgreSQL', 'postgres-two-primaries.yml'),
-      ...paceOf('Redis', 'redis-two-masters.yml'),
+      ...measureSpeed('etcd', 'two-sites-and-a-witness.yml'),
+      ...measureSpeed('PostgreSQL', 'postgres-two-primaries.yml'),
+      ...measureSpeed('Redis', 'redis-two-masters.yml'),
     ]),
 };

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { RunEvent } from '../src/record/events.ts';
 import { startChromium } from '../test/browser/chromium.ts';
-import { always, makeRun, measureOf } from '../test/unit/check/make-run.ts';
-import { figure, type Benchmark } from './benchmark.ts';
+import { always, makeRun, makeMeasure } from '../test/unit/check/make-run.ts';
+import { createMeasurement, type Benchmark } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -15,20 +15,20 @@ const SIGNALS = 200;
 const SECONDS = 3600;
 
 /** An hour in which 200 signals changed 4,000 times each, and 100,000 control frames passed a link or were lost in it. */
-export function largeRun(): ReturnType<typeof makeRun> {
+export function createLargeRun(): ReturnType<typeof makeRun> {
   const changes = (EVENTS * 0.8) / SIGNALS;
   const names = Array.from(
     { length: SIGNALS },
     (_, i) => `node-${String(i % 50)}.signal-${String(i)}`,
   );
   const types = ['boolean', 'count', 'state'] as const;
-  const valueOf = {
+  const valueByType = {
     boolean: (n: number) => n % 2 === 0,
     count: (n: number) => n % 4,
     state: (n: number) => `s${String(n % 5)}`,
   };
   const signals = names.map((name, i) => {
-    const value = valueOf[types[i % 3] ?? 'count'];
+    const value = valueByType[types[i % 3] ?? 'count'];
     // no two change at once, and each now and then rests
     const at = (n: number): number => ((n + (n % 7) / 9 + i / SIGNALS) / (changes + 2)) * SECONDS;
     return [name, Array.from({ length: changes }, (_, n) => [at(n), value(n)] as const)] as const;
@@ -48,11 +48,11 @@ export function largeRun(): ReturnType<typeof makeRun> {
       ...(n % 5 === 0 ? [] : [{ ...frame, t: t + 20e6, stage: 'out' } as const]),
     ];
   });
-  const conditionOf = { boolean: '', count: ' > 1', state: ' == s1' };
+  const conditionByType = { boolean: '', count: ' > 1', state: ' == s1' };
   const { run, events } = makeRun({
     // what nobody asks about is not drawn
     measures: names.map((name, i) => ({
-      ...measureOf('time', `${name}${conditionOf[types[i % 3] ?? 'count']}`),
+      ...makeMeasure('time', `${name}${conditionByType[types[i % 3] ?? 'count']}`),
       name,
     })),
     signals: Object.fromEntries(signals),
@@ -69,23 +69,24 @@ export function largeRun(): ReturnType<typeof makeRun> {
 }
 
 /** What a run of a million events costs: the time and the memory of `chaos report`, and the page that comes of it. */
-export const reportOfMany: Benchmark = {
+export const reportBenchmark: Benchmark = {
   name: 'report',
   async run() {
     const directory = mkdtempSync(join(tmpdir(), 'bench-'));
     try {
-      const { run, events } = largeRun();
+      const { run, events } = createLargeRun();
       writeFileSync(join(directory, 'run.json'), JSON.stringify(run));
       const lines = events.map((event) => JSON.stringify(event)).join('\n');
       writeFileSync(join(directory, 'events.ndjson'), `${lines}\n`);
       writeFileSync(join(directory, 'host.ndjson'), '');
-      const tell = 'process.on("exit",()=>console.error("maxRSS",process.resourceUsage().maxRSS))';
+      const printMaxRss =
+        'process.on("exit",()=>console.error("maxRSS",process.resourceUsage().maxRSS))';
       const began = performance.now();
       const { stderr } = spawnSync(
         process.execPath,
         [
           '--import',
-          `data:text/javascript,${tell}`,
+          `data:text/javascript,${printMaxRss}`,
           join(root, 'dist/cli/main.js'),
           'report',
           directory,
@@ -96,10 +97,10 @@ export const reportOfMany: Benchmark = {
       const [, kib = 'NaN'] = /maxRSS (\d+)/.exec(stderr) ?? [];
       const page = join(directory, 'report.html');
       return [
-        figure(`chaos report, ${String(events.length)} events`, tookS, 's'),
-        figure('chaos report, peak memory', Number(kib) / 1024, 'MiB'),
-        figure('report.html', statSync(page).size / 1e6, 'MB'),
-        ...(await firstView(page)),
+        createMeasurement(`chaos report, ${String(events.length)} events`, tookS, 's'),
+        createMeasurement('chaos report, peak memory', Number(kib) / 1024, 'MiB'),
+        createMeasurement('report.html', statSync(page).size / 1e6, 'MB'),
+        ...(await measureFirstPaint(page)),
       ];
     } finally {
       if (process.env['KEEP'] === undefined) rmSync(directory, { recursive: true });
@@ -108,7 +109,7 @@ export const reportOfMany: Benchmark = {
   },
 };
 
-async function firstView(page: string): Promise<ReturnType<typeof figure>[]> {
+async function measureFirstPaint(page: string): Promise<ReturnType<typeof createMeasurement>[]> {
   const browser = await startChromium();
   if (browser === undefined) return [];
   const tab = await browser.newPage({ viewport: { width: 1440, height: 900 } });
@@ -117,5 +118,5 @@ async function firstView(page: string): Promise<ReturnType<typeof figure>[]> {
   const paint = `performance.getEntriesByName('first-contentful-paint')[0]?.startTime`;
   const ms = Number(await tab.evaluate(paint));
   await browser.close();
-  return [figure('report.html, first paint in Chromium', ms / 1e3, 's')];
+  return [createMeasurement('report.html, first paint in Chromium', ms / 1e3, 's')];
 }

@@ -18,9 +18,9 @@ export function writeRing(directory: string, routers: number, changes: object = 
   ]);
   const links = exec.map((_, i) => ({
     endpoints: [i, (i + 1) % inRing].map((router, side) => {
-      const own = exec[router] ?? [];
-      const port = `eth${own.length}`;
-      own.push(`ip address add 10.1.${i}.${side + 1}/30 dev ${port}`);
+      const commands = exec[router] ?? [];
+      const port = `eth${commands.length}`;
+      commands.push(`ip address add 10.1.${i}.${side + 1}/30 dev ${port}`);
       return `r${router}:${port}`;
     }),
   }));

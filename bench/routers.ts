@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Report } from '../src/report/report.ts';
-import { figure, type Benchmark, type Figure } from './benchmark.ts';
-import { skip } from './pace.ts';
+import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
+import { skipWithoutKernel } from './pace.ts';
 import { writeRing } from './ring-of-routers.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
@@ -16,22 +16,22 @@ async function runRing(
   count: number,
   changes: object,
   kernel: string,
-  look: (out: string) => void,
+  sample: (out: string) => void,
 ): Promise<Report> {
   const directory = mkdtempSync(join(tmpdir(), 'bench-'));
   const out = join(directory, 'run');
-  const looking = setInterval(look, 1000, out);
+  const timer = setInterval(sample, 1000, out);
   try {
     const argv = [main, 'run', writeRing(directory, count, changes), '--kernel', kernel];
     await promisify(execFile)(process.execPath, [...argv, '--quiet', '--out', out]);
     return JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')) as Report;
   } finally {
-    clearInterval(looking);
+    clearInterval(timer);
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function megabytesIn(path: string, ...names: readonly string[]): number {
+function readMegabytes(path: string, ...names: readonly string[]): number {
   const text = readFileSync(path, 'utf8');
   return names.reduce(
     (sum, name) => sum + Number(new RegExp(`^${name}:\\s*(\\d+)`, 'm').exec(text)?.[1]) / 1024,
@@ -40,36 +40,36 @@ function megabytesIn(path: string, ...names: readonly string[]): number {
 }
 
 /** Large OSPF labs in the warp clock, beside the smallest. Memory is the whole machine's, which has to be quiet. */
-export const routers: Benchmark = {
+export const routersBenchmark: Benchmark = {
   name: 'routers',
-  skip,
+  skip: skipWithoutKernel,
   async run() {
-    const usedMb = (): number => megabytesIn('/proc/meminfo', 'AnonPages', 'Shmem', 'PageTables');
-    const figures: Figure[] = [];
+    const usedMb = (): number => readMegabytes('/proc/meminfo', 'AnonPages', 'Shmem', 'PageTables');
+    const measurements: Measurement[] = [];
     for (const count of [20, 60, 200]) {
-      const seenMb = [usedMb()];
+      const samplesMb = [usedMb()];
       const startedMs = performance.now();
-      const { convergence } = await runRing(count, {}, 'embedded', () => seenMb.push(usedMb()));
+      const { convergence } = await runRing(count, {}, 'embedded', () => samplesMb.push(usedMb()));
       const tables = convergence?.events[0]?.tables[0];
-      const own = [
+      const results = [
         ['total run time', (performance.now() - startedMs) / 1000, 's'],
-        ['memory', Math.max(...seenMb) - (seenMb[0] ?? NaN), 'MB'],
+        ['memory', Math.max(...samplesMb) - (samplesMb[0] ?? NaN), 'MB'],
         ['changed routing tables', tables?.nodes.length ?? NaN, ''],
         ['full convergence', tables?.fullMs ?? NaN, 'ms'],
       ] as const;
-      for (const [i, [name, value, unit]] of own.entries()) {
-        const smallest = figures[i];
+      for (const [i, [name, value, unit]] of results.entries()) {
+        const smallest = measurements[i];
         const against = smallest ? { name: '20 routers', value: smallest.value } : null;
-        figures.push(figure(`${count} routers: ${name}`, value, unit, against));
+        measurements.push(createMeasurement(`${count} routers: ${name}`, value, unit, against));
       }
     }
-    return figures;
+    return measurements;
   },
 };
 
 /** Of the engine's process, from ready through a cut and its healing. */
-async function engineCost(changes: object): Promise<{ percent: number; megabytes: number }> {
-  const seen: { atMs: number; busyMs: number; megabytes: number }[] = [];
+async function measureEngineCost(changes: object): Promise<{ percent: number; megabytes: number }> {
+  const samples: { atMs: number; busyMs: number; megabytes: number }[] = [];
   const rest = {
     probes: {},
     measure: {},
@@ -80,14 +80,21 @@ async function engineCost(changes: object): Promise<{ percent: number; megabytes
   let pid: string | undefined;
   await runRing(50, rest, 'host', (out) => {
     // events are written from ready on, and the lab is taken down after 56 s
-    if (!statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size || seen.length > 50)
+    if (
+      !statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size ||
+      samples.length > 50
+    )
       return;
     pid ??= execFileSync('pgrep', ['-nf', `engine.*${out}`], { encoding: 'utf8' }).trim();
     const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13);
-    const megabytes = megabytesIn(`/proc/${pid}/status`, 'VmHWM');
-    seen.push({ atMs: performance.now(), busyMs: (Number(user) + Number(system)) * 10, megabytes });
+    const megabytes = readMegabytes(`/proc/${pid}/status`, 'VmHWM');
+    samples.push({
+      atMs: performance.now(),
+      busyMs: (Number(user) + Number(system)) * 10,
+      megabytes,
+    });
   });
-  const [first, last] = [seen[0], seen.at(-1)];
+  const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined) throw new Error('the lab never became ready');
   return {
     percent: (100 * (last.busyMs - first.busyMs)) / (last.atMs - first.atMs),
@@ -96,21 +103,24 @@ async function engineCost(changes: object): Promise<{ percent: number; megabytes
 }
 
 /** What it costs to observe 50 routers on the host's kernel, beside the same run with one link observed. */
-export const observedRouters: Benchmark = {
+export const observedRoutersBenchmark: Benchmark = {
   name: 'observed-routers',
   async run() {
     const link = { wire: { link: { link: 'r0~r1' } } };
-    const bare = await engineCost({ observe: link });
-    const { percent, megabytes } = await engineCost({
+    const bare = await measureEngineCost({ observe: link });
+    const { percent, megabytes } = await measureEngineCost({
       observe: { ...link, core: { ospf: {} }, fib: { routes: {} } },
     });
     const name = 'engine load for 50 routers with the ospf and routes observers';
     return [
-      figure(name, percent, '% of a core', {
+      createMeasurement(name, percent, '% of a core', {
         name: 'without these observers',
         value: bare.percent,
       }),
-      figure(name, megabytes, 'MB', { name: 'without these observers', value: bare.megabytes }),
+      createMeasurement(name, megabytes, 'MB', {
+        name: 'without these observers',
+        value: bare.megabytes,
+      }),
     ];
   },
 };

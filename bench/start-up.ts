@@ -1,18 +1,18 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { figure, median, type Benchmark } from './benchmark.ts';
+import { createMeasurement, median, type Benchmark } from './benchmark.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 const ROUNDS = 15;
 
-function startMs(argv: readonly string[]): number {
+function measureStartMs(argv: readonly string[]): number {
   const started = performance.now();
   spawnSync(process.execPath, argv, { stdio: 'ignore' });
   return performance.now() - started;
 }
 
 /** How long people wait for an answer that needs no work, against node itself; measured in turns. */
-export const startUp: Benchmark = {
+export const startUpBenchmark: Benchmark = {
   name: 'start-up',
   run() {
     const kinds = {
@@ -29,14 +29,14 @@ export const startUp: Benchmark = {
     };
     for (let round = 0; round < ROUNDS; round++) {
       for (const kind of Object.keys(kinds) as (keyof typeof kinds)[]) {
-        times[kind].push(startMs(kinds[kind]));
+        times[kind].push(measureStartMs(kinds[kind]));
       }
     }
     const node = { name: 'node -e 0', value: median(times.node) };
     return Promise.resolve([
-      figure('chaos --version', median(times.version), 'ms', node),
-      figure('chaos --help', median(times.help), 'ms', node),
-      figure('chaos validate scenarios/', median(times.validate), 'ms', node),
+      createMeasurement('chaos --version', median(times.version), 'ms', node),
+      createMeasurement('chaos --help', median(times.help), 'ms', node),
+      createMeasurement('chaos validate scenarios/', median(times.validate), 'ms', node),
     ]);
   },
 };

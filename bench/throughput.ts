@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cached } from '../src/kernel/find-kernel.ts';
-import { figure, type Benchmark } from './benchmark.ts';
+import { listCachedKernels } from '../src/kernel/find-kernel.ts';
+import { createMeasurement, type Benchmark } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const RUNS_PER_CORE = 4;
@@ -28,17 +28,19 @@ function runsPerHour(runs: number, ...options: readonly string[]): number {
 }
 
 /** Runs of the VRRP pair (ten minutes of lab time each) in an hour: one per core, against one at a time. */
-export const throughput: Benchmark = {
+export const throughputBenchmark: Benchmark = {
   name: 'throughput',
   skip: () =>
-    cached().length > 0 ? undefined : 'the embedded kernel is not built: chaos kernel build',
+    listCachedKernels().length > 0
+      ? undefined
+      : 'the embedded kernel is not built: chaos kernel build',
   run() {
     const cores = availableParallelism();
-    const alone = runsPerHour(RUNS_PER_CORE, '--jobs', '1');
-    const together = runsPerHour(RUNS_PER_CORE * cores);
-    const against = { name: 'one at a time', value: alone };
+    const sequential = runsPerHour(RUNS_PER_CORE, '--jobs', '1');
+    const parallel = runsPerHour(RUNS_PER_CORE * cores);
+    const against = { name: 'one at a time', value: sequential };
     return Promise.resolve([
-      figure(`VRRP pair on ${String(cores)} cores`, together, 'runs/h', against),
+      createMeasurement(`VRRP pair on ${String(cores)} cores`, parallel, 'runs/h', against),
     ]);
   },
 };

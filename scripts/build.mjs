@@ -50,7 +50,7 @@ async function compile() {
     target: 'node20',
     sourcemap: 'linked',
     logLevel: 'error',
-    plugins: [edited(renameImports)],
+    plugins: [transformPlugin(renameImports)],
   });
 }
 
@@ -60,7 +60,7 @@ function renameImports(text) {
 }
 
 /** The compiler's errors end the build. */
-function declare() {
+function emitDeclarations() {
   if (!withTypes) return;
   const tsc = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc');
   const args = [tsc, '--project', root, '--emitDeclarationOnly'];
@@ -85,7 +85,7 @@ function copyAssets() {
 /** `report/html/page/` is report/html/page.js and page.css, which a report puts into its one file. */
 async function bundlePages() {
   const { bundlePage } = await import('./bundle-page.mjs');
-  const made = await Promise.all(
+  const outputFiles = await Promise.all(
     pages.map(async (page) => {
       const { script, style } = await bundlePage(join(src, page));
       mkdirSync(dirname(join(dist, page)), { recursive: true });
@@ -94,7 +94,7 @@ async function bundlePages() {
       return [`${page}.js`, `${page}.css`];
     }),
   );
-  return made.flat();
+  return outputFiles.flat();
 }
 
 /** Programs that run inside a sandbox, or beside one: from -> to. The room worker is looked for beside the engine that starts it. */
@@ -109,7 +109,7 @@ const PROGRAMS = {
   ...Object.fromEntries(
     globSync('*-run.ts', { cwd: join(src, 'store') })
       .map((file) => file.replace('-run.ts', ''))
-      .map((store) => [`store/${store}-run`, `engine/store-${store}`]),
+      .map((database) => [`store/${database}-run`, `engine/store-${database}`]),
   ),
 };
 
@@ -121,32 +121,32 @@ async function bundlePrograms() {
       entryPoints: [join(src, `${from}.ts`)],
       outfile: join(dist, `${to}.js`),
       external: ['koffi', 'dockerode', 'execa'],
-      plugins: [databasesApart(dirname(to)), edited(shakeable)],
+      plugins: [externalDatabaseClients(dirname(to)), transformPlugin(makeZodTreeShakeable)],
     });
   }
   return entries.flatMap(([, to]) => [`${to}.js`, `${to}.js.map`]);
 }
 
 /** The libraries of databases are large: a program in `directory` loads what uses them when a scenario does. */
-const databasesApart = (directory) => ({
+const externalDatabaseClients = (directory) => ({
   name: 'databases-apart',
   setup: ({ onResolve }) =>
     onResolve({ filter: /^\.\/[\w-]+\.ts$/ }, ({ path, kind, importer }) => {
       const module = relative(src, join(dirname(importer), path)).replace(/\.ts$/, '');
-      const isApart = kind === 'dynamic-import' && Object.hasOwn(PROGRAMS, module);
-      if (!isApart) return undefined;
+      const isSeparateBundle = kind === 'dynamic-import' && Object.hasOwn(PROGRAMS, module);
+      if (!isSeparateBundle) return undefined;
       return { path: `./${relative(directory, PROGRAMS[module])}.js`, external: true };
     }),
 });
 
 /** Kinds name their halves that act (`load`), which only the engine loads. */
-const actingHalvesApart = (directory) => ({
+const externalRuntimeParts = (directory) => ({
   name: 'acting-halves-apart',
   setup: ({ onResolve }) =>
     onResolve({ filter: /-run\.ts$/ }, ({ path, kind, importer }) => {
       if (kind !== 'dynamic-import') return undefined;
-      const half = relative(join(src, directory), join(dirname(importer), path));
-      return { path: half.replace(/\.ts$/, '.js'), external: true };
+      const runtimePart = relative(join(src, directory), join(dirname(importer), path));
+      return { path: runtimePart.replace(/\.ts$/, '.js'), external: true };
     }),
 });
 
@@ -159,40 +159,42 @@ async function bundleCommands(directory, names) {
     entryPoints: names.map((name) => join(src, directory, `${name}.ts`)),
     outdir: join(dist, directory),
     splitting: true,
-    chunkNames: `${PART}[hash]`,
+    chunkNames: `${CHUNK_PREFIX}[hash]`,
     minifyWhitespace: true,
     minifySyntax: true,
     metafile: true,
     external: ['koffi', 'dockerode', 'execa', 'yargs', 'log-update'],
     plugins: [
-      actingHalvesApart(directory),
-      edited((text, path) => withOwnPlace(shakeable(text), path, directory)),
+      externalRuntimeParts(directory),
+      transformPlugin((text, path) =>
+        rewriteImportMetaUrl(makeZodTreeShakeable(text), path, directory),
+      ),
     ],
   });
   return Object.keys(metafile.outputs).map((path) => relative(dist, join(process.cwd(), path)));
 }
 
-const PART = 'part-';
+const CHUNK_PREFIX = 'part-';
 
 /** As a namespace zod can be left out in part: most of it, with its messages in 50 languages. */
-function shakeable(text) {
+function makeZodTreeShakeable(text) {
   return text.replace("import { z } from 'zod'", "import * as z from 'zod'");
 }
 
 /** A module that looks for what lies beside it finds it from the directory of its bundle as well. */
-function withOwnPlace(text, path, directory) {
-  const place = relative(directory, relative(src, path)).replace(/\.ts$/, '.js');
+function rewriteImportMetaUrl(text, path, directory) {
+  const modulePath = relative(directory, relative(src, path)).replace(/\.ts$/, '.js');
   return text.replaceAll(
     'import.meta.url',
-    `new URL(${JSON.stringify(place)}, import.meta.url).href`,
+    `new URL(${JSON.stringify(modulePath)}, import.meta.url).href`,
   );
 }
 
 /** Sources as `edit` makes them. */
-function edited(edit) {
+function transformPlugin(transform) {
   const setup = ({ onLoad }) =>
     onLoad({ filter: /\.ts$/ }, async ({ path }) => ({
-      contents: await withoutComments(edit(readFileSync(path, 'utf8'), path), path),
+      contents: await withoutComments(transform(readFileSync(path, 'utf8'), path), path),
       loader: 'js',
     }));
   return { name: 'edited', setup };
@@ -231,9 +233,9 @@ function bundle(options) {
 
 const SUFFIXES = ['.js', '.js.map', ...(withTypes ? ['.d.ts'] : [])];
 
-function removeStale(made) {
+function removeStale(outputFiles) {
   const sources = globSync('**/*.ts', { cwd: src, ignore: [...inPages, '**/*.d.ts'] });
-  const expected = new Set(made);
+  const expected = new Set(outputFiles);
   for (const source of sources) {
     const base = source.slice(0, -'.ts'.length);
     for (const suffix of SUFFIXES) expected.add(base + suffix);
@@ -258,7 +260,7 @@ function buildId() {
   return hash.digest('hex').slice(0, 16);
 }
 
-function outputs() {
+function listOutputs() {
   return globSync('**/*', { cwd: dist, dot: true, ignore: ['.built'] })
     .sort()
     .map((file) => {
@@ -267,19 +269,19 @@ function outputs() {
     });
 }
 
-function isBuilt(wanted) {
+function isBuilt(inputsKey) {
   if (!existsSync(stamp)) return false;
   const built = JSON.parse(readFileSync(stamp, 'utf8'));
   return (
-    built.inputs === wanted &&
+    built.inputs === inputsKey &&
     (built.withTypes || !withTypes) &&
-    JSON.stringify(built.outputs) === JSON.stringify(outputs())
+    JSON.stringify(built.outputs) === JSON.stringify(listOutputs())
   );
 }
 
 const id = buildId();
-const wanted = `${process.version} ${id}`;
-if (process.argv.includes('--unless-built') && isBuilt(wanted)) process.exit();
+const inputsKey = `${process.version} ${id}`;
+if (process.argv.includes('--unless-built') && isBuilt(inputsKey)) process.exit();
 const { build, transform } = await import('esbuild').catch((error) => {
   // `npm ci --omit=dev`: whoever wants no tools is told, and has the packages all the same
   if (process.env.npm_lifecycle_event !== 'prepare') throw error;
@@ -291,13 +293,13 @@ const { build, transform } = await import('esbuild').catch((error) => {
 rmSync(stamp, { force: true });
 /** A run that is going on may ask for a part of its own build later. In a package there is none. */
 function mayBeInUse(file) {
-  const isPart = basename(file).startsWith(PART);
-  return isPart && !withTypes && Date.now() - statSync(join(dist, file)).mtimeMs < 24 * 3600_000;
+  const isChunk = basename(file).startsWith(CHUNK_PREFIX);
+  return isChunk && !withTypes && Date.now() - statSync(join(dist, file)).mtimeMs < 24 * 3600_000;
 }
 
 mkdirSync(dist, { recursive: true });
 await compile();
-declare();
+emitDeclarations();
 const assets = copyAssets();
 const programs = await bundlePrograms();
 const commands = [
@@ -313,4 +315,4 @@ if (existsSync(main)) {
     console.error('build: dist/cli/main.js has no #! line');
   chmodSync(main, 0o755);
 }
-writeFileSync(stamp, JSON.stringify({ inputs: wanted, withTypes, outputs: outputs() }));
+writeFileSync(stamp, JSON.stringify({ inputs: inputsKey, withTypes, outputs: listOutputs() }));

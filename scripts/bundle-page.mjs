@@ -20,7 +20,7 @@ export async function bundlePage(directory) {
     legalComments: 'none',
     write: false,
   });
-  const textOf = (suffix) =>
+  const outputText = (suffix) =>
     result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? '';
-  return { script: textOf('main.js'), style: textOf('page.css') };
+  return { script: outputText('main.js'), style: outputText('page.css') };
 }

@@ -184,40 +184,40 @@ const LAYERS = [
 ];
 
 /** Is it among these words? */
-const lists = (words = '', word) => words === '*' || words.split(' ').includes(word);
+const listContains = (words = '', word) => words === '*' || words.split(' ').includes(word);
 
 /** `load: async () => (await import('./x-run.ts')).startX`: a kind names its half that acts, and does not load it. */
-const NAMED_HALF = /\bload: async \(\) =>\s*\(await import\('\.\/[\w-]+-run\.ts'\)\)/g;
+const RUNTIME_LOADER = /\bload: async \(\) =>\s*\(await import\('\.\/[\w-]+-run\.ts'\)\)/g;
 
 /** @returns {string[]} every import, dynamic ones and types included */
-function importsOf(text) {
-  const info = ts.preProcessFile(text.replace(NAMED_HALF, ''), true, true);
+function findImports(text) {
+  const info = ts.preProcessFile(text.replace(RUNTIME_LOADER, ''), true, true);
   return info.importedFiles.map((imported) => imported.fileName);
 }
 
-const layerOf = (path) => LAYERS.find((layer) => layer.files.test(path));
+const findLayer = (path) => LAYERS.find((layer) => layer.files.test(path));
 
-function checkOne(path, specifier, layer) {
+function checkImport(path, specifier, layer) {
   if (specifier.startsWith('.')) {
     const target = posix.normalize(posix.join(posix.dirname(path), specifier));
     if (target.startsWith('..')) {
       return `${path}: imports ${specifier}, which is outside src`;
     }
-    const other = layerOf(target);
+    const other = findLayer(target);
     if (other === undefined)
       return `${path}: imports ${target}, which belongs to no layer in scripts/check-imports.mjs`;
-    const allowed = other === layer || other.name === 'base' || lists(layer.may, other.name);
+    const allowed = other === layer || other.name === 'base' || listContains(layer.may, other.name);
     return allowed ? undefined : `${path}: ${layer.name} may not import ${other.name} (${target})`;
   }
   if (specifier.startsWith('node:')) {
     const builtin = specifier.slice('node:'.length);
-    return lists(layer.node, builtin)
+    return listContains(layer.node, builtin)
       ? undefined
       : `${path}: ${layer.name} may not import ${specifier}`;
   }
   const parts = specifier.split('/');
   const name = specifier.startsWith('@') ? parts.slice(0, 2).join('/') : parts[0];
-  return lists(layer.packages, name)
+  return listContains(layer.packages, name)
     ? undefined
     : `${path}: ${layer.name} may not import the package ${name}`;
 }
@@ -251,14 +251,14 @@ export function checkImports(files) {
   const problems = [];
   const graph = new Map();
   for (const [path, text] of files) {
-    const layer = layerOf(path);
+    const layer = findLayer(path);
     if (layer === undefined) {
       problems.push(`${path}: the file belongs to no layer in scripts/check-imports.mjs`);
       continue;
     }
     const targets = [];
-    for (const specifier of importsOf(text)) {
-      const problem = checkOne(path, specifier, layer);
+    for (const specifier of findImports(text)) {
+      const problem = checkImport(path, specifier, layer);
       if (problem !== undefined) problems.push(problem);
       if (specifier.startsWith('.')) {
         targets.push(posix.normalize(posix.join(posix.dirname(path), specifier)));

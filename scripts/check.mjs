@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
 /** Lint takes as long as all the others: in two parts, each of which reads the types of its own project only. */
-const waiting = [
+const queue = [
   { name: 'lint', of: 'src', leaveOut: ['test', 'bench', 'scripts'] },
   { name: 'lint', of: 'all but src', leaveOut: ['src'] },
   ...['types', 'format', 'unused', 'workflows', 'imports', 'package'].map((name) => ({ name })),
@@ -18,15 +18,15 @@ function check({ name, of, leaveOut = [] }) {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { FORCE_COLOR: process.stdout.isTTY ? '1' : '0', ...process.env },
     });
-    let said = '';
+    let output = '';
     for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text) => (said += text));
+      stream.setEncoding('utf8').on('data', (text) => (output += text));
     }
     child.once('error', reject);
     child.once('close', (code) => {
       const seconds = Math.round((performance.now() - started) / 1000);
       process.stdout.write(
-        `${said}--- ${of === undefined ? name : `${name} (${of})`}: exit code ${String(code)} after ${seconds} s\n`,
+        `${output}--- ${of === undefined ? name : `${name} (${of})`}: exit code ${String(code)} after ${seconds} s\n`,
       );
       if (code !== 0) process.exitCode = 1;
       resolve();
@@ -35,7 +35,7 @@ function check({ name, of, leaveOut = [] }) {
 }
 
 async function worker() {
-  for (const one of waiting) await check(one);
+  for (const task of queue) await check(task);
 }
 
 await Promise.all(Array.from({ length: availableParallelism() }, worker));

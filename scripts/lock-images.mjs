@@ -11,44 +11,55 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { runApt } from '../dist/image/apt.js';
-import { snapshotTime } from '../dist/image/lock-times.js';
-import { lockFile, preferencesOf } from '../dist/image/package-lock.js';
-import { readArchive } from '../dist/image/read-archive.js';
-import { BASE, RECIPES } from '../dist/image/recipes.js';
+import { formatSnapshotTime } from '../dist/image/lock-times.js';
+import { lockFileName, formatAptPreferences } from '../dist/image/package-lock.js';
+import { loadPackageLists } from '../dist/image/read-archive.js';
+import { BASE_IMAGE, RECIPES } from '../dist/image/recipes.js';
 import { RELEASES } from '../dist/service/release.js';
 
 const src = join(dirname(fileURLToPath(import.meta.url)), '..', 'src');
 const images = join(src, 'image');
 
 const { stdout: architecture } = await execa('dpkg', ['--print-architecture']);
-const isAlone = (name) => RECIPES[name].lockedAlone === true;
+const hasSeparateLock = (name) => RECIPES[name].lockedAlone === true;
 
 async function startApt(directory, release, { packages }) {
-  const apt = await readArchive(directory, release, { locks: [], times: [] }, console.error);
+  const apt = await loadPackageLists(directory, release, { locks: [], times: [] }, console.error);
   const versions = Object.entries(packages).map(([name, { version }]) => [name, version]);
-  writeFileSync(apt.preferences, preferencesOf(Object.fromEntries(versions)));
+  writeFileSync(apt.preferences, formatAptPreferences(Object.fromEntries(versions)));
   return apt;
 }
 
 async function lockShared(release, directory) {
-  const shared = Object.keys(RECIPES).filter((name) => !isAlone(name));
-  const nothing = { release, architecture, packages: {} };
-  return write(lockFile(release), await choose(release, directory, nothing, shared));
+  const shared = Object.keys(RECIPES).filter((name) => !hasSeparateLock(name));
+  const emptyLock = { release, architecture, packages: {} };
+  return writeLock(
+    lockFileName(release),
+    await resolvePackages(release, directory, emptyLock, shared),
+  );
 }
 
 /** The versions that all images share stay as they are. */
-async function lockAlone(release, directory, name) {
-  const shared = JSON.parse(readFileSync(join(images, lockFile(release)), 'utf8'));
-  const { packages, ...rest } = await choose(release, directory, shared, [BASE, name]);
-  const own = Object.entries(packages).filter(([each]) => !Object.hasOwn(shared.packages, each));
-  return write(lockFile(release, name), { ...rest, packages: Object.fromEntries(own) });
+async function lockSeparately(release, directory, name) {
+  const shared = JSON.parse(readFileSync(join(images, lockFileName(release)), 'utf8'));
+  const { packages, ...rest } = await resolvePackages(release, directory, shared, [
+    BASE_IMAGE,
+    name,
+  ]);
+  const extraPackages = Object.entries(packages).filter(
+    ([packageName]) => !Object.hasOwn(shared.packages, packageName),
+  );
+  return writeLock(lockFileName(release, name), {
+    ...rest,
+    packages: Object.fromEntries(extraPackages),
+  });
 }
 
 /** What these images need, with the versions that are locked already. */
-async function choose(release, directory, locked, names) {
+async function resolvePackages(release, directory, locked, names) {
   const apt = await startApt(directory, release, locked);
-  const asked = names.flatMap((name) => RECIPES[name].packages);
-  const text = await runApt(apt, ['install', '--simulate', '?essential', ...new Set(asked)]);
+  const requested = names.flatMap((name) => RECIPES[name].packages);
+  const text = await runApt(apt, ['install', '--simulate', '?essential', ...new Set(requested)]);
   const chosen = [...text.matchAll(/^Inst (\S+) \((\S+) /gm)].map(
     ([, name, version]) => `${name}=${version}`,
   );
@@ -64,13 +75,13 @@ async function choose(release, directory, locked, names) {
   return { release, architecture, packages: sorted };
 }
 
-function write(file, lock) {
+function writeLock(file, lock) {
   const path = join(images, file);
   writeFileSync(path, `${JSON.stringify(lock, null, 2)}\n`);
   const timesFile = join(images, 'lock-times.json');
   const times = {
     ...JSON.parse(readFileSync(timesFile, 'utf8')),
-    [file]: snapshotTime(Date.now()),
+    [file]: formatSnapshotTime(Date.now()),
   };
   writeFileSync(timesFile, `${JSON.stringify(times, null, 2)}\n`);
   console.log(`${path}: ${Object.keys(lock.packages).length} packages`);
@@ -93,26 +104,29 @@ async function writeKeys(directory) {
   console.log(`${path}: ${files.length} keys from ${deb}`);
 }
 
-async function inScratch(act) {
+async function inTempDirectory(action) {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-lock-'));
   try {
-    await act(directory);
+    await action(directory);
   } finally {
     rmSync(directory, { recursive: true });
   }
 }
 
-const asked = process.argv.slice(2);
-if (asked.length === 0 || asked[0] === 'keys') await inScratch(writeKeys);
-if (asked[0] === 'keys') process.exit();
-const wrong = asked.find((name) => !RELEASES.includes(name) && !RECIPES[name]?.lockedAlone);
-if (wrong !== undefined)
-  throw new Error(`'${wrong}' is neither a Debian release nor an image with its own lock file`);
-const releases = asked.filter((name) => RELEASES.includes(name));
-const alone = asked.filter((name) => !RELEASES.includes(name));
+const requested = process.argv.slice(2);
+if (requested.length === 0 || requested[0] === 'keys') await inTempDirectory(writeKeys);
+if (requested[0] === 'keys') process.exit();
+const invalid = requested.find((name) => !RELEASES.includes(name) && !RECIPES[name]?.lockedAlone);
+if (invalid !== undefined)
+  throw new Error(`'${invalid}' is neither a Debian release nor an image with its own lock file`);
+const releases = requested.filter((name) => RELEASES.includes(name));
+const separateImages = requested.filter((name) => !RELEASES.includes(name));
 for (const release of releases.length === 0 ? RELEASES : releases) {
-  if (alone.length === 0) await inScratch((directory) => lockShared(release, directory));
-  for (const name of alone.length === 0 ? Object.keys(RECIPES).filter(isAlone) : alone) {
-    await inScratch((directory) => lockAlone(release, directory, name));
+  if (separateImages.length === 0)
+    await inTempDirectory((directory) => lockShared(release, directory));
+  for (const name of separateImages.length === 0
+    ? Object.keys(RECIPES).filter(hasSeparateLock)
+    : separateImages) {
+    await inTempDirectory((directory) => lockSeparately(release, directory, name));
   }
 }

@@ -24,7 +24,7 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const ours = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const rootManifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const platform = `${process.platform}-${process.arch}`;
 
 function fail(message) {
@@ -46,15 +46,15 @@ function pack(out, manifest, files) {
       else copyOrLink(content.path, path);
       if (content.isProgram === true) chmodSync(path, 0o755);
     }
-    const whole = { ...manifest, version: ours.version, files: Object.keys(files) };
-    writeFileSync(join(scratch, 'package.json'), `${JSON.stringify(whole, null, 2)}\n`);
-    const said = execFileSync('npm', ['pack', '--json', '--pack-destination', out], {
+    const fullManifest = { ...manifest, version: rootManifest.version, files: Object.keys(files) };
+    writeFileSync(join(scratch, 'package.json'), `${JSON.stringify(fullManifest, null, 2)}\n`);
+    const output = execFileSync('npm', ['pack', '--json', '--pack-destination', out], {
       cwd: scratch,
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     // an array, or from npm 12 on an object by the package's name
-    const [{ filename: tarball }] = Object.values(JSON.parse(said));
+    const [{ filename: tarball }] = Object.values(JSON.parse(output));
     process.stdout.write(`${join(out, tarball)}\n`);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
@@ -89,7 +89,7 @@ function packKernel(from, out) {
     out,
     {
       name: `chaos-orchestrator-kernel-${platform}`,
-      description: `Embedded kernel of ${ours.name} ${ours.version} for ${platform}: Linux ${info.version}`,
+      description: `Embedded kernel of ${rootManifest.name} ${rootManifest.version} for ${platform}: Linux ${info.version}`,
       license: 'GPL-2.0-only',
       os: [process.platform],
       cpu: [process.arch],
@@ -99,12 +99,12 @@ function packKernel(from, out) {
       'info.json': `${JSON.stringify(info, null, 2)}\n`,
       SHA256SUMS: `${sum}  linux\n`,
       COPYING: copying,
-      'README.md': `# Embedded kernel of ${ours.name} ${ours.version}
+      'README.md': `# Embedded kernel of ${rootManifest.name} ${rootManifest.version}
 
-\`linux\` is User-Mode Linux, built from Debian's linux-source ${info.version} with the configuration and patches of ${ours.name}.
+\`linux\` is User-Mode Linux, built from Debian's linux-source ${info.version} with the configuration and patches of ${rootManifest.name}.
 It is licensed under the GNU General Public License, version 2 (\`COPYING\`). Its complete source, including the build scripts,
-is in the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) ${ours.version}:
-\`npm pack ${sourceName}@${ours.version}\`.
+is in the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) ${rootManifest.version}:
+\`npm pack ${sourceName}@${rootManifest.version}\`.
 `,
     },
   );
@@ -114,14 +114,14 @@ is in the package [${sourceName}](https://www.npmjs.com/package/${sourceName}) $
     out,
     {
       name: sourceName,
-      description: `Source of the embedded kernel of ${ours.name} ${ours.version}: Linux ${info.version}`,
+      description: `Source of the embedded kernel of ${rootManifest.name} ${rootManifest.version}: Linux ${info.version}`,
       license: 'GPL-2.0-only',
     },
     {
       'source.tar.xz': source,
       COPYING: copying,
       ...Object.fromEntries(recipeFiles.map((name) => [name, { path: join(recipe, name) }])),
-      'README.md': `# Source of the embedded kernel of ${ours.name} ${ours.version}
+      'README.md': `# Source of the embedded kernel of ${rootManifest.name} ${rootManifest.version}
 
 \`source.tar.xz\` is the source that was compiled: Debian's linux-source ${info.version} without unused drivers and architectures.
 The patches in this package are already applied. To compile it:
@@ -144,7 +144,7 @@ function packImages(file, out) {
     out,
     {
       name: `chaos-orchestrator-images-${platform}`,
-      description: `Images of ${ours.name} ${ours.version} for ${platform}, as root filesystems built from Debian packages`,
+      description: `Images of ${rootManifest.name} ${rootManifest.version} for ${platform}, as root filesystems built from Debian packages`,
       license: 'SEE LICENSE IN README.md',
       os: [process.platform],
       cpu: [process.arch],
@@ -153,7 +153,7 @@ function packImages(file, out) {
       'images.tar': { path: file },
       [contents]: images,
       SHA256SUMS: `${sha256(file)}  images.tar\n`,
-      'README.md': `# Images of ${ours.name} ${ours.version}
+      'README.md': `# Images of ${rootManifest.name} ${rootManifest.version}
 
 \`images.tar\` contains root filesystems built from unmodified Debian packages. Each program's license is in \`/usr/share/doc/PACKAGE/copyright\`
 in its image. To get the source from Debian, use \`apt-get source PACKAGE=VERSION\` or https://snapshot.debian.org.
@@ -163,19 +163,19 @@ in its image. To get the source from Debian, use \`apt-get source PACKAGE=VERSIO
 }
 
 /** Only a registry that has them can be asked for them: an entry that nobody answers would break \`npm ci\`. */
-function depend(out) {
+function addDependencies(out) {
   const names = readdirSync(out)
-    .filter((name) => name.endsWith(`-${platform}-${ours.version}.tgz`))
-    .map((name) => name.slice(0, -`-${ours.version}.tgz`.length));
+    .filter((name) => name.endsWith(`-${platform}-${rootManifest.version}.tgz`))
+    .map((name) => name.slice(0, -`-${rootManifest.version}.tgz`.length));
   if (names.length === 0)
-    fail(`${out} contains no package of version ${ours.version} for ${platform}`);
+    fail(`${out} contains no package of version ${rootManifest.version} for ${platform}`);
   const optionalDependencies = {
-    ...ours.optionalDependencies,
-    ...Object.fromEntries(names.map((name) => [name, ours.version])),
+    ...rootManifest.optionalDependencies,
+    ...Object.fromEntries(names.map((name) => [name, rootManifest.version])),
   };
-  const text = `${JSON.stringify({ ...ours, optionalDependencies }, null, 2)}\n`;
+  const text = `${JSON.stringify({ ...rootManifest, optionalDependencies }, null, 2)}\n`;
   writeFileSync(join(root, 'package.json'), text);
-  process.stdout.write(`package.json: ${names.join(', ')} ${ours.version}\n`);
+  process.stdout.write(`package.json: ${names.join(', ')} ${rootManifest.version}\n`);
 }
 
 function writeSums(out) {
@@ -184,14 +184,16 @@ function writeSums(out) {
   writeFileSync(join(out, 'SHA256SUMS'), lines.join(''));
 }
 
-const [what, ...paths] = process.argv.slice(2).map((word, i) => (i === 0 ? word : resolve(word)));
+const [command, ...paths] = process.argv
+  .slice(2)
+  .map((word, i) => (i === 0 ? word : resolve(word)));
 const [from, out] = paths;
-if (what === 'depend' && paths.length === 1) {
-  depend(from);
-} else if ((what === 'kernel' || what === 'images') && paths.length === 2) {
+if (command === 'depend' && paths.length === 1) {
+  addDependencies(from);
+} else if ((command === 'kernel' || command === 'images') && paths.length === 2) {
   if (!existsSync(from)) fail(`${from} does not exist`);
   mkdirSync(out, { recursive: true });
-  if (what === 'kernel') packKernel(from, out);
+  if (command === 'kernel') packKernel(from, out);
   else packImages(from, out);
   writeSums(out);
 } else {

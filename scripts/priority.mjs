@@ -7,30 +7,34 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Sixteen times what a session gets. Of version 1 there is a hierarchy for each controller, of version 2 one for all. */
-const { root, file, share } = existsSync('/sys/fs/cgroup/cpu')
+const {
+  root,
+  file,
+  share: weight,
+} = existsSync('/sys/fs/cgroup/cpu')
   ? { root: '/sys/fs/cgroup/cpu', file: 'cpu.shares', share: '16384' }
   : { root: '/sys/fs/cgroup', file: 'cpu.weight', share: '1600' };
 
 /** where the group is, for the processes that mocha starts */
 const VARIABLE = 'CHAOS_TESTS_PRIORITY';
 /** Runs that were interrupted take their labs down first. */
-const EMPTY_WITHIN_MS = 20_000;
+const REMOVE_TIMEOUT_MS = 20_000;
 
 /** @returns whether there is such a group: it takes root, and not every container has control groups of its own */
-export async function makePriority() {
+export async function createPriorityGroup() {
   try {
     process.env[VARIABLE] = mkdtempSync(join(root, 'lab-tests-'));
-    writeFileSync(join(process.env[VARIABLE], file), share, { flag: 'r+' });
+    writeFileSync(join(process.env[VARIABLE], file), weight, { flag: 'r+' });
     return true;
   } catch {
-    await removePriority();
+    await removePriorityGroup();
     return false;
   }
 }
 
-export async function removePriority() {
+export async function removePriorityGroup() {
   const group = process.env[VARIABLE] ?? '';
-  for (let waitedMs = 0; existsSync(group) && waitedMs < EMPTY_WITHIN_MS; waitedMs += 100) {
+  for (let waitedMs = 0; existsSync(group) && waitedMs < REMOVE_TIMEOUT_MS; waitedMs += 100) {
     try {
       rmdirSync(group);
     } catch {

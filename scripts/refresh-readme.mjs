@@ -10,7 +10,7 @@ import { chromium } from 'playwright-core';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const SCENARIO = 'scenarios/flaky-wan.yml';
 
-async function takePicture(run, picture) {
+async function takeScreenshot(run, picture) {
   const browser = await chromium.launch({
     executablePath: '/usr/bin/chromium',
     args: process.getuid?.() === 0 ? ['--no-sandbox'] : [],
@@ -34,5 +34,5 @@ const out = join(mkdtempSync(join(tmpdir(), 'readme-')), 'run');
 const argv = [join(root, 'dist/cli/main.js'), 'run', SCENARIO, '--out', out];
 const { status } = spawnSync(process.execPath, argv, { cwd: root, stdio: 'inherit' });
 if (status !== 0 && status !== 1) process.exit(status ?? 70);
-await takePicture(out, join(root, 'docs', 'report.png'));
+await takeScreenshot(out, join(root, 'docs', 'report.png'));
 rmSync(dirname(out), { recursive: true, force: true });

@@ -15,13 +15,13 @@ export class ReportByFile extends Base {
     super(runner, options);
     ReportByFile.#reports.push(this);
     let file = emptyFile();
-    const took = ({ file: path, duration = 0 }) => {
+    const addDuration = ({ file: path, duration = 0 }) => {
       file.path ||= path;
       file.ms += duration;
     };
-    runner.on(EVENT_HOOK_END, took);
+    runner.on(EVENT_HOOK_END, addDuration);
     runner.on(EVENT_TEST_END, (test) => {
-      took(test);
+      addDuration(test);
       file.tests++;
     });
     runner.on(EVENT_TEST_PENDING, () => file.leftOut++);
@@ -36,7 +36,7 @@ export class ReportByFile extends Base {
     runner.on(EVENT_SUITE_END, ({ root }) => {
       if (!root) return;
       ReportByFile.#files.push(file);
-      console.log(lineOf(file));
+      console.log(formatFileLine(file));
       if (file.failures.length > 0) Base.list(file.failures);
       file = emptyFile();
     });
@@ -44,7 +44,7 @@ export class ReportByFile extends Base {
 
   static printAll() {
     const longestFirst = ReportByFile.#files.sort((a, b) => b.ms - a.ms);
-    console.log(`\ntest files, slowest first:\n${longestFirst.map(lineOf).join('\n')}`);
+    console.log(`\ntest files, slowest first:\n${longestFirst.map(formatFileLine).join('\n')}`);
     const sum = (name) => ReportByFile.#reports.reduce((all, { stats }) => all + stats[name], 0);
     Base.prototype.epilogue.call({
       stats: {
@@ -60,7 +60,7 @@ export class ReportByFile extends Base {
 
 const emptyFile = () => ({ path: '', ms: 0, tests: 0, leftOut: 0, failures: [] });
 
-function lineOf({ path, ms, tests, leftOut, failures }) {
+function formatFileLine({ path, ms, tests, leftOut, failures }) {
   const seconds = (ms / 1000).toFixed(0).padStart(5);
   const counts = [
     `${tests} tests`,

@@ -112,7 +112,7 @@ const labFile = (name) => `test/lab/${name}.test.ts`;
 export class SelectionError extends Error {}
 
 /** @param file a path relative to the repository */
-export function suiteOf(file) {
+export function getSuite(file) {
   if (/^test\/(?:unit|contract|golden|cli)\//u.test(file)) return 'fast';
   if (file.startsWith('test/browser/')) return 'browser';
   if (!file.startsWith('test/lab/')) {
@@ -141,15 +141,17 @@ export function selectTests(
   if (stale.length > 0) {
     throw new SelectionError(`scripts/test-suites.mjs lists missing files: ${stale.join(', ')}`);
   }
-  const filesOf = (name) => {
+  const expandName = (name) => {
     if (all.includes(name)) return [name];
-    if (Object.hasOwn(GROUPS, name)) return GROUPS[name].flatMap(filesOf);
-    if (SUITES.includes(name)) return all.filter((file) => suiteOf(file) === name);
+    if (Object.hasOwn(GROUPS, name)) return GROUPS[name].flatMap(expandName);
+    if (SUITES.includes(name)) return all.filter((file) => getSuite(file) === name);
     const expected = [...Object.keys(GROUPS), ...SUITES].join(', ');
     throw new SelectionError(`"${name}" is not a test file or a suite. Suites: ${expected}.`);
   };
-  const excluded = new Set(except.flatMap(filesOf));
-  const files = [...new Set(names.flatMap(filesOf))].filter((file) => !excluded.has(file)).sort();
+  const excluded = new Set(except.flatMap(expandName));
+  const files = [...new Set(names.flatMap(expandName))]
+    .filter((file) => !excluded.has(file))
+    .sort();
   if (files.length === 0) throw new SelectionError('No test file is selected.');
   const first = LONG.map(labFile).filter((file) => files.includes(file));
   return [...new Set([...first, ...files])];

@@ -13,9 +13,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import Mocha from 'mocha';
 import { openTally } from '../test/slow-host.ts';
-import { makePriority, removePriority } from './priority.mjs';
+import { createPriorityGroup, removePriorityGroup } from './priority.mjs';
 import { ReportByFile } from './report-by-file.mjs';
-import { SelectionError, selectTests, suiteOf } from './test-suites.mjs';
+import { SelectionError, selectTests, getSuite } from './test-suites.mjs';
 
 const require = createRequire(import.meta.url);
 const settings = require('../.mocharc.cjs');
@@ -24,12 +24,12 @@ const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
 const CPUS = availableParallelism();
 
 const files = selectedFiles();
-const filesOf = (...suites) => files.filter((file) => suites.includes(suiteOf(file)));
+const filesInSuites = (...suites) => files.filter((file) => suites.includes(getSuite(file)));
 
 const interrupted = new Promise((resolve) => process.on('SIGINT', () => resolve('interrupted')));
 const tally = openTally();
 const failures = await Promise.race([runAll(), interrupted]);
-await removePriority();
+await removePriorityGroup();
 const { summary, problem } = tally.close();
 if (failures === 'interrupted') process.exit(130);
 ReportByFile.printAll();
@@ -63,20 +63,20 @@ function selectedFiles() {
 async function runAll() {
   // Fast tests and browser tests fill every CPU, so they never run beside real-time labs.
   const first = await Promise.all([
-    run(filesOf('fast'), CPUS),
+    run(filesInSuites('fast'), CPUS),
     // A skipped lab would leave `npm test` green without any real fault.
-    run(filesOf('quick'), filesOf('fast').length > 0 ? Math.ceil(CPUS / 2) : CPUS, {
+    run(filesInSuites('quick'), filesInSuites('fast').length > 0 ? Math.ceil(CPUS / 2) : CPUS, {
       forbidPending: true,
     }),
   ]);
-  const labs = await runLabs(filesOf('real-time', 'extended'), filesOf('warp'));
-  const browser = await run(filesOf('browser'), Math.min(CPUS, 2));
+  const labs = await runLabs(filesInSuites('real-time', 'extended'), filesInSuites('warp'));
+  const browser = await run(filesInSuites('browser'), Math.min(CPUS, 2));
   return [...first, ...labs, browser].reduce((sum, count) => sum + count);
 }
 
 async function runLabs(realTime, warp) {
   if (realTime.length === 0) return [await run(warp, CPUS)];
-  const hasPriority = await makePriority();
+  const hasPriority = await createPriorityGroup();
   // Without priority the two suites share the CPUs.
   const jobs = hasPriority ? CPUS : Math.ceil(CPUS / 2);
   return Promise.all([

@@ -68,27 +68,27 @@ export function formatProblem(problem: Problem): string {
 }
 
 /** The same error for whoever shows its message alone: with all problems and the hint in it. */
-export function inFull({ code, message, hint, problems, cause }: ChaosError): ChaosError {
+export function withFullMessage({ code, message, hint, problems, cause }: ChaosError): ChaosError {
   const lines = [...problems.map(formatProblem), ...(hint === undefined ? [] : [`hint: ${hint}`])];
   return new ChaosError(code, [message, ...lines].join('\n'), { hint, problems, cause });
 }
 
 /** What an error says; of anything else that was thrown, its text. */
-export function messageOf(error: unknown): string {
+export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
 /** What moves the cursor, colours what follows, ends a text or turns its direction round. */
-const STEERING =
+const CONTROL_CHARACTERS =
   /[\0-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
 
 /** A text of users as every printer shows it: a replacement character for what would steer. Line feeds and tabs stay. */
-export function visibleText(text: string): string {
-  return text.replaceAll(STEERING, '\ufffd');
+export function replaceControlCharacters(text: string): string {
+  return text.replaceAll(CONTROL_CHARACTERS, '\ufffd');
 }
 
 /** JSON with a line feed at its end, in which the same characters are escaped, so that data stays what it is. */
-export function jsonText(value: unknown): string {
+export function toSafeJson(value: unknown): string {
   const escape = (c: string): string => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return `${JSON.stringify(value, null, 2).replaceAll(STEERING, escape)}\n`;
+  return `${JSON.stringify(value, null, 2).replaceAll(CONTROL_CHARACTERS, escape)}\n`;
 }

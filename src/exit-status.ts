@@ -27,16 +27,16 @@ export interface ExitStatus {
 
 /** The crash signal that ended a program or, if it is a shell, its last command. */
 export function crashSignal(status: ExitStatus): string | undefined {
-  return signalAmong(CRASH_SIGNALS, status);
+  return findSignal(CRASH_SIGNALS, status);
 }
 
 /** The stop signal that ended a program or, if it is a shell, its last command. */
 export function stopSignal(status: ExitStatus): string | undefined {
-  return signalAmong(STOP_SIGNALS, status);
+  return findSignal(STOP_SIGNALS, status);
 }
 
 /** A shell reports a signal as 128 plus its number. */
-function signalAmong(
+function findSignal(
   signals: Readonly<Record<string, number>>,
   { code, signal }: ExitStatus,
 ): string | undefined {

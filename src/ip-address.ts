@@ -1,25 +1,25 @@
 export type IpFamily = 'ipv4' | 'ipv6';
 
-export function familyOf(address: string): IpFamily {
+export function getIpFamily(address: string): IpFamily {
   return address.includes(':') ? 'ipv6' : 'ipv4';
 }
 
 /** An address in the one spelling that the kernel's reports have: RFC 5952 for IPv6, 'FD00:0::1' is 'fd00::1'. */
 export function canonicalAddress(address: string): string {
-  if (familyOf(address) === 'ipv4') return address;
+  if (getIpFamily(address) === 'ipv4') return address;
   return new URL(`http://[${address}]`).hostname.slice(1, -1);
 }
 
 /** As it stands in a packet: of '10.0.0.1', 'fe80::1' or '::ffff:10.0.0.1' (RFC 4291 2.2), without a zone. */
 export function addressBytes(address: string): Buffer {
-  if (familyOf(address) === 'ipv4') return Buffer.from(address.split('.').map(Number));
+  if (getIpFamily(address) === 'ipv4') return Buffer.from(address.split('.').map(Number));
   const [head = '', tail = ''] = address.split('::');
-  const bytesOf = (text: string): Buffer => {
-    const words = text === '' ? [] : text.split(':');
-    const each = (word: string): Buffer =>
-      word.includes('.') ? addressBytes(word) : Buffer.from(word.padStart(4, '0'), 'hex');
-    return Buffer.concat(words.map(each));
+  const groupsToBytes = (text: string): Buffer => {
+    const groups = text === '' ? [] : text.split(':');
+    const groupToBytes = (group: string): Buffer =>
+      group.includes('.') ? addressBytes(group) : Buffer.from(group.padStart(4, '0'), 'hex');
+    return Buffer.concat(groups.map(groupToBytes));
   };
-  const [first, last] = [bytesOf(head), bytesOf(tail)];
+  const [first, last] = [groupsToBytes(head), groupsToBytes(tail)];
   return Buffer.concat([first, Buffer.alloc(16 - first.length - last.length), last]);
 }

@@ -1,8 +1,11 @@
-import { addressBytes, canonicalAddress, familyOf } from './ip-address.ts';
+import { addressBytes, canonicalAddress, getIpFamily } from './ip-address.ts';
 
 /** '10.0.0.0/24' of '10.0.0.7/24', '10.0.0.7/32' of '10.0.0.7': as the kernel's reports spell it. */
-export function networkOf(address: string, length: number = lengthOf(address)): string {
-  const bytes = addressBytes(hostOf(address));
+export function toNetworkPrefix(
+  address: string,
+  length: number = getPrefixLength(address),
+): string {
+  const bytes = addressBytes(toHostAddress(address));
   for (const [i, byte] of bytes.entries()) {
     bytes[i] = byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i)));
   }
@@ -14,29 +17,32 @@ export function networkOf(address: string, length: number = lengthOf(address)): 
 }
 
 /** '10.0.0.7' of '10.0.0.7/24' and 'fe80::1' of 'fe80::1%eth1' */
-export function hostOf(address: string): string {
+export function toHostAddress(address: string): string {
   return address.replace(/[/%].*/, '');
 }
 
 /** True for '10.0.0.7/24', false for '10.0.0.0/24' and '10.0.0.7'. */
 export function hasHostBits(prefix: string): boolean {
-  return networkOf(hostOf(prefix)) !== networkOf(hostOf(networkOf(prefix)));
+  return (
+    toNetworkPrefix(toHostAddress(prefix)) !==
+    toNetworkPrefix(toHostAddress(toNetworkPrefix(prefix)))
+  );
 }
 
 export function isInPrefix(address: string, prefix: string): boolean {
-  return networkOf(address, lengthOf(prefix)) === prefix;
+  return toNetworkPrefix(address, getPrefixLength(prefix)) === prefix;
 }
 
 export function isHostPrefix(prefix: string): boolean {
-  return lengthOf(prefix) === lengthOf(hostOf(prefix));
+  return getPrefixLength(prefix) === getPrefixLength(toHostAddress(prefix));
 }
 
 /** Every prefix that holds all of an address or a prefix, the longest first: the order in which routes match. */
 export function coveringPrefixes(address: string): readonly string[] {
-  const longest = lengthOf(address);
-  return Array.from({ length: longest + 1 }, (_, i) => networkOf(address, longest - i));
+  const longest = getPrefixLength(address);
+  return Array.from({ length: longest + 1 }, (_, i) => toNetworkPrefix(address, longest - i));
 }
 
-function lengthOf(address: string): number {
-  return Number(address.split('/')[1] ?? (familyOf(address) === 'ipv4' ? 32 : 128));
+function getPrefixLength(address: string): number {
+  return Number(address.split('/')[1] ?? (getIpFamily(address) === 'ipv4' ? 32 : 128));
 }

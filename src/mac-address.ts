@@ -1,20 +1,20 @@
 /** 'aa:c1:ab:00:00:01' as six bytes. */
-export function macBytes(mac: string): Buffer {
+export function macToBytes(mac: string): Buffer {
   return Buffer.from(mac.replaceAll(':', ''), 'hex');
 }
 
 /** Six bytes as 'aa:c1:ab:00:00:01'. */
-export function macText(bytes: Buffer): string {
+export function formatMac(bytes: Buffer): string {
   return bytes.toString('hex').replaceAll(/(..)(?=.)/g, '$1:');
 }
 
-const SPELLINGS = [
+const MAC_FORMATS = [
   /^[0-9a-f]{2}([:-])[0-9a-f]{2}(\1[0-9a-f]{2}){4}$/i,
   /^([0-9a-f]{4}\.){2}[0-9a-f]{4}$/i,
 ];
 
 /** 'AA-C1-AB-00-00-01' and 'aac1.ab00.0001' as 'aa:c1:ab:00:00:01'; undefined for what is no MAC address. */
-export function readMac(text: string): string | undefined {
-  if (!SPELLINGS.some((spelling) => spelling.test(text))) return undefined;
-  return macText(Buffer.from(text.replaceAll(/[^0-9a-f]/gi, ''), 'hex'));
+export function normalizeMac(text: string): string | undefined {
+  if (!MAC_FORMATS.some((format) => format.test(text))) return undefined;
+  return formatMac(Buffer.from(text.replaceAll(/[^0-9a-f]/gi, ''), 'hex'));
 }

@@ -5,13 +5,13 @@ import type { IpFamily } from './ip-address.ts';
  * effect on packets is not understood, for example 'an XDP program'.
  */
 export interface NodeNetwork {
-  readonly devices: readonly Device[];
+  readonly devices: readonly NetworkDevice[];
   /** In order of priority. */
   readonly rules: readonly RoutingRule[];
-  readonly settings: NodeSettings;
+  readonly settings: NodeNetworkSettings;
 }
 
-export interface Device {
+export interface NetworkDevice {
   readonly index: number;
   readonly name: string;
   readonly mac: string;
@@ -92,7 +92,7 @@ export interface RoutingRule {
   readonly unsupported?: string;
 }
 
-export interface NodeSettings {
+export interface NodeNetworkSettings {
   readonly all: IpSettings;
   /** fib_multipath_use_neigh */
   readonly avoidsDeadNeighbors: boolean;

@@ -1,7 +1,7 @@
 import type { NodeNetwork } from './node-network.ts';
 
 /** Table numbers from linux/rtnetlink.h. RULES is not a kernel table: it lists the prefixes that routing rules select. */
-export const TABLE = { RULES: 0, DEFAULT: 253, MAIN: 254, LOCAL: 255 } as const;
+export const ROUTE_TABLE = { RULES: 0, DEFAULT: 253, MAIN: 254, LOCAL: 255 } as const;
 
 /** A route of a node's kernel, as the wire room reports it and observers read it. */
 export interface Route {
@@ -26,7 +26,7 @@ export interface NextHop {
 export type RouteChange = readonly [table: number, prefix: string, route: Route | null];
 
 /** Changes to a node's routing tables. The first report for a node contains all routes. */
-export interface RoutesSeen {
+export interface RoutesReport {
   readonly tNs: number;
   readonly node: string;
   readonly state: 'read' | 'unreadable';

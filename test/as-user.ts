@@ -5,10 +5,10 @@ import koffi from 'koffi';
 const seteuid = koffi.load('libc.so.6').func('int seteuid(unsigned int)');
 
 /** Calls `act` with another effective user ID. Only root can do this. */
-export function asUser<T>(user: number, act: () => T): T {
+export function asUser<T>(user: number, action: () => T): T {
   assert.equal(seteuid(user), 0);
   try {
-    return act();
+    return action();
   } finally {
     assert.equal(seteuid(0), 0);
   }

@@ -1,37 +1,39 @@
 import { chmodSync, lchownSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { setAttribute } from '../src/host/file-attributes.ts';
+import { setXattr } from '../src/host/file-attributes.ts';
 import { libc } from '../src/host/libc.ts';
 
 /** cap_net_raw=ep, as setcap(8) writes it */
 const NET_RAW = '0100000200200000000000000000000000000000';
 
 /** Mode and number for mknod(2): the device is /dev/null. */
-const SPECIAL = {
+const SPECIAL_FILES = {
   pipe: [0o010600, 0],
   whiteout: [0o020000, 0],
   device: [0o020600, 0x103],
 } as const;
 
-interface AnyFile {
+interface RandomFile {
   /** which of the directories before it: any number */
   readonly parent: number;
   readonly name: string;
-  readonly type: 'directory' | 'file' | 'link' | 'same file' | keyof typeof SPECIAL;
+  readonly type: 'directory' | 'file' | 'link' | 'same file' | keyof typeof SPECIAL_FILES;
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
   readonly isCapable: boolean;
 }
 
-export type AnyTree = readonly AnyFile[];
+export type RandomFileTree = readonly RandomFile[];
 
 /** Whether owners, capabilities and devices can be had. */
 const isRoot = process.getuid?.() === 0;
 
 /** Files of an image: any mode and owner, names that are hard to quote. Of an ordinary user: all his, and he may read them. */
-export function anyTree(types: readonly AnyFile['type'][]): fc.Arbitrary<AnyTree> {
+export function arbitraryFileTree(
+  types: readonly RandomFile['type'][],
+): fc.Arbitrary<RandomFileTree> {
   const id = isRoot ? fc.constantFrom(0, 0, 42, 103, 65_534) : fc.constant(process.getuid?.() ?? 0);
   const file = fc.record({
     parent: fc.nat(),
@@ -45,10 +47,10 @@ export function anyTree(types: readonly AnyFile['type'][]): fc.Arbitrary<AnyTree
   return fc.array(file, { minLength: 1, maxLength: 25 });
 }
 
-export function writeTree(root: string, tree: AnyTree): void {
+export function writeFileTree(root: string, tree: RandomFileTree): void {
   mkdirSync(root);
   const directories = [root];
-  const written: (readonly [string, AnyFile])[] = [];
+  const written: (readonly [string, RandomFile])[] = [];
   let last: string | undefined;
   for (const [index, file] of tree.entries()) {
     const parent = directories[file.parent % directories.length] ?? root;
@@ -64,7 +66,7 @@ export function writeTree(root: string, tree: AnyTree): void {
     else if (file.type === 'file' || file.type === 'same file') {
       writeFileSync(path, `text ${String(index)}`);
       last = path;
-    } else libc.mknod(path, ...SPECIAL[file.type]);
+    } else libc.mknod(path, ...SPECIAL_FILES[file.type]);
     written.push([path, file]);
   }
   for (const [path, { type, mode, uid, gid, isCapable }] of written.reverse()) {
@@ -72,7 +74,7 @@ export function writeTree(root: string, tree: AnyTree): void {
     if (type === 'link') continue;
     chmodSync(path, mode);
     if (type === 'file' && isCapable) {
-      setAttribute(path, 'security.capability', Buffer.from(NET_RAW, 'hex'));
+      setXattr(path, 'security.capability', Buffer.from(NET_RAW, 'hex'));
     }
   }
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** A directory of its own for each test; gone afterwards. */
-export function scratch(): { readonly path: () => string } {
+export function useTempDirectory(): { readonly path: () => string } {
   let path = '';
   beforeEach(() => {
     path = mkdtempSync(join(tmpdir(), 'chaos-test-'));

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 /** Names the tally file for mocha's worker processes. */
 const VARIABLE = 'CHAOS_TESTS_TALLY';
 
-type Outcome = 'pass' | 'slow';
+type TallyOutcome = 'pass' | 'slow';
 
 interface TallyResult {
   readonly summary?: string;
@@ -39,22 +39,22 @@ export function openTally(): { close(): TallyResult } {
 }
 
 /** Counts a run whose test accepts both outcomes. */
-export function countRun(outcome: Outcome): void {
+export function countRun(outcome: TallyOutcome): void {
   const file = process.env[VARIABLE];
   if (file === undefined)
     throw new Error('No tally is open. Run this test with mocha or an npm script.');
   appendFileSync(file, `${outcome}\n`);
 }
 
-let tallyOfMocha: ReturnType<typeof openTally> | undefined;
+let mochaTally: ReturnType<typeof openTally> | undefined;
 
 /** Plain `mocha` loads these two fixtures through .mocharc.cjs. scripts/test.mjs opens its own tally. */
 export function mochaGlobalSetup(): void {
-  tallyOfMocha = openTally();
+  mochaTally = openTally();
 }
 
 export function mochaGlobalTeardown(): void {
-  const { summary, problem } = tallyOfMocha?.close() ?? {};
+  const { summary, problem } = mochaTally?.close() ?? {};
   if (summary !== undefined) console.error(summary);
   if (problem !== undefined) throw new Error(problem);
 }

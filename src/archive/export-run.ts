@@ -1,24 +1,24 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { ChaosError, jsonText } from '../errors.ts';
+import { ChaosError, toSafeJson } from '../errors.ts';
 import { ARCHIVED_MARKER } from '../host/archive-cache.ts';
 import { FRAMES_FILE } from '../host/frame-file.ts';
 import { holdLayers } from '../image/in-use.ts';
-import { BASE, ENGINE } from '../image/recipes.ts';
-import { fileOfTree } from '../image/store.ts';
-import type { ImageTree } from '../image/tree.ts';
-import { recipeDigest } from '../kernel/recipe.ts';
+import { BASE_IMAGE, ENGINE_IMAGE } from '../image/recipes.ts';
+import { manifestFileName } from '../image/store.ts';
+import type { ImageManifest } from '../image/tree.ts';
+import { kernelRecipeDigest } from '../kernel/recipe.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { membersAt } from '../remote/archive.ts';
-import { membersOfBuild } from '../remote/home/this-build.ts';
+import { listMembers } from '../remote/archive.ts';
+import { listBuildMembers } from '../remote/home/this-build.ts';
 import type { Caller } from '../runner/caller.ts';
 import { ENGINE_RELEASE } from '../runner/images/lab-images.ts';
-import { kernelConfigOf } from '../runner/kernel-needs.ts';
+import { chooseKernelConfig } from '../runner/kernel-needs.ts';
 import { buildId } from '../runner/provenance.ts';
-import { RECORD_FILES, REPORT_FILES } from '../runner/run-directory.ts';
+import { RECORD_FILES, RUN_REPORT_FILES } from '../runner/run-directory.ts';
 import { readExportableRun } from './exportable-run.ts';
-import { ARCHIVE_SCHEMA, PATHS, thisPlatform } from './format.ts';
-import { packArchive, type Source } from './pack.ts';
+import { ARCHIVE_SCHEMA, ARCHIVE_PATHS, currentPlatform } from './format.ts';
+import { packArchive, type ArchiveSource } from './pack.ts';
 import { PartialFile } from './partial-file.ts';
 import {
   checkEngine,
@@ -39,7 +39,7 @@ export interface ExportedRun {
 }
 
 /** Captured frames can take gigabytes, and a replay produces them again. */
-const RUN_FILES = ['run.json', 'engine.json', ...REPORT_FILES, ...RECORD_FILES].filter(
+const RUN_FILES = ['run.json', 'engine.json', ...RUN_REPORT_FILES, ...RECORD_FILES].filter(
   (name) => name !== FRAMES_FILE,
 );
 
@@ -58,16 +58,18 @@ export async function exportRun(
   const startBuildId = buildId();
   checkEngine(run);
   const kernel = findRecordedKernel(run);
-  caller.say('Verifying the kernel and images...');
+  caller.log('Verifying the kernel and images...');
   const layers = await findRecordedLayers(run, images, caller.environment, signal);
   using _held = holdLayers([...layers.directories.values()]);
 
-  caller.say(`Writing ${file}...`);
-  const about = { run: { id: run.id, digest }, build: run.build, nodeLayer: layers.node };
-  const chunks = packArchive({ schema: ARCHIVE_SCHEMA, platform: thisPlatform(), ...about }, [
-    ...RUN_FILES.flatMap((name) => [...membersAt(join(directory, name), join(PATHS.run, name))]),
-    ...membersOfBuild(PATHS.program),
-    { name: join(PATHS.program, ARCHIVED_MARKER), text: '' },
+  caller.log(`Writing ${file}...`);
+  const metadata = { run: { id: run.id, digest }, build: run.build, nodeLayer: layers.node };
+  const chunks = packArchive({ schema: ARCHIVE_SCHEMA, platform: currentPlatform(), ...metadata }, [
+    ...RUN_FILES.flatMap((name) => [
+      ...listMembers(join(directory, name), join(ARCHIVE_PATHS.run, name)),
+    ]),
+    ...listBuildMembers(ARCHIVE_PATHS.program),
+    { name: join(ARCHIVE_PATHS.program, ARCHIVED_MARKER), text: '' },
     ...kernelSources(kernel, run),
     ...layerSources(layers),
   ]);
@@ -91,28 +93,28 @@ export async function exportRun(
 }
 
 /** The archived chaos takes only kernels of its own recipe. This one is labelled with that recipe even if an older one built it. */
-function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly Source[] {
-  const recipe = recipeDigest(kernelConfigOf(run.plan.topology));
+function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly ArchiveSource[] {
+  const recipe = kernelRecipeDigest(chooseKernelConfig(run.plan.topology));
   return [
-    ...membersAt(path, join(PATHS.kernel, 'linux')),
-    { name: join(PATHS.kernel, 'info.json'), text: jsonText({ ...info, recipe }) },
+    ...listMembers(path, join(ARCHIVE_PATHS.kernel, 'linux')),
+    { name: join(ARCHIVE_PATHS.kernel, 'info.json'), text: toSafeJson({ ...info, recipe }) },
   ];
 }
 
 /** The images of nodes are described in run.json. The runner looks up the engine's two images by name. */
-function layerSources({ base, node, directories }: RecordedLayers): readonly Source[] {
-  const describe = (name: string, layer: string): Source => {
-    const tree: ImageTree = {
+function layerSources({ base, node, directories }: RecordedLayers): readonly ArchiveSource[] {
+  const describe = (name: string, layer: string): ArchiveSource => {
+    const tree: ImageManifest = {
       ...{ name, release: ENGINE_RELEASE, recipe: 'archived' },
       ...{ layers: [layer], packages: {}, config: {} },
     };
-    return { name: join(PATHS.images, fileOfTree(tree)), text: jsonText(tree) };
+    return { name: join(ARCHIVE_PATHS.images, manifestFileName(tree)), text: toSafeJson(tree) };
   };
   return [
-    describe(BASE, base),
-    describe(ENGINE, node),
+    describe(BASE_IMAGE, base),
+    describe(ENGINE_IMAGE, node),
     ...[...directories].flatMap(([digest, path]) => [
-      ...membersAt(path, join(PATHS.layers, digest)),
+      ...listMembers(path, join(ARCHIVE_PATHS.layers, digest)),
     ]),
   ];
 }
@@ -120,7 +122,7 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Sou
 /** Code outside the engine can affect a run too, for example through the kernel's command line. Only a replay shows whether it does. */
 async function verifyByReplay(file: string, caller: Caller): Promise<void> {
   const { signal } = caller.interrupts;
-  caller.say(
+  caller.log(
     'This run was made by another build of chaos with the same engine. Replaying the archive to verify it...',
   );
   using archive = await UnpackedArchive.open(file, signal);

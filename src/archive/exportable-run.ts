@@ -2,8 +2,8 @@ import { ChaosError } from '../errors.ts';
 import type { LabImages } from '../image/tree.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { readReplay } from '../runner/read/replay.ts';
-import { isWrittenTo } from '../runner/run-directory.ts';
-import { storedHostEvents, storedRunChange } from '../runner/stored-run-changes.ts';
+import { isRunDirectoryLocked } from '../runner/run-directory.ts';
+import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';
 
 export interface ExportableRun {
   readonly run: RunFile;
@@ -22,18 +22,18 @@ export async function readExportableRun(directory: string): Promise<ExportableRu
     new ChaosError('usage', `cannot export ${directory}: ${reason}`, {
       hint: 'run the scenario again and export the new run. To share only the result, send report.html',
     });
-  if (isWrittenTo(directory)) throw reject('the run is still in progress');
+  if (isRunDirectoryLocked(directory)) throw reject('the run is still in progress');
   const { images, sources } = run;
   if (images === undefined || sources === undefined) {
     throw reject('the run does not record its images and input files');
   }
-  const records = storedHostEvents(directory);
+  const records = readStoredHostEvents(directory);
   const digest = records.find((event) => event.type === 'ended')?.events;
   const wasStopped = records.some(({ type }) => ['interrupt', 'killed', 'stall'].includes(type));
   if (wasStopped || typeof digest !== 'string') {
     throw reject('the run was interrupted or killed, so it cannot be repeated');
   }
-  const change = await storedRunChange(directory, run);
+  const change = await findStoredRunChange(directory, run);
   if (change !== undefined) throw reject(change);
   return { run, images, digest };
 }

@@ -9,7 +9,7 @@ import { ARCHIVE_CACHE } from '../host/archive-cache.ts';
 export const ARCHIVE_SCHEMA = 'chaos.archive/1';
 
 /** Paths below the top-level directory. */
-export const PATHS: Readonly<
+export const ARCHIVE_PATHS: Readonly<
   Record<'run' | 'program' | 'main' | 'kernel' | 'images' | 'layers' | 'checksums', string>
 > = {
   run: 'run',
@@ -52,7 +52,7 @@ const manifestSchema: z.ZodType<ArchiveManifest> = z.object({
   bytes: z.int().nonnegative(),
 });
 
-export function thisPlatform(): string {
+export function currentPlatform(): string {
   return `${process.platform}-${process.arch}`;
 }
 
@@ -73,21 +73,21 @@ export function parseManifest(text: string, file: string): ArchiveManifest {
 }
 
 /** Describes the limit that an archive of this size exceeds, if any. */
-export function exceededLimit({
+export function describeExceededLimit({
   members,
   bytes,
 }: Pick<ArchiveManifest, 'members' | 'bytes'>): string | undefined {
   if (members > MAX_MEMBERS) return `${String(members)} files (limit ${String(MAX_MEMBERS)})`;
   if (bytes <= MAX_TOTAL_BYTES) return undefined;
-  return `${megabytes(bytes)} (limit ${megabytes(MAX_TOTAL_BYTES)})`;
+  return `${formatArchiveSize(bytes)} (limit ${formatArchiveSize(MAX_TOTAL_BYTES)})`;
 }
 
-export function megabytes(bytes: number): string {
+export function formatArchiveSize(bytes: number): string {
   return `${String(Math.ceil(bytes / 2 ** 20))} MB`;
 }
 
 /** One line of SHA256SUMS, escaped as sha256sum(1) expects. */
-export function checksumLine(sha256: string, name: string): string {
+export function formatChecksumLine(sha256: string, name: string): string {
   const escaped = name.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r');
   return `${escaped === name ? '' : '\\'}${sha256}  ${escaped}\n`;
 }
@@ -96,6 +96,6 @@ export function checksumLine(sha256: string, name: string): string {
  * The mode bits that a member may have. Files are never setuid or setgid. On a directory, setgid and the sticky bit give no
  * privileges, and a lab may bind such a directory.
  */
-export function allowedMode(type: string): number {
+export function allowedModeBits(type: string): number {
   return type === 'directory' ? 0o3777 : 0o777;
 }

@@ -4,24 +4,24 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { pack, type Headers, type Pack } from 'tar-stream';
-import { ChaosError, jsonText } from '../errors.ts';
+import { ChaosError, toSafeJson } from '../errors.ts';
 import { isWhiteout } from '../image/layer-files.ts';
-import type { Member } from '../remote/archive.ts';
+import type { ArchiveMember } from '../remote/archive.ts';
 import { ARCHIVE_ROOT, MANIFEST_MEMBER } from '../runner/archive-signature.ts';
 import {
-  allowedMode,
-  checksumLine,
-  exceededLimit,
+  allowedModeBits,
+  formatChecksumLine,
+  describeExceededLimit,
   MAX_FILE_BYTES,
-  megabytes,
-  PATHS,
+  formatArchiveSize,
+  ARCHIVE_PATHS,
   type ArchiveManifest,
 } from './format.ts';
 
 /** A file from the disk, or a generated file. Names are relative to the top-level directory. */
-export type Source = Member | { readonly name: string; readonly text: string };
+export type ArchiveSource = ArchiveMember | { readonly name: string; readonly text: string };
 
-interface Entry {
+interface TarEntry {
   readonly header: Headers;
   /** Only regular files have content. */
   readonly content?: () => Iterable<Buffer>;
@@ -37,32 +37,32 @@ const PARALLEL_BLOCKS = 4;
  * @throws ChaosError 'usage' if the sources cannot be stored in an archive
  */
 export function packArchive(
-  about: Omit<ArchiveManifest, 'members' | 'bytes'>,
-  sources: Iterable<Source>,
+  metadata: Omit<ArchiveManifest, 'members' | 'bytes'>,
+  sources: Iterable<ArchiveSource>,
 ): AsyncIterable<Buffer> {
-  const entries = [...entriesOf(sources)];
+  const entries = [...toTarEntries(sources)];
   const bytes = entries.reduce((sum, { header }) => sum + (header.size ?? 0), 0);
-  const manifest: ArchiveManifest = { ...about, members: entries.length, bytes };
-  const limit = exceededLimit(manifest);
+  const manifest: ArchiveManifest = { ...metadata, members: entries.length, bytes };
+  const limit = describeExceededLimit(manifest);
   if (limit !== undefined) {
     throw new ChaosError('usage', `the archive would be too large to replay: ${limit}`);
   }
-  return compress(tarOf([textEntry(MANIFEST_MEMBER, jsonText(manifest)), ...entries]));
+  return compress(writeTar([textEntry(MANIFEST_MEMBER, toSafeJson(manifest)), ...entries]));
 }
 
-function* entriesOf(sources: Iterable<Source>): Generator<Entry, void> {
+function* toTarEntries(sources: Iterable<ArchiveSource>): Generator<TarEntry, void> {
   const directories = new Set([ARCHIVE_ROOT]);
   const nameByInode = new Map<string, string>();
-  function* parentsOf(name: string): Generator<Entry, void> {
+  function* missingParents(name: string): Generator<TarEntry, void> {
     const parent = dirname(name);
     if (directories.has(parent)) return;
-    yield* parentsOf(parent);
+    yield* missingParents(parent);
     directories.add(parent);
     yield { header: { name: parent, type: 'directory', mode: 0o755 } };
   }
   for (const source of sources) {
     const name = `${ARCHIVE_ROOT}/${source.name}`;
-    yield* parentsOf(name);
+    yield* missingParents(name);
     if ('text' in source) {
       yield textEntry(name, source.text);
       continue;
@@ -72,7 +72,7 @@ function* entriesOf(sources: Iterable<Source>): Generator<Entry, void> {
   }
 }
 
-function textEntry(name: string, text: string): Entry {
+function textEntry(name: string, text: string): TarEntry {
   const bytes = Buffer.from(text);
   return {
     header: { name, type: 'file', mode: 0o644, size: bytes.length },
@@ -80,7 +80,10 @@ function textEntry(name: string, text: string): Entry {
   };
 }
 
-function diskEntry({ path, name, status }: Member, nameByInode: Map<string, string>): Entry {
+function diskEntry(
+  { path, name, status }: ArchiveMember,
+  nameByInode: Map<string, string>,
+): TarEntry {
   const { size, mtime } = status;
   const header = { name, mode: status.mode & 0o7777, mtime };
   if (status.isSymbolicLink()) {
@@ -88,32 +91,33 @@ function diskEntry({ path, name, status }: Member, nameByInode: Map<string, stri
   }
   if (isWhiteout(status)) return { header: { ...header, type: 'character-device' } };
   const type = status.isDirectory() ? 'directory' : 'file';
-  if ((header.mode & ~allowedMode(type)) !== 0) throw unsupported(path, 'is setuid or setgid');
+  if ((header.mode & ~allowedModeBits(type)) !== 0) throw unsupported(path, 'is setuid or setgid');
   if (type === 'directory') return { header: { ...header, type } };
   if (!status.isFile()) throw unsupported(path, 'is a device');
-  if (size > MAX_FILE_BYTES) throw unsupported(path, `exceeds ${megabytes(MAX_FILE_BYTES)}`);
+  if (size > MAX_FILE_BYTES)
+    throw unsupported(path, `exceeds ${formatArchiveSize(MAX_FILE_BYTES)}`);
   if (status.nlink > 1) {
     const inode = `${String(status.dev)}:${String(status.ino)}`;
     const linkname = nameByInode.get(inode);
     if (linkname !== undefined) return { header: { ...header, type: 'link', linkname } };
     nameByInode.set(inode, name);
   }
-  return { header: { ...header, type, size }, content: () => chunksOf(path, size) };
+  return { header: { ...header, type, size }, content: () => readChunks(path, size) };
 }
 
 function unsupported(path: string, reason: string): ChaosError {
   return new ChaosError('usage', `cannot put ${path} into an archive: it ${reason}`);
 }
 
-function* chunksOf(path: string, size: number): Generator<Buffer, void> {
+function* readChunks(path: string, size: number): Generator<Buffer, void> {
   const file = openSync(path, 'r');
   try {
-    for (let left = size; left > 0;) {
-      const chunk = Buffer.allocUnsafe(Math.min(left, READ_BYTES));
+    for (let remaining = size; remaining > 0;) {
+      const chunk = Buffer.allocUnsafe(Math.min(remaining, READ_BYTES));
       const length = readSync(file, chunk);
       if (length === 0)
         throw new ChaosError('cannot-run-here', `${path} changed during the export`);
-      left -= length;
+      remaining -= length;
       yield chunk.subarray(0, length);
     }
   } finally {
@@ -122,15 +126,15 @@ function* chunksOf(path: string, size: number): Generator<Buffer, void> {
 }
 
 /** The checksums come last because they are computed on the way. */
-async function* tarOf(entries: readonly Entry[]): AsyncGenerator<Buffer, void> {
+async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, void> {
   const tar = pack();
   let checksums = '';
   for (const entry of entries) {
     const sha256 = yield* addEntry(tar, entry);
     if (sha256 === undefined) continue;
-    checksums += checksumLine(sha256, entry.header.name.slice(ARCHIVE_ROOT.length + 1));
+    checksums += formatChecksumLine(sha256, entry.header.name.slice(ARCHIVE_ROOT.length + 1));
   }
-  yield* addEntry(tar, textEntry(`${ARCHIVE_ROOT}/${PATHS.checksums}`, checksums));
+  yield* addEntry(tar, textEntry(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.checksums}`, checksums));
   tar.finalize();
   yield* drain(tar);
 }
@@ -138,7 +142,7 @@ async function* tarOf(entries: readonly Entry[]): AsyncGenerator<Buffer, void> {
 /** Returns the SHA-256 of a regular file. */
 async function* addEntry(
   tar: Pack,
-  { header, content }: Entry,
+  { header, content }: TarEntry,
 ): AsyncGenerator<Buffer, string | undefined> {
   if (content === undefined) {
     tar.entry(header);

@@ -12,11 +12,11 @@ import {
 import { dirname } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { exists } from '../host/absent.ts';
-import { fileError } from '../host/file-error.ts';
+import { toFileError } from '../host/file-error.ts';
 import { tryLock } from '../host/file-lock.ts';
-import { openOwnFile } from '../host/ownership.ts';
-import { archiveEncoding } from '../runner/archive-signature.ts';
-import { FOR_OWNER } from '../runner/run-directory.ts';
+import { openOwnedFile } from '../host/ownership.ts';
+import { detectArchiveEncoding } from '../runner/archive-signature.ts';
+import { OWNER_ONLY_MODE } from '../runner/run-directory.ts';
 
 /**
  * An archive that gets its name only when it is complete. Until then it is FILE.partial, which disposal removes. After `kill -9`
@@ -36,7 +36,10 @@ export class PartialFile implements Disposable {
       });
     }
     const existing = lstatSync(target, { throwIfNoEntry: false });
-    if (existing !== undefined && (!existing.isFile() || archiveEncoding(target) === undefined)) {
+    if (
+      existing !== undefined &&
+      (!existing.isFile() || detectArchiveEncoding(target) === undefined)
+    ) {
       const problem = existing.isDirectory()
         ? 'is a directory'
         : 'exists and is not an exported run';
@@ -46,21 +49,23 @@ export class PartialFile implements Disposable {
     }
     this.#target = target;
     this.path = `${target}.partial`;
-    this.#fd = this.#named(() => openOwnFile(this.path, constants.O_WRONLY | constants.O_CREAT));
+    this.#fd = this.#withFileErrors(() =>
+      openOwnedFile(this.path, constants.O_WRONLY | constants.O_CREAT),
+    );
     if (tryLock(this.#fd) === 'taken') {
       closeSync(this.#fd);
       throw new ChaosError('usage', `another export is writing ${target}`);
     }
-    fchmodSync(this.#fd, FOR_OWNER.file);
+    fchmodSync(this.#fd, OWNER_ONLY_MODE.file);
     ftruncateSync(this.#fd);
   }
 
   write(bytes: Buffer): void {
-    this.#named(() => writeFileSync(this.#fd, bytes));
+    this.#withFileErrors(() => writeFileSync(this.#fd, bytes));
   }
 
   commit(): void {
-    this.#named(() => fsyncSync(this.#fd));
+    this.#withFileErrors(() => fsyncSync(this.#fd));
     renameSync(this.path, this.#target);
     this.#isCommitted = true;
   }
@@ -70,12 +75,12 @@ export class PartialFile implements Disposable {
     closeSync(this.#fd);
   }
 
-  #named<T>(action: () => T): T {
+  #withFileErrors<T>(action: () => T): T {
     try {
       return action();
     } catch (error) {
       const named = error instanceof Error ? Object.assign(error, { path: this.#target }) : error;
-      throw fileError(named, { does: 'write' }) ?? error;
+      throw toFileError(named, { operation: 'write' }) ?? error;
     }
   }
 }

@@ -24,18 +24,18 @@ export async function readTar(
   const tar = extract();
   let position = 0;
   let maxPosition = MAX_HEADER_BYTES;
-  let isOver = false;
+  let isDone = false;
   /** Settles the operation that is being awaited. */
   let settle: (error?: Error | null) => void = () => undefined;
   let failure: Error | undefined;
   const fail = (error: unknown): void => {
     failure ??= error as Error;
-    isOver = true;
+    isDone = true;
     settle(failure);
   };
   const guarded = (action: () => void): void => {
     try {
-      if (!isOver) action();
+      if (!isDone) action();
     } catch (error) {
       fail(error);
     }
@@ -64,7 +64,7 @@ export async function readTar(
     });
   });
   try {
-    for await (const chunk of chunksOf(file, encoding)) {
+    for await (const chunk of readChunks(file, encoding)) {
       signal.throwIfAborted();
       position += chunk.length;
       if (position > maxPosition) throw new Error('it contains data outside its members');
@@ -72,11 +72,11 @@ export async function readTar(
     }
     await awaitStep(() => tar.end(settle));
   } finally {
-    isOver = true;
+    isDone = true;
   }
 }
 
-function chunksOf(file: string, encoding: 'gzip' | 'tar'): AsyncIterable<Buffer> {
+function readChunks(file: string, encoding: 'gzip' | 'tar'): AsyncIterable<Buffer> {
   const bytes = createReadStream(file, { highWaterMark: CHUNK_BYTES });
   if (encoding === 'tar') return bytes;
   // The reader of the last stream gets the error of either.

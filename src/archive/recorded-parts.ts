@@ -2,25 +2,25 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ChaosError } from '../errors.ts';
-import { exists, ifThere } from '../host/absent.ts';
-import { cacheOf, ownCache, SHARED_CACHE } from '../host/cache-directory.ts';
-import { namesIn } from '../host/names-in.ts';
+import { exists, readOrDefault } from '../host/absent.ts';
+import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../host/cache-directory.ts';
+import { listDirectory } from '../host/names-in.ts';
 import { layerDigest } from '../image/layer-digest.ts';
 import { ATTRIBUTES_FILE } from '../image/layer-files.ts';
-import { nameOf } from '../image/store.ts';
+import { formatImageName } from '../image/store.ts';
 import type { LabImages } from '../image/tree.ts';
-import { cached, type KernelInfo } from '../kernel/find-kernel.ts';
+import { listCachedKernels, type KernelInfo } from '../kernel/find-kernel.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { layerOrder } from '../runner/images/lab-images.ts';
-import { engineDigest, layersDigest } from '../runner/provenance.ts';
-import { addFile } from '../runner/run-sources.ts';
+import { engineDigest, createLayersHasher } from '../runner/provenance.ts';
+import { addFileToHash } from '../runner/run-sources.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const EXPORT_A_REPLAY =
+const EXPORT_REPLAY_HINT =
   'Or run "chaos replay" on it, check that the new run still shows what you need, and export the new run';
 
-const IMAGES_HINT = `export the run on the machine and as the user that made it. ${EXPORT_A_REPLAY}`;
+const IMAGES_HINT = `export the run on the machine and as the user that made it. ${EXPORT_REPLAY_HINT}`;
 
 /** @throws ChaosError 'cannot-run-here' unless this installation has the engine that made the run */
 export function checkEngine({ build }: RunFile): void {
@@ -30,7 +30,7 @@ export function checkEngine({ build }: RunFile): void {
     'cannot-run-here',
     `cannot export the run: chaos was upgraded or rebuilt after the run. The run used engine ${build.engine} of chaos ${build.chaos}, and this installation has engine ${installed}`,
     {
-      hint: `install or check out the version of chaos that made the run, and export with it. ${EXPORT_A_REPLAY}`,
+      hint: `install or check out the version of chaos that made the run, and export with it. ${EXPORT_REPLAY_HINT}`,
     },
   );
 }
@@ -45,19 +45,19 @@ export interface RecordedKernel {
  * @throws ChaosError 'cannot-run-here'
  */
 export function findRecordedKernel({ build, versions }: RunFile): RecordedKernel {
-  const candidates = cached()
+  const candidates = listCachedKernels()
     .filter(({ info }) => (info.binary ?? info.digest) === build.kernel)
     .map(({ info, directory }) => ({ info, path: join(directory, 'linux') }))
     .filter(({ path }) => exists(path));
   const intact = candidates.find(({ path }) => fileDigest(path) === build.kernel);
   if (intact !== undefined) return intact;
   const name = `kernel ${build.kernel} (Linux ${versions['kernel'] ?? '?'})`;
-  throw unavailable(name, candidates[0]?.path);
+  throw unavailableError(name, candidates[0]?.path);
 }
 
 function fileDigest(path: string): string {
   const hash = createHash('sha256');
-  addFile(hash, path);
+  addFileToHash(hash, path);
   return hash.digest('hex').slice(0, 16);
 }
 
@@ -80,7 +80,11 @@ export async function findRecordedLayers(
   environment: Environment,
   signal: AbortSignal,
 ): Promise<RecordedLayers> {
-  const caches = new Set([cacheOf(environment), ownCache(environment), SHARED_CACHE]);
+  const caches = new Set([
+    cacheDirectory(environment),
+    userCacheDirectory(environment),
+    SHARED_CACHE,
+  ]);
   const stores = [...caches].map((cache) => join(cache, 'trees', 'layers'));
   const directories = new Map<string, string>();
   const add = async (digest: string, image: string): Promise<void> => {
@@ -91,9 +95,9 @@ export async function findRecordedLayers(
     signal.throwIfAborted();
   };
   for (const tree of Object.values(images.trees)) {
-    for (const digest of tree.layers) await add(digest, nameOf(tree));
+    for (const digest of tree.layers) await add(digest, formatImageName(tree));
   }
-  const { base, node } = findEngineLayers(build.root, images, stores.flatMap(namesIn));
+  const { base, node } = findEngineLayers(build.root, images, stores.flatMap(listDirectory));
   await add(base, 'base');
   await add(node, 'engine');
   return { base, node, directories };
@@ -105,10 +109,10 @@ function findEngineLayers(
   images: LabImages,
   available: readonly string[],
 ): Pick<RecordedLayers, 'base' | 'node'> {
-  const digestOf = layersDigest();
+  const computeDigest = createLayersHasher();
   for (const base of available) {
     const layers = layerOrder([base], images);
-    const node = available.find((layer) => digestOf([...layers, layer]) === recorded);
+    const node = available.find((layer) => computeDigest([...layers, layer]) === recorded);
     if (node !== undefined) return { base, node };
   }
   throw new ChaosError(
@@ -122,10 +126,10 @@ function findIntactLayer(digest: string, image: string, stores: readonly string[
   // Without the attributes file a layer depends on file owners, which an archive does not restore.
   const candidates = stores
     .map((store) => join(store, digest))
-    .filter((path) => ifThere(false, () => exists(join(path, ATTRIBUTES_FILE))));
+    .filter((path) => readOrDefault(false, () => exists(join(path, ATTRIBUTES_FILE))));
   const intact = candidates.find((path) => isIntact(path, digest));
   if (intact !== undefined) return intact;
-  throw unavailable(`layer ${digest} of the image ${image}`, candidates[0]);
+  throw unavailableError(`layer ${digest} of the image ${image}`, candidates[0]);
 }
 
 function isIntact(layer: string, digest: string): boolean {
@@ -138,7 +142,7 @@ function isIntact(layer: string, digest: string): boolean {
   }
 }
 
-function unavailable(part: string, changedCopy: string | undefined): ChaosError {
+function unavailableError(part: string, changedCopy: string | undefined): ChaosError {
   const problem =
     changedCopy === undefined
       ? 'is not in any cache'

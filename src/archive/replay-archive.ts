@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import type { Caller } from '../runner/caller.ts';
-import { replayDifferences } from '../runner/compare-logs.ts';
-import { eventsFileOf } from '../runner/read-log-file.ts';
+import { describeReplayDifferences } from '../runner/compare-logs.ts';
+import { findEventsFile } from '../runner/read-log-file.ts';
 import type { UnpackedArchive } from './unpacked-archive.ts';
 
 export type ArchiveReplay =
@@ -24,8 +24,8 @@ export async function replayArchive(
   const argv = ['replay', archive.runDirectory, '--out', resolve(out), ...flags];
   const exitCode = await archive.runCommand(argv, 'ignore', caller);
   if (exitCode > 1) return { exitCode };
-  if (eventsFileOf(out) !== undefined) {
-    const differences = await replayDifferences(archive.runDirectory, out);
+  if (findEventsFile(out) !== undefined) {
+    const differences = await describeReplayDifferences(archive.runDirectory, out);
     // Node also exits with 1 when it crashes, and `out` may hold an earlier replay.
     if (differences.length > 0 || exitCode === 0) return { differences };
   }

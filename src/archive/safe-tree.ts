@@ -13,13 +13,13 @@ import { dirname, join } from 'node:path';
 import type { Headers } from 'tar-stream';
 import { libc } from '../host/libc.ts';
 import { ARCHIVE_ROOT } from '../runner/archive-signature.ts';
-import { allowedMode, PATHS } from './format.ts';
+import { allowedModeBits, ARCHIVE_PATHS } from './format.ts';
 
 /**
  * Creates the members of an untrusted archive in a directory that only this user can enter. A member goes only into a directory that
  * an earlier member created, and never replaces anything. So nothing is written elsewhere or through a symbolic link.
  */
-export class SafeTree implements Disposable {
+export class SafeExtractor implements Disposable {
   readonly #parent: string;
   readonly #directories = new Map<string, Headers>();
   readonly #files = new Set<string>();
@@ -41,15 +41,16 @@ export class SafeTree implements Disposable {
       !name.includes('\0') &&
       name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
       this.#directories.has(dirname(name));
-    if (!isInside) throw rejected(name, 'is not in a directory of the archive');
-    if ((mode & ~allowedMode(type ?? '')) !== 0) throw rejected(name, 'is setuid or setgid');
+    if (!isInside) throw invalidMemberError(name, 'is not in a directory of the archive');
+    if ((mode & ~allowedModeBits(type ?? '')) !== 0)
+      throw invalidMemberError(name, 'is setuid or setgid');
     try {
       this.#create(header);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if (code === 'EEXIST') throw rejected(name, 'occurs twice');
+      if (code === 'EEXIST') throw invalidMemberError(name, 'occurs twice');
       if (code === 'ENAMETOOLONG')
-        throw rejected(name.slice(0, 200), 'has a name that is too long');
+        throw invalidMemberError(name.slice(0, 200), 'has a name that is too long');
       throw error;
     }
   }
@@ -86,7 +87,7 @@ export class SafeTree implements Disposable {
       this.#files.add(name);
     } else if (type === 'link') {
       if (!this.#files.has(target))
-        throw rejected(name, 'is a hard link to a file that is not in the archive');
+        throw invalidMemberError(name, 'is a hard link to a file that is not in the archive');
       linkSync(join(this.#parent, target), path);
     } else if (type === 'symlink') {
       symlinkSync(target, path);
@@ -94,7 +95,7 @@ export class SafeTree implements Disposable {
     } else if (isLayerWhiteout(header)) {
       libc.mknod(path, constants.S_IFCHR, 0);
       this.#setAttributes(header);
-    } else throw rejected(name, 'is a device or another special file');
+    } else throw invalidMemberError(name, 'is a device or another special file');
   }
 
   /** Times matter: Python, for one, compares them with those in its bytecode cache. */
@@ -107,10 +108,10 @@ export class SafeTree implements Disposable {
 
 /** Overlayfs marks a deleted file with the character device 0:0, which cannot be opened. Any user may create it. */
 function isLayerWhiteout({ name, type, devmajor, devminor }: Headers): boolean {
-  const isInLayer = name.startsWith(`${ARCHIVE_ROOT}/${PATHS.layers}/`);
+  const isInLayer = name.startsWith(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.layers}/`);
   return isInLayer && type === 'character-device' && devmajor === 0 && devminor === 0;
 }
 
-function rejected(name: string, reason: string): Error {
+function invalidMemberError(name: string, reason: string): Error {
   return new Error(`the member ${JSON.stringify(name)} ${reason}`);
 }

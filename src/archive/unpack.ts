@@ -1,31 +1,35 @@
 import { createHash, type Hash } from 'node:crypto';
 import { statfsSync } from 'node:fs';
 import type { Headers } from 'tar-stream';
-import { ChaosError, messageOf } from '../errors.ts';
-import { fileError } from '../host/file-error.ts';
-import { ARCHIVE_ROOT, archiveEncoding, MANIFEST_MEMBER } from '../runner/archive-signature.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
+import { toFileError } from '../host/file-error.ts';
 import {
-  checksumLine,
-  exceededLimit,
+  ARCHIVE_ROOT,
+  detectArchiveEncoding,
+  MANIFEST_MEMBER,
+} from '../runner/archive-signature.ts';
+import {
+  formatChecksumLine,
+  describeExceededLimit,
   MAX_MANIFEST_BYTES,
-  megabytes,
+  formatArchiveSize,
   parseManifest,
-  PATHS,
-  thisPlatform,
+  ARCHIVE_PATHS,
+  currentPlatform,
   type ArchiveManifest,
 } from './format.ts';
 import { readTar, type MemberSink } from './read-tar.ts';
-import { SafeTree } from './safe-tree.ts';
+import { SafeExtractor } from './safe-tree.ts';
 
-const OTHER_PLACE = 'set XDG_STATE_HOME to a directory on another file system';
+const OTHER_FILE_SYSTEM_HINT = 'set XDG_STATE_HOME to a directory on another file system';
 
 /** @throws ChaosError 'invalid' unless the file starts like an exported run */
 export function requireArchive(file: string): 'gzip' | 'tar' {
   let encoding;
   try {
-    encoding = archiveEncoding(file);
+    encoding = detectArchiveEncoding(file);
   } catch (error) {
-    throw fileError(error, { does: 'read', path: file }) ?? error;
+    throw toFileError(error, { operation: 'read', path: file }) ?? error;
   }
   if (encoding !== undefined) return encoding;
   throw new ChaosError('invalid', `${file} is neither a run directory nor an exported run`, {
@@ -44,40 +48,40 @@ export async function unpackArchive(
   signal: AbortSignal,
 ): Promise<ArchiveManifest> {
   const encoding = requireArchive(file);
-  using tree = new SafeTree(parent);
-  const verifier = new Verifier(file, parent);
+  using extractor = new SafeExtractor(parent);
+  const verifier = new ArchiveVerifier(file, parent);
   try {
     await readTar(file, encoding, signal, (header) => {
       const check = verifier.add(header);
-      tree.add(header);
+      extractor.add(header);
       return {
         write: (chunk) => {
           check.write(chunk);
-          tree.write(chunk);
+          extractor.write(chunk);
         },
         end: () => {
-          tree.endFile();
+          extractor.endFile();
           check.end();
         },
       };
     });
     const manifest = verifier.finish();
-    tree.finish();
+    extractor.finish();
     return manifest;
   } catch (cause) {
-    throw explain(cause, file, parent);
+    throw toUnpackError(cause, file, parent);
   }
 }
 
-function explain(cause: unknown, file: string, parent: string): ChaosError {
+function toUnpackError(cause: unknown, file: string, parent: string): ChaosError {
   if (cause instanceof ChaosError) return cause;
   const { syscall, code } = cause as NodeJS.ErrnoException;
-  const place = syscall === 'read' ? file : parent;
+  const path = syscall === 'read' ? file : parent;
   const systemError =
-    code === 'ENOENT' ? undefined : fileError(cause, { does: 'write', path: place });
+    code === 'ENOENT' ? undefined : toFileError(cause, { operation: 'write', path });
   if (systemError !== undefined) return systemError;
-  const isCut = /unexpected end of (?:file|data)/i.test(messageOf(cause));
-  const problem = isCut ? 'is truncated' : `is damaged: ${messageOf(cause)}`;
+  const isTruncated = /unexpected end of (?:file|data)/i.test(errorMessage(cause));
+  const problem = isTruncated ? 'is truncated' : `is damaged: ${errorMessage(cause)}`;
   return new ChaosError('invalid', `the archive ${file} ${problem}`, {
     hint: 'copy it again, or export the run again',
     cause,
@@ -85,7 +89,7 @@ function explain(cause: unknown, file: string, parent: string): ChaosError {
 }
 
 /** Checks the sequence of members: the manifest, as many members and bytes as it announces, and matching checksums. */
-class Verifier {
+class ArchiveVerifier {
   readonly #file: string;
   readonly #parent: string;
   #manifest: ArchiveManifest | undefined;
@@ -105,13 +109,13 @@ class Verifier {
     const { name, size = 0 } = header;
     if (this.#isComplete) throw new Error('it has members after its checksums');
     if (this.#manifest === undefined) return this.#addManifest(header);
-    if (name === `${ARCHIVE_ROOT}/${PATHS.checksums}`) return this.#addChecksums(size);
+    if (name === `${ARCHIVE_ROOT}/${ARCHIVE_PATHS.checksums}`) return this.#addChecksums(size);
     this.#members += 1;
     this.#bytes += size;
     if (this.#members > this.#manifest.members || this.#bytes > this.#manifest.bytes) {
       throw new Error('it is larger than its manifest says');
     }
-    return hashing((hash) => this.#expect(header, hash));
+    return createHashingSink((hash) => this.#expect(header, hash));
   }
 
   finish(): ArchiveManifest {
@@ -138,9 +142,9 @@ class Verifier {
   }
 
   #addChecksums(size: number): MemberSink {
-    const mismatch = new Error(`its files do not match ${PATHS.checksums}`);
+    const mismatch = new Error(`its files do not match ${ARCHIVE_PATHS.checksums}`);
     if (size !== this.#expectedBytes) throw mismatch;
-    return hashing((hash) => {
+    return createHashingSink((hash) => {
       if (!hash.digest().equals(this.#expected.digest())) throw mismatch;
       this.#isComplete = true;
     });
@@ -148,33 +152,33 @@ class Verifier {
 
   #expect({ name, type }: Headers, hash: Hash): void {
     if (type !== 'file') return;
-    const line = checksumLine(hash.digest('hex'), name.slice(ARCHIVE_ROOT.length + 1));
+    const line = formatChecksumLine(hash.digest('hex'), name.slice(ARCHIVE_ROOT.length + 1));
     this.#expected.update(line);
     this.#expectedBytes += Buffer.byteLength(line);
   }
 }
 
-function hashing(onEnd: (hash: Hash) => void): MemberSink {
+function createHashingSink(onEnd: (hash: Hash) => void): MemberSink {
   const hash = createHash('sha256');
   return { write: (chunk) => hash.update(chunk), end: () => onEnd(hash) };
 }
 
 function checkFits(manifest: ArchiveManifest, file: string, parent: string): void {
-  const limit = exceededLimit(manifest);
+  const limit = describeExceededLimit(manifest);
   if (limit !== undefined) {
     throw new ChaosError('invalid', `the archive ${file} is too large to unpack: ${limit}`);
   }
-  if (manifest.platform !== thisPlatform()) {
+  if (manifest.platform !== currentPlatform()) {
     throw new ChaosError(
       'cannot-run-here',
-      `the archive ${file} is for ${manifest.platform}, but this machine is ${thisPlatform()}`,
+      `the archive ${file} is for ${manifest.platform}, but this machine is ${currentPlatform()}`,
     );
   }
   const { bavail, bsize } = statfsSync(parent);
   if (bavail * bsize >= manifest.bytes) return;
   throw new ChaosError(
     'cannot-run-here',
-    `cannot unpack ${file}: it needs ${megabytes(manifest.bytes)}, but ${parent} has ${megabytes(bavail * bsize)} free`,
-    { hint: OTHER_PLACE },
+    `cannot unpack ${file}: it needs ${formatArchiveSize(manifest.bytes)}, but ${parent} has ${formatArchiveSize(bavail * bsize)} free`,
+    { hint: OTHER_FILE_SYSTEM_HINT },
   );
 }

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { accessSync, constants } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { dieWithUs } from '../host/die-with-us.ts';
-import { Scratch, sweepScratch } from '../remote/scratch.ts';
+import { dieWithParent } from '../host/die-with-us.ts';
+import { ScratchDirectory, sweepScratch } from '../remote/scratch.ts';
 import { ARCHIVE_ROOT, isFile } from '../runner/archive-signature.ts';
 import type { Caller } from '../runner/caller.ts';
-import { PATHS, type ArchiveManifest } from './format.ts';
+import { ARCHIVE_PATHS, type ArchiveManifest } from './format.ts';
 import { unpackArchive } from './unpack.ts';
 
 /** Variables that configure the installed Node or chaos. They could select a kernel or a module that the archive does not have. */
@@ -15,14 +15,14 @@ const INSTALLATION_SETTINGS = /^(?:NODE_OPTIONS$|NODE_PATH$|CHAOS_(?!DEBUG$))/;
 
 /** An exported run in a private temporary directory, which is removed on disposal. No other command looks there. */
 export class UnpackedArchive implements Disposable {
-  readonly #scratch: Scratch;
+  readonly #scratch: ScratchDirectory;
   readonly #root: string;
   readonly #manifest: ArchiveManifest;
 
   /** Unpacks and verifies an archive. It runs none of the archive's code. */
   static async open(file: string, signal: AbortSignal): Promise<UnpackedArchive> {
     sweepScratch('archives');
-    const scratch = new Scratch('archives');
+    const scratch = new ScratchDirectory('archives');
     try {
       const manifest = await unpackArchive(file, scratch.path(), signal);
       const archive = new UnpackedArchive(scratch, manifest);
@@ -34,14 +34,14 @@ export class UnpackedArchive implements Disposable {
     }
   }
 
-  private constructor(scratch: Scratch, manifest: ArchiveManifest) {
+  private constructor(scratch: ScratchDirectory, manifest: ArchiveManifest) {
     this.#scratch = scratch;
     this.#root = join(scratch.path(), ARCHIVE_ROOT);
     this.#manifest = manifest;
   }
 
   get runDirectory(): string {
-    return join(this.#root, PATHS.run);
+    return join(this.#root, ARCHIVE_PATHS.run);
   }
 
   /** A path that does not exist yet and is removed with the archive. */
@@ -63,7 +63,11 @@ export class UnpackedArchive implements Disposable {
     const env = Object.fromEntries(
       Object.entries(environment).filter(([name]) => !INSTALLATION_SETTINGS.test(name)),
     );
-    const [program, ...args] = dieWithUs([this.#node(), join(this.#root, PATHS.main), ...argv]);
+    const [program, ...args] = dieWithParent([
+      this.#node(),
+      join(this.#root, ARCHIVE_PATHS.main),
+      ...argv,
+    ]);
     // In a session of its own it gets each Ctrl-C once, from us.
     const child = spawn(program, args, {
       cwd: this.#root,
@@ -85,7 +89,7 @@ export class UnpackedArchive implements Disposable {
   }
 
   get #archivedNode(): string {
-    return join(this.#root, PATHS.layers, this.#manifest.nodeLayer, 'bin', 'node');
+    return join(this.#root, ARCHIVE_PATHS.layers, this.#manifest.nodeLayer, 'bin', 'node');
   }
 
   /** The archived Node needs glibc and libstdc++ in their usual places. Which Node runs the command does not affect the digest. */
@@ -95,7 +99,9 @@ export class UnpackedArchive implements Disposable {
   }
 
   #checkRunnable(file: string): void {
-    const needed = [PATHS.main, `${PATHS.run}/run.json`].map((name) => join(this.#root, name));
+    const needed = [ARCHIVE_PATHS.main, `${ARCHIVE_PATHS.run}/run.json`].map((name) =>
+      join(this.#root, name),
+    );
     const missing = [...needed, this.#archivedNode].find((path) => !isFile(path));
     if (missing !== undefined) {
       const name = missing.slice(this.#root.length + 1);

@@ -1,56 +1,56 @@
-import { firstWhere } from '../first-where.ts';
-import type { Acting } from './wire-faults.ts';
+import { partitionPoint } from '../first-where.ts';
+import type { ActiveWireFaults } from './wire-faults.ts';
 
 /** A frame that has entered a wire. */
-export interface Entered {
+export interface EnteredFrame {
   /** among all frames */
   readonly index: number;
   readonly tNs: number;
   readonly key: number;
-  readonly acting: Acting;
+  readonly acting: ActiveWireFaults;
 }
 
 /** One that may leave as another: it is known by what of it is the same. */
-interface Exposed extends Entered {
+interface CorruptibleFrame extends EnteredFrame {
   readonly bytes: Uint8Array;
 }
 
 /** Twice the frames that a link's queue holds unless a lab says otherwise. */
-const MOST_COMPARED = 2000;
+const MAX_COMPARED = 2000;
 
 /** Frames that have entered one direction of a wire and not left it: they are on their way, or lost. */
-export class InFlight {
+export class InFlightFrames {
   /** by content, the oldest first */
-  readonly #alike = new Map<number, Entered[]>();
-  #exposed: Exposed[] = [];
+  readonly #byKey = new Map<number, EnteredFrame[]>();
+  #corruptible: CorruptibleFrame[] = [];
 
-  add(entered: Entered, bytes: Uint8Array): void {
-    const alike = this.#alike.get(entered.key);
-    if (alike === undefined) this.#alike.set(entered.key, [entered]);
-    else alike.push(entered);
+  add(entered: EnteredFrame, bytes: Uint8Array): void {
+    const identical = this.#byKey.get(entered.key);
+    if (identical === undefined) this.#byKey.set(entered.key, [entered]);
+    else identical.push(entered);
     if (entered.acting.corrupting.length > 0)
-      this.#exposed.push({ ...entered, bytes: Uint8Array.from(bytes) });
+      this.#corruptible.push({ ...entered, bytes: Uint8Array.from(bytes) });
   }
 
   has(key: number): boolean {
-    return this.#alike.has(key);
+    return this.#byKey.has(key);
   }
 
   /** Of those with this content the one that entered nearest to a moment. */
-  nearest(key: number, tNs: number): Entered | undefined {
-    const alike = this.#alike.get(key) ?? [];
-    const at = firstWhere(alike, (entered) => entered.tNs > tNs);
-    const [before, after] = [alike[at - 1], alike[at]];
+  nearest(key: number, tNs: number): EnteredFrame | undefined {
+    const identical = this.#byKey.get(key) ?? [];
+    const at = partitionPoint(identical, (entered) => entered.tNs > tNs);
+    const [before, after] = [identical[at - 1], identical[at]];
     if (before === undefined || after === undefined) return before ?? after;
     return after.tNs - tNs <= tNs - before.tNs ? after : before;
   }
 
   /** The one that these bytes were before netem corrupted them; of several the one that entered nearest to a moment. */
-  original(bytes: Uint8Array, tNs: number): Entered | undefined {
-    const at = firstWhere(this.#exposed, (entered) => entered.tNs > tNs);
-    return this.#exposed
-      .slice(Math.max(0, at - MOST_COMPARED / 2), at + MOST_COMPARED / 2)
-      .map((entered) => ({ entered, words: corruptedWords(entered.bytes, bytes) }))
+  findCorruptedOriginal(bytes: Uint8Array, tNs: number): EnteredFrame | undefined {
+    const at = partitionPoint(this.#corruptible, (entered) => entered.tNs > tNs);
+    return this.#corruptible
+      .slice(Math.max(0, at - MAX_COMPARED / 2), at + MAX_COMPARED / 2)
+      .map((entered) => ({ entered, words: countCorruptedWords(entered.bytes, bytes) }))
       .filter(({ words }) => words !== Infinity)
       .sort(
         (a, b) =>
@@ -58,24 +58,24 @@ export class InFlight {
       )[0]?.entered;
   }
 
-  remove({ key, index }: Entered): void {
-    const alike = this.#alike.get(key) ?? [];
-    for (const frames of [alike, this.#exposed]) {
-      const at = firstWhere(frames, (entered) => entered.index >= index);
+  remove({ key, index }: EnteredFrame): void {
+    const identical = this.#byKey.get(key) ?? [];
+    for (const frames of [identical, this.#corruptible]) {
+      const at = partitionPoint(frames, (entered) => entered.index >= index);
       if (frames[at]?.index === index) frames.splice(at, 1);
     }
-    if (alike.length === 0) this.#alike.delete(key);
+    if (identical.length === 0) this.#byKey.delete(key);
   }
 
   /** Removes all that entered before a moment, and gives them. */
-  *takeBefore(tNs: number): Generator<Entered> {
-    this.#exposed = this.#exposed.filter((entered) => entered.tNs >= tNs);
-    for (const [key, alike] of this.#alike) {
-      yield* alike.splice(
+  *takeBefore(tNs: number): Generator<EnteredFrame> {
+    this.#corruptible = this.#corruptible.filter((entered) => entered.tNs >= tNs);
+    for (const [key, identical] of this.#byKey) {
+      yield* identical.splice(
         0,
-        firstWhere(alike, (entered) => entered.tNs >= tNs),
+        partitionPoint(identical, (entered) => entered.tNs >= tNs),
       );
-      if (alike.length === 0) this.#alike.delete(key);
+      if (identical.length === 0) this.#byKey.delete(key);
     }
   }
 }
@@ -84,7 +84,7 @@ export class InFlight {
  * In how many words of 16 bits two frames differ; Infinity where that is not netem's doing. It flips one bit, after it has
  * filled in the checksum that the sender left to the device.
  */
-function corruptedWords(sent: Uint8Array, received: Uint8Array): number {
+function countCorruptedWords(sent: Uint8Array, received: Uint8Array): number {
   if (sent.length !== received.length) return Infinity;
   const differences: number[] = [];
   const byteAt = (at: number): number => (sent[at] ?? 0) ^ (received[at] ?? 0);
@@ -97,7 +97,7 @@ function corruptedWords(sent: Uint8Array, received: Uint8Array): number {
 }
 
 /** By content. FNV-1a, two of them: 52 bits */
-export function keyOf(bytes: Uint8Array): number {
+export function hashFrame(bytes: Uint8Array): number {
   let a = 0x811c9dc5;
   let b = 0x1234567;
   for (const byte of bytes) {

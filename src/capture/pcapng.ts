@@ -12,59 +12,61 @@ const NANOSECONDS = 9;
 /** Stamps cannot be negative, and set-up is before ready. */
 const OFFSET_S = 1_000_000;
 
-type Option = readonly [code: number, value: Uint8Array];
+type BlockOption = readonly [code: number, value: Uint8Array];
 
-function text(value: string): Uint8Array {
+function utf8(value: string): Uint8Array {
   return Buffer.from(value, 'utf8');
 }
 
-function padded(bytes: number): number {
+function paddedLength(bytes: number): number {
   return (bytes + 3) & ~3;
 }
 
-function block(type: number, body: readonly Uint8Array[], options: readonly Option[]): Buffer {
-  const ended = options.length === 0 ? [] : [...options, [OPTION.END, Buffer.alloc(0)] as const];
-  const bodyBytes = body.reduce((sum, { length }) => sum + padded(length), 0);
-  const optionBytes = ended.reduce((sum, [, { length }]) => sum + 4 + padded(length), 0);
-  const whole = Buffer.alloc(12 + bodyBytes + optionBytes);
-  whole.writeUInt32LE(type, 0);
-  whole.writeUInt32LE(whole.length, 4);
+function encodeBlock(
+  type: number,
+  body: readonly Uint8Array[],
+  options: readonly BlockOption[],
+): Buffer {
+  const terminated =
+    options.length === 0 ? [] : [...options, [OPTION.END, Buffer.alloc(0)] as const];
+  const bodyBytes = body.reduce((sum, { length }) => sum + paddedLength(length), 0);
+  const optionBytes = terminated.reduce((sum, [, { length }]) => sum + 4 + paddedLength(length), 0);
+  const buffer = Buffer.alloc(12 + bodyBytes + optionBytes);
+  buffer.writeUInt32LE(type, 0);
+  buffer.writeUInt32LE(buffer.length, 4);
   let at = 8;
   for (const part of body) {
-    whole.set(part, at);
-    at += padded(part.length);
+    buffer.set(part, at);
+    at += paddedLength(part.length);
   }
-  for (const [code, value] of ended) {
-    whole.writeUInt16LE(code, at);
-    whole.writeUInt16LE(value.length, at + 2);
-    whole.set(value, at + 4);
-    at += 4 + padded(value.length);
+  for (const [code, value] of terminated) {
+    buffer.writeUInt16LE(code, at);
+    buffer.writeUInt16LE(value.length, at + 2);
+    buffer.set(value, at + 4);
+    at += 4 + paddedLength(value.length);
   }
-  whole.writeUInt32LE(whole.length, at);
-  return whole;
+  buffer.writeUInt32LE(buffer.length, at);
+  return buffer;
 }
 
-export function sectionBlock(about: {
-  readonly program: string;
-  readonly comment: string;
-}): Buffer {
+export function sectionBlock(info: { readonly program: string; readonly comment: string }): Buffer {
   const body = Buffer.alloc(16);
   body.writeUInt32LE(0x1a2b3c4d, 0);
   body.writeUInt16LE(1, 4);
   // how long the section is: not known
   body.fill(0xff, 8);
-  return block(
+  return encodeBlock(
     BLOCK.SECTION,
     [body],
     [
-      [OPTION.COMMENT, text(about.comment)],
-      [OPTION.PROGRAM, text(about.program)],
+      [OPTION.COMMENT, utf8(info.comment)],
+      [OPTION.PROGRAM, utf8(info.program)],
     ],
   );
 }
 
 /** They are numbered in the order in which they are written, from 0. */
-export function interfaceBlock(about: {
+export function interfaceBlock(info: {
   readonly name: string;
   readonly description: string;
 }): Buffer {
@@ -72,12 +74,12 @@ export function interfaceBlock(about: {
   body.writeUInt16LE(ETHERNET, 0);
   const offset = Buffer.alloc(8);
   offset.writeBigInt64LE(BigInt(-OFFSET_S));
-  return block(
+  return encodeBlock(
     BLOCK.INTERFACE,
     [body],
     [
-      [OPTION.NAME, text(about.name)],
-      [OPTION.DESCRIPTION, text(about.description)],
+      [OPTION.NAME, utf8(info.name)],
+      [OPTION.DESCRIPTION, utf8(info.description)],
       [INTERFACE_OPTION.TIME_RESOLUTION, Buffer.from([NANOSECONDS])],
       [INTERFACE_OPTION.TIME_OFFSET, offset],
     ],
@@ -86,17 +88,17 @@ export function interfaceBlock(about: {
 
 export function namesBlock(names: ReadonlyMap<string, string>): Buffer {
   const records = [...names].map(([address, name]) => {
-    const value = Buffer.concat([Buffer.from(address.split('.').map(Number)), text(`${name}\0`)]);
-    const record = Buffer.alloc(4 + padded(value.length));
+    const value = Buffer.concat([Buffer.from(address.split('.').map(Number)), utf8(`${name}\0`)]);
+    const record = Buffer.alloc(4 + paddedLength(value.length));
     record.writeUInt16LE(1, 0);
     record.writeUInt16LE(value.length, 2);
     record.set(value, 4);
     return record;
   });
-  return block(BLOCK.NAMES, [...records, Buffer.alloc(4)], []);
+  return encodeBlock(BLOCK.NAMES, [...records, Buffer.alloc(4)], []);
 }
 
-export interface FrameAbout {
+export interface PcapFrameInfo {
   readonly interface: number;
   readonly tNs: number;
   /** of the node that the interface is of */
@@ -104,17 +106,17 @@ export interface FrameAbout {
   readonly comment?: string | undefined;
 }
 
-export function frameBlock(about: FrameAbout, bytes: Uint8Array): Buffer {
+export function frameBlock(info: PcapFrameInfo, bytes: Uint8Array): Buffer {
   const head = Buffer.alloc(20);
-  const stamp = BigInt(Math.round(about.tNs)) + BigInt(OFFSET_S) * 1_000_000_000n;
-  head.writeUInt32LE(about.interface, 0);
-  head.writeUInt32LE(Number(stamp >> 32n), 4);
-  head.writeUInt32LE(Number(stamp & 0xffffffffn), 8);
+  const timestamp = BigInt(Math.round(info.tNs)) + BigInt(OFFSET_S) * 1_000_000_000n;
+  head.writeUInt32LE(info.interface, 0);
+  head.writeUInt32LE(Number(timestamp >> 32n), 4);
+  head.writeUInt32LE(Number(timestamp & 0xffffffffn), 8);
   head.writeUInt32LE(bytes.length, 12);
   head.writeUInt32LE(bytes.length, 16);
   const flags = Buffer.alloc(4);
-  flags.writeUInt32LE(about.direction === 'received' ? 1 : 2);
-  const comment: Option[] =
-    about.comment === undefined ? [] : [[OPTION.COMMENT, text(about.comment)]];
-  return block(BLOCK.FRAME, [head, bytes], [...comment, [FRAME_FLAGS, flags]]);
+  flags.writeUInt32LE(info.direction === 'received' ? 1 : 2);
+  const comment: BlockOption[] =
+    info.comment === undefined ? [] : [[OPTION.COMMENT, utf8(info.comment)]];
+  return encodeBlock(BLOCK.FRAME, [head, bytes], [...comment, [FRAME_FLAGS, flags]]);
 }

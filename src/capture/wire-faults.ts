@@ -1,9 +1,9 @@
-import { firstWhere } from '../first-where.ts';
+import { partitionPoint } from '../first-where.ts';
 import type { RunEvent } from '../record/events.ts';
 import type { Direction } from '../want/want.ts';
 
 /** Steps that acted on one direction of one wire at a moment, by what they were seen to do there. */
-export interface Acting {
+export interface ActiveWireFaults {
   readonly dropping: readonly string[];
   readonly delaying: readonly string[];
   readonly duplicating: readonly string[];
@@ -14,80 +14,88 @@ export interface Acting {
 const DROPPING: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
 const DELAYING: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
 const SENDING: readonly string[] = ['sent', 'joined'];
-const NOBODY: Acting = { dropping: [], delaying: [], duplicating: [], corrupting: [], sending: [] };
+const NO_FAULTS: ActiveWireFaults = {
+  dropping: [],
+  delaying: [],
+  duplicating: [],
+  corrupting: [],
+  sending: [],
+};
 
-interface Way {
-  readonly moments: readonly number[];
+interface DirectionTimeline {
+  readonly timesNs: readonly number[];
   /** from moments[i] on */
-  readonly acting: readonly Acting[];
+  readonly faults: readonly ActiveWireFaults[];
 }
 
 /** What the events say of faults on wires: which steps acted where and when, and by their doses how. */
-export class WireFaults {
-  readonly #ways = new Map<string, Way>();
+export class WireFaultTimeline {
+  readonly #timelines = new Map<string, DirectionTimeline>();
 
   constructor(events: readonly RunEvent[]) {
     const spans = new Map<string, [fromNs: number, toNs: number][]>();
     const quantities = new Map<string, Map<string, Set<string>>>();
     for (const event of events) {
       if (event.type === 'edge' && event.edge === 'on') {
-        const own = spans.get(event.step) ?? [];
-        spans.set(event.step, own);
-        own.push([event.from, Infinity]);
+        const stepEntries = spans.get(event.step) ?? [];
+        spans.set(event.step, stepEntries);
+        stepEntries.push([event.from, Infinity]);
       } else if (event.type === 'edge' && event.edge === 'off') {
         const last = spans.get(event.step)?.at(-1);
         if (last !== undefined) last[1] = event.to;
       } else if (event.type === 'dose' || event.type === 'in-force') {
-        const way = `${event.link} ${event.direction}`;
-        const steps = quantities.get(way) ?? new Map<string, Set<string>>();
-        quantities.set(way, steps);
-        const own = steps.get(event.step) ?? new Set();
-        steps.set(event.step, own);
-        if (event.type === 'dose') own.add(event.quantity);
+        const key = `${event.link} ${event.direction}`;
+        const steps = quantities.get(key) ?? new Map<string, Set<string>>();
+        quantities.set(key, steps);
+        const stepEntries = steps.get(event.step) ?? new Set();
+        steps.set(event.step, stepEntries);
+        if (event.type === 'dose') stepEntries.add(event.quantity);
         // netem does not count what it corrupts, so that has no dose
-        else if (/\bcorrupt \d/u.test(event.readBack)) own.add('corrupt').add('impair');
+        else if (/\bcorrupt \d/u.test(event.readBack)) stepEntries.add('corrupt').add('impair');
       }
     }
-    for (const [way, steps] of quantities) this.#ways.set(way, wayOf(steps, spans));
+    for (const [key, steps] of quantities) this.#timelines.set(key, buildTimeline(steps, spans));
   }
 
-  at(link: string, direction: Direction, tNs: number): Acting {
-    const way = this.#ways.get(`${link} ${direction}`);
-    if (way === undefined) return NOBODY;
-    return way.acting[firstWhere(way.moments, (moment) => moment > tNs) - 1] ?? NOBODY;
+  at(link: string, direction: Direction, tNs: number): ActiveWireFaults {
+    const timeline = this.#timelines.get(`${link} ${direction}`);
+    if (timeline === undefined) return NO_FAULTS;
+    return (
+      timeline.faults[partitionPoint(timeline.timesNs, (moment) => moment > tNs) - 1] ?? NO_FAULTS
+    );
   }
 }
 
-function wayOf(
+function buildTimeline(
   steps: ReadonlyMap<string, ReadonlySet<string>>,
   spans: ReadonlyMap<string, readonly (readonly [number, number])[]>,
-): Way {
-  const edges = [...steps.keys()].flatMap((step) =>
+): DirectionTimeline {
+  const boundaries = [...steps.keys()].flatMap((step) =>
     (spans.get(step) ?? []).flatMap(([fromNs, toNs]) => [
       { step, atNs: fromNs, by: 1 },
       { step, atNs: toNs, by: -1 },
     ]),
   );
-  edges.sort((a, b) => a.atNs - b.atNs);
+  boundaries.sort((a, b) => a.atNs - b.atNs);
   // edges take time: a step may be on again before it is known to be off
-  const inForce = new Map<string, number>();
-  const doing = (wanted: readonly string[]): readonly string[] =>
-    [...inForce.keys()].filter((step) => {
+  const activeCounts = new Map<string, number>();
+  const stepsWith = (selected: readonly string[]): readonly string[] =>
+    [...activeCounts.keys()].filter((step) => {
       const quantities = steps.get(step) ?? new Set();
       // a run that ended early has no doses: then each may have
-      return quantities.size === 0 || wanted.some((quantity) => quantities.has(quantity));
+      return quantities.size === 0 || selected.some((quantity) => quantities.has(quantity));
     });
-  const acting = edges.map(({ step, by }): Acting => {
-    const count = (inForce.get(step) ?? 0) + by;
-    if (count === 0) inForce.delete(step);
-    else inForce.set(step, count);
+  const faults = boundaries.map(({ step, by }): ActiveWireFaults => {
+    const count = (activeCounts.get(step) ?? 0) + by;
+    if (count === 0) activeCounts.delete(step);
+    else activeCounts.set(step, count);
     return {
-      dropping: doing(DROPPING),
-      delaying: doing(DELAYING),
-      duplicating: doing(['duplicate']),
-      corrupting: doing(['corrupt']),
-      sending: doing(SENDING),
+      dropping: stepsWith(DROPPING),
+      delaying: stepsWith(DELAYING),
+      duplicating: stepsWith(['duplicate']),
+      corrupting: stepsWith(['corrupt']),
+      sending: stepsWith(SENDING),
     };
   });
-  return { moments: edges.map(({ atNs }) => atNs), acting };
+  return { timesNs: boundaries.map(({ atNs }) => atNs), faults };
 }

@@ -1,30 +1,30 @@
 import type { PlannedBudget, PlannedCheck } from '../plan/plan.ts';
 import {
-  cannotSay,
-  leftoverNsOf,
-  unwatchedNote,
-  whyNeverKnown,
+  inconclusiveFinding,
+  getStalenessNs,
+  describeUnobservedTime,
+  explainMissingData,
   type CheckContext,
-  type Finding,
+  type CheckFinding,
 } from './check-context.ts';
-import { conditionSubject, constantText } from './condition-subject.ts';
+import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
 import type { BudgetUse, Margin } from './result.ts';
 import {
   expressionAt,
-  isInDoubt,
+  isWithinResolution,
   longestNs,
-  resolutionOf,
+  getResolutionNs,
   spansWhere,
-  stretchesOf,
+  getExpressionIntervals,
   totalNs,
   type Span,
 } from './truth.ts';
 import { resolveWindow } from './windows.ts';
-import { countText, marginInDoubtText, textOfNs } from './words.ts';
+import { formatCount, formatTooCloseNote, formatNs } from './words.ts';
 
-type Always = Extract<PlannedCheck, { form: 'always' | 'never' }>;
+type AlwaysCheck = Extract<PlannedCheck, { form: 'always' | 'never' }>;
 
-interface Judged {
+interface LimitResult {
   readonly use: BudgetUse;
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly note?: string;
@@ -34,45 +34,55 @@ interface Judged {
  * `always: EXPR` (with what may be spent of being false) and `never: EXPR`. What is not known may have been either:
  * the check passes only if it would pass at the worst, and fails only if it would fail at the best.
  */
-export function judgeAlways(check: Always, context: CheckContext): Finding {
+export function evaluateAlways(check: AlwaysCheck, context: CheckContext): CheckFinding {
   const window = resolveWindow(check.during, context.times);
-  if (!window.found) return cannotSay(window.why);
+  if (!window.found) return inconclusiveFinding(window.why);
   const span = { fromNs: window.fromNs, toNs: window.toNs };
-  const shown = { fromNs: span.fromNs, toNs: Math.min(span.toNs, context.times.endNs) };
-  const never = whyNeverKnown(check.expression, context, shown);
-  if (never !== undefined) return cannotSay(never, shown);
+  const observedWindow = { fromNs: span.fromNs, toNs: Math.min(span.toNs, context.times.endNs) };
+  const noDataReason = explainMissingData(check.expression, context, observedWindow);
+  if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, observedWindow);
 
-  const bad = check.form === 'never';
+  const violatingValue = check.form === 'never';
   const { endNs } = context.times;
-  const resolutionNs = resolutionOf(check.expression, context.histories);
+  const resolutionNs = getResolutionNs(check.expression, context.histories);
   const before = expressionAt(check.expression, context.histories, span.fromNs - 1);
-  const stretches = stretchesOf(check.expression, context.histories, { ...span, endNs }).map(
-    (stretch) => {
-      // what the last look before the window said, until the first one in it, is not known
-      const isLeftover =
-        stretch.fromNs === span.fromNs &&
-        stretch.value === before &&
-        stretch.value === bad &&
-        stretch.toNs - stretch.fromNs < resolutionNs;
-      return isLeftover ? { ...stretch, value: null } : stretch;
-    },
-  );
-  const violations = spansWhere(stretches, (value) => value === bad);
+  const intervals = getExpressionIntervals(check.expression, context.histories, {
+    ...span,
+    endNs,
+  }).map((interval) => {
+    // what the last look before the window said, until the first one in it, is not known
+    const isStale =
+      interval.fromNs === span.fromNs &&
+      interval.value === before &&
+      interval.value === violatingValue &&
+      interval.toNs - interval.fromNs < resolutionNs;
+    return isStale ? { ...interval, value: null } : interval;
+  });
+  const violations = spansWhere(intervals, (value) => value === violatingValue);
   const lengthNs = span.toNs - span.fromNs;
-  const leftoverNs = leftoverNsOf(check.expression, context);
-  if (violations.length === 0 && lengthNs < leftoverNs) {
-    const why = `the window (${textOfNs(lengthNs)}) is shorter than the signal's resolution (${textOfNs(leftoverNs)}), so it may contain no sample`;
-    return cannotSay(why, shown);
+  const stalenessNs = getStalenessNs(check.expression, context);
+  if (violations.length === 0 && lengthNs < stalenessNs) {
+    const reason = `the window (${formatNs(lengthNs)}) is shorter than the signal's resolution (${formatNs(stalenessNs)}), so it may contain no sample`;
+    return inconclusiveFinding(reason, observedWindow);
   }
-  const atWorst = spansWhere(stretches, (value) => value === bad || value === null);
-  const unknown = spansWhere(stretches, (value) => value === null);
+  const worstCase = spansWhere(intervals, (value) => value === violatingValue || value === null);
+  const unknown = spansWhere(intervals, (value) => value === null);
   const unknownNs = totalNs(unknown);
   const budget = check.form === 'always' ? check.budget : {};
-  const spent: Spent = { violations, unknown, atWorst, window: shown, resolutionNs, unknownNs };
-  const judged = hasBudget(budget) ? judgeBudget(budget, spent) : [judgeNone(spent)];
-  const notes = judged.flatMap(({ note }) => (note === undefined ? [] : [note]));
-  const unwatched = unwatchedNote(span, context);
-  if (unwatched !== '') notes.push(unwatched);
+  const stats: ViolationStats = {
+    violations,
+    unknown,
+    worstCase,
+    window: observedWindow,
+    resolutionNs,
+    unknownNs,
+  };
+  const results = hasBudget(budget)
+    ? evaluateBudget(budget, stats)
+    : [evaluateWithoutBudget(stats)];
+  const notes = results.flatMap(({ note }) => (note === undefined ? [] : [note]));
+  const unobserved = describeUnobservedTime(span, context);
+  if (unobserved !== '') notes.push(unobserved);
   const gapsNs = totalNs(
     unknown.map(({ fromNs, toNs }) => ({
       fromNs: Math.min(fromNs, endNs),
@@ -80,22 +90,22 @@ export function judgeAlways(check: Always, context: CheckContext): Finding {
     })),
   );
   return {
-    outcome: worstOf(judged.map(({ verdict }) => verdict)),
-    observed: observedText(check, violations, gapsNs > resolutionNs),
-    margin: hasBudget(budget) ? narrowest(judged.map(({ use }) => use)) : null,
+    outcome: worstOutcome(results.map(({ verdict }) => verdict)),
+    observed: formatObserved(check, violations, gapsNs > resolutionNs),
+    margin: hasBudget(budget) ? narrowestMargin(results.map(({ use }) => use)) : null,
     notes,
-    window: shown,
+    window: observedWindow,
     violations,
     unknownNs: Number.isFinite(unknownNs) ? unknownNs : 0,
-    budget: judged.map(({ use }) => use),
+    budget: results.map(({ use }) => use),
   };
 }
 
-interface Spent {
+interface ViolationStats {
   readonly violations: readonly Span[];
   readonly unknown: readonly Span[];
   /** with everything that is not known counted as violated */
-  readonly atWorst: readonly Span[];
+  readonly worstCase: readonly Span[];
   readonly window: Span;
   readonly resolutionNs: number;
   readonly unknownNs: number;
@@ -106,8 +116,8 @@ function hasBudget(budget: PlannedBudget): boolean {
 }
 
 /** No budget: any violation is one too many, unless it may as well lie outside the window. */
-function judgeNone(spent: Spent): Judged {
-  const { violations, window, resolutionNs, unknownNs } = spent;
+function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
+  const { violations, window, resolutionNs, unknownNs } = stats;
   const use: BudgetUse = {
     of: 'total',
     unit: 'ns',
@@ -120,16 +130,16 @@ function judgeNone(spent: Spent): Judged {
   );
   if (certain.length > 0) return { use, verdict: 'fail' };
   if (violations.length > 0) {
-    const note = `the violation may lie outside the window: it is within the signal's resolution (${textOfNs(resolutionNs)}) of the window's start or end`;
+    const note = `the violation may lie outside the window: it is within the signal's resolution (${formatNs(resolutionNs)}) of the window's start or end`;
     return { use, verdict: 'inconclusive', note };
   }
-  if (unknownNs > resolutionNs) return { use, verdict: 'inconclusive', note: unknownNote(spent) };
+  if (unknownNs > resolutionNs) return { use, verdict: 'inconclusive', note: unknownNote(stats) };
   return { use, verdict: 'pass' };
 }
 
-function judgeBudget(budget: PlannedBudget, spent: Spent): readonly Judged[] {
-  const { violations, atWorst, resolutionNs } = spent;
-  const judged: Judged[] = [];
+function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly LimitResult[] {
+  const { violations, worstCase, resolutionNs } = stats;
+  const results: LimitResult[] = [];
   if (budget.longestNs !== undefined) {
     const best = longestNs(violations);
     const use: BudgetUse = {
@@ -139,7 +149,7 @@ function judgeBudget(budget: PlannedBudget, spent: Spent): readonly Judged[] {
       allowed: budget.longestNs,
       resolution: resolutionNs,
     };
-    judged.push(judgeUse(use, longestNs(atWorst), spent));
+    results.push(evaluateLimit(use, longestNs(worstCase), stats));
   }
   if (budget.totalNs !== undefined) {
     // the errors of the episodes are independent of each other
@@ -151,7 +161,7 @@ function judgeBudget(budget: PlannedBudget, spent: Spent): readonly Judged[] {
       allowed: budget.totalNs,
       resolution,
     };
-    judged.push(judgeUse(use, totalNs(atWorst), spent));
+    results.push(evaluateLimit(use, totalNs(worstCase), stats));
   }
   if (budget.episodes !== undefined) {
     const use: BudgetUse = {
@@ -161,68 +171,68 @@ function judgeBudget(budget: PlannedBudget, spent: Spent): readonly Judged[] {
       allowed: budget.episodes,
       resolution: 0,
     };
-    judged.push(judgeUse(use, violations.length + episodesHidden(spent), spent));
+    results.push(evaluateLimit(use, violations.length + maxHiddenEpisodes(stats), stats));
   }
-  return judged;
+  return results;
 }
 
 /** As many as there can have been while nothing was known: one takes two changes, and those are seen by the resolution. */
-function episodesHidden({ unknown, unknownNs, resolutionNs }: Spent): number {
+function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats): number {
   if (unknownNs <= resolutionNs) return 0;
   return unknown.reduce((sum, span) => sum + Math.ceil(totalNs([span]) / (2 * resolutionNs)), 0);
 }
 
 /** `worst`: the same figure with everything that is not known counted as violated. */
-function judgeUse(use: BudgetUse, worst: number, spent: Spent): Judged {
+function evaluateLimit(use: BudgetUse, worst: number, stats: ViolationStats): LimitResult {
   const observed = use.observed ?? 0;
   const margin = use.allowed - observed;
-  const close = observed > 0 && isInDoubt(margin, use.resolution);
-  if (close) {
-    const note = `${use.of}: ${marginInDoubtText(margin, use.resolution)}`;
+  const isTooClose = observed > 0 && isWithinResolution(margin, use.resolution);
+  if (isTooClose) {
+    const note = `${use.of}: ${formatTooCloseNote(margin, use.resolution)}`;
     return { use, verdict: 'inconclusive', note };
   }
   if (margin < 0) return { use, verdict: 'fail' };
   if (worst > use.allowed + use.resolution) {
-    return { use, verdict: 'inconclusive', note: unknownNote(spent) };
+    return { use, verdict: 'inconclusive', note: unknownNote(stats) };
   }
   return { use, verdict: 'pass' };
 }
 
-function unknownNote({ unknownNs }: Spent): string {
-  const amount = Number.isFinite(unknownNs) ? textOfNs(unknownNs) : 'the rest';
+function unknownNote({ unknownNs }: ViolationStats): string {
+  const amount = Number.isFinite(unknownNs) ? formatNs(unknownNs) : 'the rest';
   return `no data for ${amount} of the window`;
 }
 
 /** The component that was nearest to its limit, or furthest beyond it, in proportion to the limit. */
-function narrowest(uses: readonly BudgetUse[]): Margin | null {
+function narrowestMargin(uses: readonly BudgetUse[]): Margin | null {
   let nearest: { readonly margin: Margin; readonly share: number } | null = null;
   for (const use of uses) {
     const value = use.allowed - (use.observed ?? 0);
-    const share = use.allowed === 0 ? Math.sign(value) : value / use.allowed;
-    if (nearest === null || share < nearest.share) {
-      nearest = { margin: { of: use.of, unit: use.unit, value }, share };
+    const ratio = use.allowed === 0 ? Math.sign(value) : value / use.allowed;
+    if (nearest === null || ratio < nearest.share) {
+      nearest = { margin: { of: use.of, unit: use.unit, value }, share: ratio };
     }
   }
   return nearest?.margin ?? null;
 }
 
 /** 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s' */
-function observedText(check: Always, violations: readonly Span[], hasGaps: boolean): string {
-  const { text, met, unmet } = conditionSubject(check);
+function formatObserved(check: AlwaysCheck, violations: readonly Span[], hasGaps: boolean): string {
+  const { text, met, unmet } = toConditionSubject(check);
   const [good, bad] = check.form === 'always' ? [met, unmet] : [unmet, met];
   if (violations.length === 0) {
     return check.form === 'never' && !hasGaps
       ? `${text} was never ${bad}`
-      : constantText(text, good, hasGaps);
+      : describeConstantCondition(text, good, hasGaps);
   }
-  const what = `${text} was ${bad}`;
-  const total = textOfNs(totalNs(violations));
-  if (violations.length === 1) return `${what} for ${total} in 1 episode`;
-  const longest = textOfNs(longestNs(violations));
-  return `${what} for ${total} in ${countText(violations.length, 'episode')}, longest ${longest}`;
+  const prefix = `${text} was ${bad}`;
+  const total = formatNs(totalNs(violations));
+  if (violations.length === 1) return `${prefix} for ${total} in 1 episode`;
+  const longest = formatNs(longestNs(violations));
+  return `${prefix} for ${total} in ${formatCount(violations.length, 'episode')}, longest ${longest}`;
 }
 
-function worstOf(verdicts: readonly Judged['verdict'][]): Judged['verdict'] {
-  if (verdicts.includes('fail')) return 'fail';
-  return verdicts.includes('inconclusive') ? 'inconclusive' : 'pass';
+function worstOutcome(outcomes: readonly LimitResult['verdict'][]): LimitResult['verdict'] {
+  if (outcomes.includes('fail')) return 'fail';
+  return outcomes.includes('inconclusive') ? 'inconclusive' : 'pass';
 }

@@ -1,128 +1,142 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import {
-  cannotSay,
-  leftoverNsOf,
-  unwatchedNote,
-  whyNeverKnown,
+  inconclusiveFinding,
+  getStalenessNs,
+  describeUnobservedTime,
+  explainMissingData,
   type CheckContext,
-  type Finding,
+  type CheckFinding,
 } from './check-context.ts';
-import { conditionSubject, constantText } from './condition-subject.ts';
+import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
 import type { BudgetUse } from './result.ts';
-import { nextFaultEdge } from './run-times.ts';
-import { isInDoubt, resolutionOf, spansWhere, stretchesOf, totalNs, type Span } from './truth.ts';
-import { resolveEdge } from './windows.ts';
-import { marginInDoubtText, textOfNs } from './words.ts';
+import { findNextFaultBoundary } from './run-times.ts';
+import {
+  isWithinResolution,
+  getResolutionNs,
+  spansWhere,
+  getExpressionIntervals,
+  totalNs,
+  type Span,
+} from './truth.ts';
+import { resolveBoundary } from './windows.ts';
+import { formatTooCloseNote, formatNs } from './words.ts';
 
-type Back = Extract<PlannedCheck, { form: 'back' }>;
+type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
 
 /** What was seen between the edge and the next edge of a fault that comes after the time allowed. */
-interface Seen {
-  readonly edgeNs: number;
+interface RecoveryObservation {
+  readonly boundaryNs: number;
   readonly toNs: number;
   /** what the stretch after the deadline ends with: "'healed' began" */
   readonly until: string;
   readonly bad: readonly Span[];
   readonly unknown: readonly Span[];
   /** it has to be well for so long before that counts */
-  readonly leastNs: number;
+  readonly minStableNs: number;
 }
 
 /**
  * `back: EXPR` holds `within` after an edge at the latest, and from then on without a break until the next fault begins
  * or ends. How it was at the edge itself says nothing: it is the end of the last outage that counts.
  */
-export function judgeBack(check: Back, context: CheckContext): Finding {
-  const edge = resolveEdge(check.of, context.times);
-  if (!edge.found) return cannotSay(edge.why);
+export function evaluateBack(check: BackCheck, context: CheckContext): CheckFinding {
+  const boundary = resolveBoundary(check.of, context.times);
+  if (!boundary.found) return inconclusiveFinding(boundary.why);
   const { endNs } = context.times;
-  if (edge.atNs >= endNs) return cannotSay('the run ended before this check could start');
-  const dueNs = edge.atNs + check.withinNs;
-  const next = nextFaultEdge(context.times, dueNs);
+  if (boundary.atNs >= endNs)
+    return inconclusiveFinding('the run ended before this check could start');
+  const deadlineNs = boundary.atNs + check.withinNs;
+  const next = findNextFaultBoundary(context.times, deadlineNs);
   const toNs = Math.min(next?.atNs ?? Infinity, endNs);
-  const window = { fromNs: edge.atNs, toNs };
-  const unknown = whyNeverKnown(check.expression, context, window);
-  if (unknown !== undefined) return cannotSay(unknown, window);
+  const window = { fromNs: boundary.atNs, toNs };
+  const noDataReason = explainMissingData(check.expression, context, window);
+  if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
 
-  const stretches = stretchesOf(check.expression, context.histories, { ...window, endNs });
-  const seen: Seen = {
-    edgeNs: edge.atNs,
+  const intervals = getExpressionIntervals(check.expression, context.histories, {
+    ...window,
+    endNs,
+  });
+  const observation: RecoveryObservation = {
+    boundaryNs: boundary.atNs,
     toNs,
     until: toNs === next?.atNs ? next.text : 'the run ended',
-    bad: spansWhere(stretches, (value) => value === false),
-    unknown: spansWhere(stretches, (value) => value === null),
-    leastNs: Math.max(check.holdNs, leftoverNsOf(check.expression, context)),
+    bad: spansWhere(intervals, (value) => value === false),
+    unknown: spansWhere(intervals, (value) => value === null),
+    minStableNs: Math.max(check.holdNs, getStalenessNs(check.expression, context)),
   };
-  const last = seen.bad.at(-1);
-  const isAway = last?.toNs === toNs;
+  const last = observation.bad.at(-1);
+  const isStillDown = last?.toNs === toNs;
   const use: BudgetUse = {
     of: 'within',
     unit: 'ns',
-    observed: isAway ? null : (last?.toNs ?? edge.atNs) - edge.atNs,
+    observed: isStillDown ? null : (last?.toNs ?? boundary.atNs) - boundary.atNs,
     allowed: check.withinNs,
-    resolution: resolutionOf(check.expression, context.histories),
+    resolution: getResolutionNs(check.expression, context.histories),
   };
-  const concluded = conclude(check, use, seen);
-  const unwatched = unwatchedNote({ fromNs: edge.atNs, toNs: dueNs + check.holdNs }, context);
-  const isOpen = concluded.outcome === 'inconclusive' && unwatched !== '';
+  const conclusion = conclude(check, use, observation);
+  const unobserved = describeUnobservedTime(
+    { fromNs: boundary.atNs, toNs: deadlineNs + check.holdNs },
+    context,
+  );
+  const needsNote = conclusion.outcome === 'inconclusive' && unobserved !== '';
   return {
-    ...concluded,
-    notes: isOpen ? [...concluded.notes, unwatched] : concluded.notes,
+    ...conclusion,
+    notes: needsNote ? [...conclusion.notes, unobserved] : conclusion.notes,
     margin:
       use.observed === null
         ? null
         : { of: 'within', unit: 'ns', value: check.withinNs - use.observed },
     window,
-    violations: concluded.outcome === 'fail' ? seen.bad : [],
-    unknownNs: totalNs(seen.unknown),
+    violations: conclusion.outcome === 'fail' ? observation.bad : [],
+    unknownNs: totalNs(observation.unknown),
     budget: [use],
   };
 }
 
 function conclude(
-  check: Back,
+  check: BackCheck,
   { observed, resolution }: BudgetUse,
-  { edgeNs, toNs, until, bad, unknown, leastNs }: Seen,
-): Pick<Finding, 'outcome' | 'observed' | 'notes'> {
-  const { text, met, unmet } = conditionSubject(check);
-  const dueNs = edgeNs + check.withinNs;
+  { boundaryNs, toNs, until, bad, unknown, minStableNs }: RecoveryObservation,
+): Pick<CheckFinding, 'outcome' | 'observed' | 'notes'> {
+  const { text, met, unmet } = toConditionSubject(check);
+  const deadlineNs = boundaryNs + check.withinNs;
   const last = bad.at(-1);
   if (last !== undefined && observed === null) {
-    const away = `${text} had been ${unmet} for ${textOfNs(toNs - last.fromNs)} when ${until}`;
+    const outage = `${text} had been ${unmet} for ${formatNs(toNs - last.fromNs)} when ${until}`;
     // away before the deadline, and nobody saw what came after it
-    if (toNs <= dueNs) {
+    if (toNs <= deadlineNs) {
       return {
         outcome: 'inconclusive',
-        observed: away,
+        observed: outage,
         notes: ['the run ended before the time limit, so recovery was not observed'],
       };
     }
-    return { outcome: 'fail', observed: `did not recover: ${away}`, notes: [] };
+    return { outcome: 'fail', observed: `did not recover: ${outage}`, notes: [] };
   }
-  const backNs = last?.toNs ?? edgeNs;
-  const said =
+  const recoveredNs = last?.toNs ?? boundaryNs;
+  const description =
     last === undefined
-      ? constantText(text, met, totalNs(unknown) > resolution)
-      : `recovered after ${textOfNs(backNs - edgeNs)}`;
+      ? describeConstantCondition(text, met, totalNs(unknown) > resolution)
+      : `recovered after ${formatNs(recoveredNs - boundaryNs)}`;
   const inconclusive = (note: string) =>
-    ({ outcome: 'inconclusive', observed: said, notes: [note] }) as const;
-  const margin = dueNs - backNs;
-  if (last !== undefined && isInDoubt(margin, resolution)) {
-    return inconclusive(marginInDoubtText(margin, resolution));
+    ({ outcome: 'inconclusive', observed: description, notes: [note] }) as const;
+  const margin = deadlineNs - recoveredNs;
+  if (last !== undefined && isWithinResolution(margin, resolution)) {
+    return inconclusive(formatTooCloseNote(margin, resolution));
   }
-  if (margin < 0) return { outcome: 'fail', observed: said, notes: [] };
-  const unknownNs = totalNs(unknown.filter((span) => span.toNs > dueNs));
+  if (margin < 0) return { outcome: 'fail', observed: description, notes: [] };
+  const unknownNs = totalNs(unknown.filter((span) => span.toNs > deadlineNs));
   if (unknownNs > resolution)
-    return inconclusive(`no data for ${textOfNs(unknownNs)} after the time limit`);
-  const heldNs = toNs - backNs;
-  if (toNs < dueNs || heldNs < leastNs) {
+    return inconclusive(`no data for ${formatNs(unknownNs)} after the time limit`);
+  const stableNs = toNs - recoveredNs;
+  if (toNs < deadlineNs || stableNs < minStableNs) {
     const needed =
-      heldNs < leastNs
-        ? `it must last at least ${textOfNs(leastNs)}`
+      stableNs < minStableNs
+        ? `it must last at least ${formatNs(minStableNs)}`
         : 'it must last until the time limit';
     return inconclusive(
-      `the recovery was observed for only ${textOfNs(heldNs)} before ${until}, but ${needed}`,
+      `the recovery was observed for only ${formatNs(stableNs)} before ${until}, but ${needed}`,
     );
   }
-  return { outcome: 'pass', observed: said, notes: [] };
+  return { outcome: 'pass', observed: description, notes: [] };
 }

@@ -1,17 +1,17 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
-import { evaluate, signalsOf } from '../scenario/expression/evaluate.ts';
+import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { CheckResult } from './result.ts';
 import { valueAt, type SignalHistories } from './signal-history.ts';
 
 /** Enough to know who is to blame: in a run of thousands of violations they repeat themselves. */
-const MOST_VIOLATIONS = 200;
+const MAX_VIOLATIONS = 200;
 
 /**
  * Of the signals that a check reads those that made its violations. Where one of several conditions did not hold, the
  * signals of the others did nothing wrong.
  */
-export function blamedSignals(
+export function findBlamedSignals(
   check: CheckResult,
   plan: Plan,
   histories: SignalHistories,
@@ -22,13 +22,15 @@ export function blamedSignals(
     check.form === 'settled'
       ? plan.settled.map(({ expression }) => expression)
       : plan.checks.filter(({ name }) => name === check.name).map(({ expression }) => expression);
-  const bad = check.form === 'never';
+  const violatingValue = check.form === 'never';
   const blamed = new Set<string>();
-  for (const { fromNs, toNs } of check.violations.slice(0, MOST_VIOLATIONS)) {
+  for (const { fromNs, toNs } of check.violations.slice(0, MAX_VIOLATIONS)) {
     // what must hold at the end is looked at there
     const atNs = check.form === 'settled' ? toNs : fromNs;
     for (const expression of expressions) {
-      for (const path of decisive(expression, bad, (name) => valueAt(histories.get(name), atNs))) {
+      for (const path of findDecisiveSignals(expression, violatingValue, (name) =>
+        valueAt(histories.get(name), atNs),
+      )) {
         blamed.add(path);
       }
     }
@@ -37,13 +39,13 @@ export function blamedSignals(
 }
 
 /** Signals without which it would not be known that the expression has this value. */
-function decisive(
+function findDecisiveSignals(
   expression: Expression,
   value: boolean,
   lookup: Parameters<typeof evaluate>[1],
 ): readonly string[] {
   if (evaluate(expression, lookup) !== value) return [];
-  return signalsOf(expression).filter(
+  return getSignalPaths(expression).filter(
     (path) => evaluate(expression, (name) => (name === path ? null : lookup(name))) !== value,
   );
 }

@@ -1,12 +1,12 @@
 import type { PlannedCheck } from '../plan/plan.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import type { ProbeLog } from './probe-log.ts';
-import { everKnown, unknownText, type SignalHistories } from './signal-history.ts';
+import { wasEverKnown, formatUnknownSignals, type SignalHistories } from './signal-history.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
-import { textOfNs } from './words.ts';
-import { resolutionOf, type Span } from './truth.ts';
+import { formatNs } from './words.ts';
+import { getResolutionNs, type Span } from './truth.ts';
 
 /** What every check and measure is evaluated from. */
 export interface CheckContext {
@@ -20,18 +20,18 @@ export interface CheckContext {
 }
 
 /** A check's findings before `known:` is applied. */
-export type Finding = Pick<
+export type CheckFinding = Pick<
   CheckResult,
   'outcome' | 'observed' | 'margin' | 'notes' | 'window' | 'violations' | 'unknownNs' | 'budget'
 >;
 
 /** It cannot be said. `why` is what a person needs to know. */
-export function cannotSay(why: string, window: Span | null = null): Finding {
+export function inconclusiveFinding(reason: string, window: Span | null = null): CheckFinding {
   return {
     outcome: 'inconclusive',
     observed: 'not known',
     margin: null,
-    notes: [why],
+    notes: [reason],
     window,
     violations: [],
     unknownNs: 0,
@@ -40,29 +40,29 @@ export function cannotSay(why: string, window: Span | null = null): Finding {
 }
 
 /** For so long after an edge an expression may still say how it was before: a look, or the window of a probe's ok. */
-export function leftoverNsOf(
+export function getStalenessNs(
   expression: PlannedCheck['expression'],
   { histories, lags }: CheckContext,
 ): number {
-  const lagging = signalsOf(expression).map((path) => lags.get(path) ?? 0);
-  return Math.max(resolutionOf(expression, histories), ...lagging);
+  const lagging = getSignalPaths(expression).map((path) => lags.get(path) ?? 0);
+  return Math.max(getResolutionNs(expression, histories), ...lagging);
 }
 
 /** Why an expression cannot be judged at all in a window; undefined if every signal in it was known some time. */
-export function whyNeverKnown(
+export function explainMissingData(
   expression: PlannedCheck['expression'],
   context: CheckContext,
   span: Span,
 ): string | undefined {
-  const never = signalsOf(expression).filter(
-    (path) => !everKnown(context.histories.get(path), span.fromNs, span.toNs),
+  const missingSignals = getSignalPaths(expression).filter(
+    (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
   );
-  if (never.length === 0) return undefined;
-  const which = unknownText(never, context.histories, span.toNs);
-  return `${which} had no value in this window`;
+  if (missingSignals.length === 0) return undefined;
+  const names = formatUnknownSignals(missingSignals, context.histories, span.toNs);
+  return `${names} had no value in this window`;
 }
 
-const END_TEXTS: Readonly<Record<RunTimes['reason'], string>> = {
+const END_REASON_LABELS: Readonly<Record<RunTimes['reason'], string>> = {
   completed: 'the run ended',
   interrupted: 'the run was interrupted',
   'lab-failed': 'the lab failed',
@@ -73,15 +73,15 @@ const END_TEXTS: Readonly<Record<RunTimes['reason'], string>> = {
 };
 
 /** How a run ended, as the start of a sentence that continues with "before ...". */
-export function runEndText({ reason, hasEnd }: RunTimes): string {
-  return hasEnd || reason === 'completed' ? END_TEXTS[reason] : 'the log ends';
+export function describeRunEnd({ reason, hasEnd }: RunTimes): string {
+  return hasEnd || reason === 'completed' ? END_REASON_LABELS[reason] : 'the log ends';
 }
 
 /** Says what part of a window was not watched. */
-export function unwatchedNote(span: Span, context: CheckContext): string {
+export function describeUnobservedTime(span: Span, context: CheckContext): string {
   const { endNs } = context.times;
   if (span.toNs <= endNs) return '';
-  const why = runEndText(context.times);
-  if (span.toNs === Infinity) return `${why} before the end of the window`;
-  return `${why} ${textOfNs(span.toNs - endNs)} before the end of the window`;
+  const reason = describeRunEnd(context.times);
+  if (span.toNs === Infinity) return `${reason} before the end of the window`;
+  return `${reason} ${formatNs(span.toNs - endNs)} before the end of the window`;
 }

@@ -1,21 +1,21 @@
-import { messageOf } from '../errors.ts';
-import { windowEdgeText } from '../plan/describe/window-edge-text.ts';
+import { errorMessage } from '../errors.ts';
+import { formatWindowBoundary } from '../plan/describe/window-edge-text.ts';
 import type { PlannedBudget, PlannedCheck } from '../plan/plan.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
-import { judgeAlways } from './always.ts';
-import { judgeBack } from './back.ts';
-import { cannotSay, type CheckContext, type Finding } from './check-context.ts';
-import { conditionSubject } from './condition-subject.ts';
-import { judgeEventually } from './eventually.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { evaluateAlways } from './always.ts';
+import { evaluateBack } from './back.ts';
+import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
+import { toConditionSubject } from './condition-subject.ts';
+import { evaluateEventually } from './eventually.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
 import { withoutStaleLatency } from './stale-latency.ts';
-import { judgeThat } from './that-at.ts';
-import { countText, textOfNs, listText } from './words.ts';
+import { evaluateThat } from './that-at.ts';
+import { formatCount, formatNs, formatList } from './words.ts';
 
 /** Judges one expectation. A check that crashes is inconclusive, with its error: never a pass, never another's end. */
-export function judgeCheck(check: PlannedCheck, context: CheckContext): CheckResult {
-  const finding = judgeSafely(check, context);
+export function evaluateCheck(check: PlannedCheck, context: CheckContext): CheckResult {
+  const finding = evaluateSafely(check, context);
   const known = check.known;
   // the parts of a budget may all have the same reason
   const notes = [...new Set(finding.notes)];
@@ -31,73 +31,75 @@ export function judgeCheck(check: PlannedCheck, context: CheckContext): CheckRes
     form: check.form,
     ...finding,
     outcome: known !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
-    expected: expectedText(check),
+    expected: formatExpected(check),
     notes,
     known,
-    signals: signalsOf(check.expression),
+    signals: getSignalPaths(check.expression),
   };
 }
 
-function judgeSafely(check: PlannedCheck, context: CheckContext): Finding {
+function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
   try {
-    const finding = withoutStaleLatency(check, judge(check, context), context);
+    const finding = withoutStaleLatency(check, evaluateByForm(check, context), context);
     return withRequestFailures(check, finding, context);
   } catch (error) {
-    const message = messageOf(error);
-    return cannotSay(`internal error in this check: ${message}`);
+    const message = errorMessage(error);
+    return inconclusiveFinding(`internal error in this check: ${message}`);
   }
 }
 
-function judge(check: PlannedCheck, context: CheckContext): Finding {
-  const undeclared = signalsOf(check.expression).filter(
+function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFinding {
+  const undeclared = getSignalPaths(check.expression).filter(
     (path) => context.histories.get(path)?.declared === null,
   );
   if (undeclared.length > 0) {
-    return cannotSay(`the log does not record the resolution of ${listText(undeclared)}`);
+    return inconclusiveFinding(
+      `the log does not record the resolution of ${formatList(undeclared)}`,
+    );
   }
   switch (check.form) {
     case 'always':
     case 'never':
-      return judgeAlways(check, context);
+      return evaluateAlways(check, context);
     case 'back':
-      return judgeBack(check, context);
+      return evaluateBack(check, context);
     case 'eventually':
-      return judgeEventually(check, context);
+      return evaluateEventually(check, context);
     case 'that':
-      return judgeThat(check, context);
+      return evaluateThat(check, context);
     default:
       return check satisfies never;
   }
 }
 
 /** 'always gw.masters <= 1 during bursts + 10s; longest 4 s, total 20 s, 5 episodes' */
-function expectedText(check: PlannedCheck): string {
-  const { text, met, unmet } = conditionSubject(check);
+function formatExpected(check: PlannedCheck): string {
+  const { text, met, unmet } = toConditionSubject(check);
   const isNegated = met === 'false';
   switch (check.form) {
     case 'always': {
       const always = isNegated ? `${text} to stay false` : `always ${text}`;
-      return `${always} during ${check.during.text}${budgetText(check.budget, unmet)}`;
+      return `${always} during ${check.during.text}${formatBudget(check.budget, unmet)}`;
     }
     case 'never':
       return `${isNegated ? `${text} to stay true` : `never ${text}`} during ${check.during.text}`;
     case 'back':
     case 'eventually': {
       const change = check.form === 'back' ? `be ${met} again` : `become ${met}`;
-      const hold = check.holdNs > 0 ? `, and to stay ${met} for ${textOfNs(check.holdNs)}` : '';
-      return `${text} to ${change} within ${textOfNs(check.withinNs)} of ${windowEdgeText(check.of, textOfNs)}${hold}`;
+      const hold = check.holdNs > 0 ? `, and to stay ${met} for ${formatNs(check.holdNs)}` : '';
+      return `${text} to ${change} within ${formatNs(check.withinNs)} of ${formatWindowBoundary(check.of, formatNs)}${hold}`;
     }
     case 'that':
-      return `${check.text} at ${windowEdgeText(check.at, textOfNs)}`;
+      return `${check.text} at ${formatWindowBoundary(check.at, formatNs)}`;
     default:
       return check satisfies never;
   }
 }
 
-function budgetText({ longestNs, totalNs, episodes }: PlannedBudget, unmet: string): string {
+function formatBudget({ longestNs, totalNs, episodes }: PlannedBudget, unmet: string): string {
   const parts: string[] = [];
-  if (longestNs !== undefined) parts.push(`${textOfNs(longestNs)} per episode`);
-  if (totalNs !== undefined) parts.push(`${textOfNs(totalNs)} in total`);
-  if (episodes !== undefined) parts.push(countText(episodes, 'episode'));
-  return parts.length === 0 ? '' : `; may be ${unmet} for at most ${listText(parts)}`;
+  if (longestNs !== undefined) parts.push(`${formatNs(longestNs)} per episode`);
+  if (totalNs !== undefined) parts.push(`${formatNs(totalNs)} in total`);
+  if (episodes !== undefined) parts.push(formatCount(episodes, 'episode'));
+  return parts.length === 0 ? '' : `; may be ${unmet} for at most ${formatList(parts)}`;
 }

@@ -13,7 +13,7 @@ export interface ConditionSubject {
  * Avoids double negatives and ambiguous sentences: `not ping.ok` is described as "ping.ok was false", and other conditions
  * with `not`, `and` or `or` get parentheses.
  */
-export function conditionSubject({
+export function toConditionSubject({
   text,
   expression,
 }: Pick<PlannedCheck, 'text' | 'expression'>): ConditionSubject {
@@ -30,6 +30,10 @@ export function conditionSubject({
  * Describes a condition that had one value throughout.
  * @param hasGaps the condition had no value for part of the window, so "always" would claim too much
  */
-export function constantText(text: string, value: 'true' | 'false', hasGaps: boolean): string {
+export function describeConstantCondition(
+  text: string,
+  value: 'true' | 'false',
+  hasGaps: boolean,
+): string {
   return hasGaps ? `${text} was ${value} whenever it had a value` : `${text} was always ${value}`;
 }

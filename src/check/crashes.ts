@@ -1,12 +1,12 @@
 import { stopSignal } from '../exit-status.ts';
 import type { AllowedExit, Plan } from '../plan/plan.ts';
 import type { RunEvent } from '../record/events.ts';
-import { exitText } from '../record/exit-events.ts';
-import { causeOf, type Exit } from './exit-causes.ts';
+import { formatProgramExit } from '../record/exit-events.ts';
+import { findExitCause, type ProgramExit } from './exit-causes.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { resolveWindow } from './windows.ts';
-import { textOfNs } from './words.ts';
+import { formatNs } from './words.ts';
 
 /** The kernel truncates process names to this length. */
 const PROCESS_NAME_CHARS = 15;
@@ -18,21 +18,21 @@ type CrashPlan = Pick<Plan, 'steps' | 'allowedExits'>;
  * The built-in check `no crashes`. It fails if a program ends abnormally and the scenario neither stopped it nor allows its exit.
  * Returns no check if there is nothing to report and the scenario has no `may-exit`.
  */
-export function judgeCrashes(
+export function evaluateCrashes(
   plan: CrashPlan,
   events: readonly RunEvent[],
   times: RunTimes,
 ): readonly CheckResult[] {
   const { allowedExits = [] } = plan;
-  const exits: Exit[] = [];
+  const exits: ProgramExit[] = [];
   const attributed: string[] = [];
   for (const exit of events) {
-    if (exit.type !== 'program-exited' || (exit.t <= 0 && isStoppedBySetUp(exit))) continue;
-    const cause = exit.t > 0 ? causeOf(exit, plan.steps, events) : undefined;
+    if (exit.type !== 'program-exited' || (exit.t <= 0 && isStoppedBySetup(exit))) continue;
+    const cause = exit.t > 0 ? findExitCause(exit, plan.steps, events) : undefined;
     if (cause === undefined) exits.push(exit);
     else if (!cause.stopsPrograms) {
       attributed.push(
-        `probably caused by step '${cause.step}', based on its timing: ${listed([exit])}`,
+        `probably caused by step '${cause.step}', based on its timing: ${formatExits([exit])}`,
       );
     }
   }
@@ -49,12 +49,12 @@ export function judgeCrashes(
       form: 'settled',
       outcome,
       expected: 'no program crashes or exits with an error, unless a fault kills it',
-      observed: outcome === 'pass' ? 'no unexpected exit' : listed([...crashes, ...others]),
+      observed: outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...others]),
       margin: null,
       notes: [
-        ...others.slice(0, MAX_LISTED).map(whyInconclusive),
-        ...unexpected.slice(0, 1).map(howToAllow),
-        ...(allowed.length > 0 ? [`allowed by may-exit: ${listed(allowed)}`] : []),
+        ...others.slice(0, MAX_LISTED).map(explainInconclusiveExit),
+        ...unexpected.slice(0, 1).map(formatMayExitHint),
+        ...(allowed.length > 0 ? [`allowed by may-exit: ${formatExits(allowed)}`] : []),
         ...attributed.slice(0, MAX_LISTED),
       ],
       known: null,
@@ -67,17 +67,17 @@ export function judgeCrashes(
   ];
 }
 
-function hasStatus({ code, signal }: Exit): boolean {
+function hasStatus({ code, signal }: ProgramExit): boolean {
   return code !== null || signal !== null;
 }
 
 /** Set-up scripts restart daemons, but not with SIGKILL: that signal comes from the OOM killer. */
-function isStoppedBySetUp(exit: Exit): boolean {
+function isStoppedBySetup(exit: ProgramExit): boolean {
   const signal = stopSignal(exit);
   return !hasStatus(exit) || (signal !== undefined && signal !== 'SIGKILL');
 }
 
-function allows(rule: AllowedExit, exit: Exit, times: RunTimes): boolean {
+function allows(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean {
   const { nodes, program, code, signal, during } = rule;
   const name = exit.role === 'service' ? program : program.slice(0, PROCESS_NAME_CHARS);
   if (name !== exit.program || !nodes.includes(exit.node)) return false;
@@ -88,21 +88,24 @@ function allows(rule: AllowedExit, exit: Exit, times: RunTimes): boolean {
   return window.found && window.fromNs <= exit.t && exit.t <= window.toNs;
 }
 
-function listed(exits: readonly Exit[]): string {
+function formatExits(exits: readonly ProgramExit[]): string {
   const texts = exits
     .slice(0, MAX_LISTED)
-    .map((exit) => `${exit.t > 0 ? `at ${textOfNs(exit.t)}` : 'during setup'}, ${exitText(exit)}`);
+    .map(
+      (exit) =>
+        `${exit.t > 0 ? `at ${formatNs(exit.t)}` : 'during setup'}, ${formatProgramExit(exit)}`,
+    );
   const more = exits.length - texts.length;
   return [...texts, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }
 
-function whyInconclusive(exit: Exit): string {
+function explainInconclusiveExit(exit: ProgramExit): string {
   return hasStatus(exit)
-    ? `before the lab was ready, ${exitText(exit)}`
+    ? `before the lab was ready, ${formatProgramExit(exit)}`
     : `${exit.node}: ${exit.program} exited, and chaos cannot tell whether it crashed. Reading the exit status of a background program needs Linux 6.15 or later`;
 }
 
-function howToAllow({ node, program }: Exit): string {
+function formatMayExitHint({ node, program }: ProgramExit): string {
   const name = /^[\w.-]+$/u.test(program) ? program : JSON.stringify(program);
   return `if this exit is expected, add this to the scenario: may-exit: [{ node: ${node}, program: ${name} }]`;
 }

@@ -1,111 +1,135 @@
 import type { PlannedStep } from '../plan/plan.ts';
 import { faultKinds } from '../fault/registry.ts';
 import type { Topology } from '../lab/topology.ts';
-import type { FaultDose, NodeFaultActed, RunEvent } from '../record/events.ts';
+import type { FaultVerificationEvent, NodeFaultEvent, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import type { DoseAxis, FaultResult } from './result.ts';
-import { blindEnds } from './blind-ends.ts';
+import type { VerificationAxis, FaultResult } from './result.ts';
+import { findUnevaluatedEndConditions } from './blind-ends.ts';
 import type { CheckContext } from './check-context.ts';
-import { doseText, wayText } from './dose-text.ts';
-import { wrongLengths } from './edge-times.ts';
-import { interferences } from './interference.ts';
-import { unrecordedOf } from './unrecorded.ts';
-import { livesOn } from './not-back.ts';
-import { doseResult, isRead } from './one-dose.ts';
+import { formatVerificationValue, formatLinkDirection } from './dose-text.ts';
+import { findWrongDurations } from './edge-times.ts';
+import { findInterferences } from './interference.ts';
+import { findMissingStepRecords } from './unrecorded.ts';
+import { labOutlivesRun } from './not-back.ts';
+import { verifyMeasurement, isTimedQuantity } from './one-dose.ts';
 import type { RunTimes } from './run-times.ts';
 import { totalNs } from './truth.ts';
 
 /** Did every fault do what was asked of it? What was not injected, or missed its dose, spoils what follows from it. */
-export function judgeDose(
+export function verifyFaults(
   run: RunFile,
   events: readonly RunEvent[],
   context: CheckContext,
-): DoseAxis {
+): VerificationAxis {
   const { times } = context;
   const doses = events.filter((event) => event.type === 'dose');
-  const acts = events.filter((event) => event.type === 'node-fault');
+  const nodeFaultEvents = events.filter((event) => event.type === 'node-fault');
   const faults = run.plan.steps.flatMap((step) =>
     step.faults.map((fault, index) => {
-      const own = doses.filter((dose) => dose.step === step.id && dose.fault === index);
-      const acted = acts.filter((act) => act.step === step.id && act.fault === index);
-      return faultResult({ step, fault, index, doses: own, acted, run, times });
+      const faultProblems = doses.filter((dose) => dose.step === step.id && dose.fault === index);
+      const acted = nodeFaultEvents.filter(
+        (event) => event.step === step.id && event.fault === index,
+      );
+      return toFaultResult({ step, fault, index, doses: faultProblems, acted, run, times });
     }),
   );
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
-  const own = faults.flatMap((fault) => problemsOf(fault, times));
-  const lengths = times.ready ? wrongLengths(events) : [];
-  const problems = [...interferences(run, events), ...lengths, ...own, ...notUndone(run, events)];
-  const idle = faults.filter(metNothing).map(({ step }) => step);
-  const inVain = times.hasEnd ? untested(faults) : [];
+  const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, times));
+  const lengths = times.ready ? findWrongDurations(events) : [];
+  const problems = [
+    ...findInterferences(run, events),
+    ...lengths,
+    ...faultProblems,
+    ...findUndoFailures(run, events),
+  ];
+  const idle = faults.filter(sawNoTraffic).map(({ step }) => step);
+  const noEffect = times.hasEnd ? findIneffectiveSteps(faults) : [];
   if (problems.length > 0) {
-    return { outcome: 'not-delivered', problems: [...problems, ...inVain], idle, faults };
+    return { outcome: 'not-delivered', problems: [...problems, ...noEffect], idle, faults };
   }
-  const open = times.hasEnd
-    ? [...unrecordedOf(run, events, times), ...blindEnds(run, context), ...inVain]
+  const uncertainties = times.hasEnd
+    ? [
+        ...findMissingStepRecords(run, events, times),
+        ...findUnevaluatedEndConditions(run, context),
+        ...noEffect,
+      ]
     : [];
-  if (open.length > 0) return { outcome: 'unknown', problems: open, idle, faults };
+  if (uncertainties.length > 0)
+    return { outcome: 'unknown', problems: uncertainties, idle, faults };
   if (faults.length === 0) return { outcome: 'not-asked', problems, idle, faults };
-  const counted = faults.some((fault) => fault.doses.some((dose) => dose.judged === 'as-asked'));
-  const asked = faults.filter((fault) => fault.window !== null || !times.skipped.has(fault.step));
-  const applied = asked.every((fault) => fault.window !== null);
-  return { outcome: counted || applied ? 'delivered' : 'unknown', problems, idle, faults };
+  const isMeasured = faults.some((fault) => fault.doses.some((dose) => dose.judged === 'as-asked'));
+  const expected = faults.filter(
+    (fault) => fault.window !== null || !times.skipped.has(fault.step),
+  );
+  const isApplied = expected.every((fault) => fault.window !== null);
+  return { outcome: isMeasured || isApplied ? 'delivered' : 'unknown', problems, idle, faults };
 }
 
 /** It may have been in force until the end. In a lab that lives on it is left behind as well (host.ts). */
-function notUndone(run: RunFile, events: readonly RunEvent[]): readonly string[] {
-  if (livesOn(run)) return [];
-  const what = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
-  return what.map((text) => `could not be undone: ${text}`);
+function findUndoFailures(run: RunFile, events: readonly RunEvent[]): readonly string[] {
+  if (labOutlivesRun(run)) return [];
+  const failures = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
+  return failures.map((text) => `could not be undone: ${text}`);
 }
 
 /** Counted on every way that it was on, and no frame came by. */
-function metNothing({ doses }: FaultResult): boolean {
+function sawNoTraffic({ doses }: FaultResult): boolean {
   return doses.length > 0 && doses.every(({ judged }) => judged === 'nothing-met-it');
 }
 
 /** Of a fault that comes and goes each time has to have been in vain. */
-function unheededOf(acted: readonly NodeFaultActed[]): readonly string[] {
+function findNoEffectReasons(acted: readonly NodeFaultEvent[]): readonly string[] {
   const [first, ...others] = acted.filter(({ edge }) => edge === 'off');
   return (first?.unheeded ?? []).filter((reason) =>
     others.every(({ unheeded = [] }) => unheeded.includes(reason)),
   );
 }
 
-type PlannedFault = PlannedStep['faults'][number];
+type PlannedStepFault = PlannedStep['faults'][number];
 
-interface FaultFacts {
+interface FaultResultInput {
   readonly step: PlannedStep;
-  readonly fault: PlannedFault;
+  readonly fault: PlannedStepFault;
   readonly index: number;
-  readonly doses: readonly FaultDose[];
-  readonly acted: readonly NodeFaultActed[];
+  readonly doses: readonly FaultVerificationEvent[];
+  readonly acted: readonly NodeFaultEvent[];
   readonly run: RunFile;
   readonly times: RunTimes;
 }
 
-function faultResult({ step, fault, index, doses, acted, run, times }: FaultFacts): FaultResult {
-  const played = run.noFaults ? undefined : times.steps.get(step.id);
+function toFaultResult({
+  step,
+  fault,
+  index,
+  doses,
+  acted,
+  run,
+  times,
+}: FaultResultInput): FaultResult {
+  const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
   const { topology } = run.plan;
-  const activeNs = totalNs(played?.active ?? []);
+  const activeNs = totalNs(stepTimes?.active ?? []);
   return {
     step: step.id,
     index,
     kind: fault.kind,
     describe: step.describeEach?.[index] ?? step.describe,
-    target: targetText(fault, topology),
+    target: formatTarget(fault, topology),
     window:
-      played === undefined ? null : { fromNs: played.startNs, toNs: played.endNs ?? times.endNs },
-    doses: doses.map((dose) => doseResult(dose, activeNs, doses, run)),
+      stepTimes === undefined
+        ? null
+        : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
+    doses: doses.map((dose) => verifyMeasurement(dose, activeNs, doses, run)),
     acted: acted.map(({ readBack }) => readBack).filter((text) => text !== ''),
     failures: acted.flatMap(({ problems }) => problems),
-    unheeded: unheededOf(acted),
+    unheeded: findNoEffectReasons(acted),
     needsFrames:
       faultKinds[fault.kind]?.ofClass?.(fault.params) === true &&
       doses.every(({ near = 0 }) => near === 0),
   };
 }
 
-function problemsOf(fault: FaultResult, times: RunTimes): readonly string[] {
+function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string[] {
   if (!times.ready) return [];
   if (fault.window === null) {
     // a run that ended early says so itself; what was not triggered was not asked for
@@ -115,23 +139,23 @@ function problemsOf(fault: FaultResult, times: RunTimes): readonly string[] {
   const kind = faultKinds[fault.kind];
   const heeded = kind?.acts === 'wire' ? kind.heeded : undefined;
   const failed = fault.failures.map((failure) => `${fault.step}: ${failure}`);
-  const off = fault.doses
+  const mismatches = fault.doses
     .filter((dose) => dose.judged === 'off')
     .map((dose) => {
-      const why = dose.seen === 0 ? heeded?.unheard : heeded?.ignored;
-      if (dose.quantity === 'heeded' && why !== undefined) {
-        return `${fault.step}: ${why} (on ${dose.way})`;
+      const reason = dose.seen === 0 ? heeded?.unheard : heeded?.ignored;
+      if (dose.quantity === 'heeded' && reason !== undefined) {
+        return `${fault.step}: ${reason} (on ${dose.way})`;
       }
-      const asked = doseText(dose.quantity, dose.asked);
-      const measured = doseText(dose.quantity, dose.measured);
-      const n = `n = ${String(dose.interval !== null && isRead(dose.quantity) ? dose.hit : dose.seen)}`;
-      return `${fault.step}: measured ${dose.quantity} ${measured}, configured ${asked} (${n}) on ${dose.way}`;
+      const configured = formatVerificationValue(dose.quantity, dose.asked);
+      const measured = formatVerificationValue(dose.quantity, dose.measured);
+      const n = `n = ${String(dose.interval !== null && isTimedQuantity(dose.quantity) ? dose.hit : dose.seen)}`;
+      return `${fault.step}: measured ${dose.quantity} ${measured}, configured ${configured} (${n}) on ${dose.way}`;
     });
-  return [...failed, ...off];
+  return [...failed, ...mismatches];
 }
 
 /** Steps whose faults had no effect, in none of their repetitions: what held, held without them. */
-function untested(faults: readonly FaultResult[]): readonly string[] {
+function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
   const byStep = new Map<string, FaultResult[]>();
   for (const fault of faults.filter(({ window }) => window !== null)) {
     const key = `${fault.step.replace(/\[\d+\]$/, '')} ${String(fault.index)}`;
@@ -141,29 +165,29 @@ function untested(faults: readonly FaultResult[]): readonly string[] {
     const [first] = repeated;
     if (first === undefined) return [];
     const { step, describe } = first;
-    const inVain = first.unheeded.filter((reason) =>
+    const noEffect = first.unheeded.filter((reason) =>
       repeated.every(({ unheeded }) => unheeded.includes(reason)),
     );
     return [
       // frames of its class never came
-      ...(repeated.every((fault) => fault.needsFrames && metNothing(fault))
+      ...(repeated.every((fault) => fault.needsFrames && sawNoTraffic(fault))
         ? [`no packet matched the filter of step '${step}': ${describe}`]
         : []),
-      ...inVain.map((reason) => `step '${step}' had no effect: ${reason}`),
+      ...noEffect.map((reason) => `step '${step}' had no effect: ${reason}`),
     ];
   });
 }
 
-function targetText({ target }: PlannedFault, topology: Topology): string {
+function formatTarget({ target }: PlannedStepFault, topology: Topology): string {
   if (target.nodes !== undefined) return target.nodes.join(', ');
-  const ways = new Map<string, Set<string>>();
+  const directionsByLink = new Map<string, Set<string>>();
   for (const { link, direction } of target.directions) {
-    ways.set(link, (ways.get(link) ?? new Set()).add(direction));
+    directionsByLink.set(link, (directionsByLink.get(link) ?? new Set()).add(direction));
   }
-  const links = [...ways].map(([link, directions]) => {
+  const links = [...directionsByLink].map(([link, directions]) => {
     const [only] = directions;
     if (directions.size !== 1 || only === undefined) return link;
-    return `${link} (${wayText(link, only === 'a>b' ? 'a>b' : 'b>a', topology)})`;
+    return `${link} (${formatLinkDirection(link, only === 'a>b' ? 'a>b' : 'b>a', topology)})`;
   });
   return [...links, ...target.endpoints].join(', ');
 }

@@ -1,13 +1,13 @@
 import type { RunEvent } from '../record/events.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunTimes } from './run-times.ts';
-import { textOfNs } from './words.ts';
+import { formatNs } from './words.ts';
 
 /**
  * A step that lasts `until` something holds, which held when it began and was never seen to stop: it was over before
  * anybody can have felt it. undefined: there is none.
  */
-export function endedAtOnce(
+export function findInstantlyEndedStep(
   { steps }: Pick<Plan, 'steps'>,
   events: readonly RunEvent[],
   times: RunTimes,
@@ -15,12 +15,12 @@ export function endedAtOnce(
   for (const event of events) {
     if (event.type !== 'triggered' || event.edge !== 'end') continue;
     const ends = steps.find(({ id }) => id === event.step)?.ends;
-    const played = times.steps.get(event.step);
-    if (ends?.type !== 'condition' || played?.endNs == null) continue;
-    const isFelt = ends.holdNs > (ends.leftoverNs ?? 0);
-    if (isFelt || event.since > played.startNs) continue;
-    const lengthNs = played.endNs - played.startNs;
-    return `step '${event.step}' lasted only ${textOfNs(lengthNs)}: its end condition ${event.text} was already true when it started`;
+    const stepTimes = times.steps.get(event.step);
+    if (ends?.type !== 'condition' || stepTimes?.endNs == null) continue;
+    const hadTimeToAct = ends.holdNs > (ends.leftoverNs ?? 0);
+    if (hadTimeToAct || event.since > stepTimes.startNs) continue;
+    const lengthNs = stepTimes.endNs - stepTimes.startNs;
+    return `step '${event.step}' lasted only ${formatNs(lengthNs)}: its end condition ${event.text} was already true when it started`;
   }
   return undefined;
 }

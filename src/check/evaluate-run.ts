@@ -1,77 +1,85 @@
-import { measureDirection } from '../plan/measure-direction.ts';
-import { lagsOf } from '../plan/watched.ts';
+import { inferMeasureDirection } from '../plan/measure-direction.ts';
+import { getProbeLags } from '../plan/watched.ts';
 import type { HostEvent, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import type { CheckContext } from './check-context.ts';
-import { judgeCheck } from './checks.ts';
+import { evaluateCheck } from './checks.ts';
 import { RoutingLog } from './convergence/routing-log.ts';
-import { judgeCrashes } from './crashes.ts';
-import { judgeDose } from './dose.ts';
-import { endedAtOnce } from './ended-at-once.ts';
-import { judgeClean, judgeHost } from './host.ts';
-import { manualChange, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
-import { measure } from './measures.ts';
-import { pendingResults } from './pending-results.ts';
-import { probeLog } from './probe-log.ts';
+import { evaluateCrashes } from './crashes.ts';
+import { verifyFaults } from './dose.ts';
+import { findInstantlyEndedStep } from './ended-at-once.ts';
+import { evaluateCleanup, evaluateHost } from './host.ts';
+import { describeManualChange, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
+import { evaluateMeasure } from './measures.ts';
+import { findPendingResultGaps } from './pending-results.ts';
+import { buildProbeLog } from './probe-log.ts';
 import type { RunResult } from './result.ts';
-import { runTimes, type RunTimes } from './run-times.ts';
-import { judgeNotBack } from './not-back.ts';
-import { judgeSettled } from './settled.ts';
-import { signalHistories } from './signal-history.ts';
-import { stateOfEvents, type LogState } from './log-state.ts';
-import { unknownOf } from './unknown.ts';
-import { judgeVerdict, outcomeOf } from './verdict.ts';
-import { whyTruncated, type EndWithoutWord } from './why-truncated.ts';
+import { computeRunTimes, type RunTimes } from './run-times.ts';
+import { evaluateRestarts } from './not-back.ts';
+import { evaluateSettled } from './settled.ts';
+import { buildSignalHistories } from './signal-history.ts';
+import { inferLogState, type LogState } from './log-state.ts';
+import { findMissingRunEvidence } from './unknown.ts';
+import { evaluateVerdict, combineOutcomes } from './verdict.ts';
+import { explainUnloggedEnd, type UnloggedEnd } from './why-truncated.ts';
 
 /** Everything that a run shows, as a function of what it left: run.json, events.ndjson, host.ndjson. */
 export function evaluateRun(
   run: RunFile,
   events: readonly RunEvent[],
   host: readonly HostEvent[],
-  given?: CheckContext,
-  state: LogState = stateOfEvents(host),
+  existingContext?: CheckContext,
+  state: LogState = inferLogState(host),
 ): RunResult {
-  const context = given ?? checkContext(run, events, whyTruncated(host, state));
+  const context =
+    existingContext ?? createCheckContext(run, events, explainUnloggedEnd(host, state));
   const { times } = context;
-  const settled = judgeSettled(run, events, context);
-  const notBack = judgeNotBack(events, times);
+  const settled = evaluateSettled(run, events, context);
+  const restartFailure = evaluateRestarts(events, times);
   const observed = [
-    ...judgeCrashes(run.plan, events, times),
-    ...run.plan.checks.map((check) => judgeCheck(check, context)),
+    ...evaluateCrashes(run.plan, events, times),
+    ...run.plan.checks.map((check) => evaluateCheck(check, context)),
     ...(settled === null ? [] : [settled]),
-    ...(notBack === null ? [] : [notBack]),
+    ...(restartFailure === null ? [] : [restartFailure]),
   ];
   const checks = withManualChanges(observed, run, host);
   const measures = run.plan.measures.map((planned) => {
-    const better = measureDirection(planned, run.plan);
-    return measure({ ...planned, ...(better !== undefined && { better }) }, context, run.clock);
+    const better = inferMeasureDirection(planned, run.plan);
+    return evaluateMeasure(
+      { ...planned, ...(better !== undefined && { better }) },
+      context,
+      run.clock,
+    );
   });
-  const unknown = unknownOf({ run, events, host, state });
+  const unknown = findMissingRunEvidence({ run, events, host, state });
   const isUnknown = unknown.axes.has('host');
-  const interfered = manualChange(run, host);
-  const asObserved = judgeVerdict(observed, events, times);
-  const isUnsure = asObserved.outcome === 'inconclusive';
-  const verdict = isUnsure ? asObserved : judgeVerdict(checks, events, times);
-  const doubt =
-    isUnsure || verdict.outcome === 'fail'
+  const manualChangeReason = describeManualChange(run, host);
+  const observedVerdict = evaluateVerdict(observed, events, times);
+  const isInconclusive = observedVerdict.outcome === 'inconclusive';
+  const verdict = isInconclusive ? observedVerdict : evaluateVerdict(checks, events, times);
+  const inconclusiveReason =
+    isInconclusive || verdict.outcome === 'fail'
       ? undefined
-      : (interfered ?? endedAtOnce(run.plan, events, times));
+      : (manualChangeReason ?? findInstantlyEndedStep(run.plan, events, times));
   const axes = {
-    verdict: doubt === undefined ? verdict : ({ outcome: 'inconclusive', reason: doubt } as const),
-    dose: judgeDose(run, events, context),
-    host: judgeHost({ run, events, host, checks, isUnknown }),
-    clean: judgeClean(run, host, events, unknown.axes.has('clean')),
+    verdict:
+      inconclusiveReason === undefined
+        ? verdict
+        : ({ outcome: 'inconclusive', reason: inconclusiveReason } as const),
+    dose: verifyFaults(run, events, context),
+    host: evaluateHost({ run, events, host, checks, isUnknown }),
+    clean: evaluateCleanup(run, host, events, unknown.axes.has('clean')),
   };
-  const { outcome, reason } = outcomeOf({ ...axes, unknown });
+  const { outcome, reason } = combineOutcomes({ ...axes, unknown });
   // A fault that lasted too long, or a check without data, is probably a consequence.
   const isExplained =
-    interfered !== undefined && outcome === 'inconclusive' && reason !== interfered;
+    manualChangeReason !== undefined && outcome === 'inconclusive' && reason !== manualChangeReason;
   return {
     outcome,
-    reason: isExplained ? `${interfered}; ${reason}` : reason,
+    reason: isExplained ? `${manualChangeReason}; ${reason}` : reason,
     ...axes,
     unknown: unknown.text === '' ? '' : `it is not known ${unknown.text}`,
-    details: detailsOf(times),
+    details: getDetailLines(times),
     checks,
     measures: withoutMovedMeasures(measures, run, host),
     endNs: times.endNs,
@@ -80,24 +88,28 @@ export function evaluateRun(
 }
 
 /** The first line of what the engine said is in the reason. */
-function detailsOf({ message }: RunTimes): readonly string[] {
+function getDetailLines({ message }: RunTimes): readonly string[] {
   return (message ?? '').split('\n').slice(1);
 }
 
 /** The step functions and the frame of a run; reports draw from the same. */
-export function checkContext(
+export function createCheckContext(
   run: RunFile,
   events: readonly RunEvent[],
-  unwritten?: EndWithoutWord,
+  unloggedEnd?: UnloggedEnd,
 ): CheckContext {
   const observers = new Set(run.plan.observers.map((observer) => observer.id));
-  const times = runTimes(run, events, unwritten);
+  const times = computeRunTimes(run, events, unloggedEnd);
   let routing: RoutingLog | undefined;
   return {
-    histories: signalHistories(events, observers, pendingResults(run.plan.probes, events, times)),
+    histories: buildSignalHistories(
+      events,
+      observers,
+      findPendingResultGaps(run.plan.probes, events, times),
+    ),
     times,
-    probes: probeLog(events),
+    probes: buildProbeLog(events),
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
-    lags: lagsOf(run.plan.probes),
+    lags: getProbeLags(run.plan.probes),
   };
 }

@@ -7,16 +7,16 @@ import type { ProgramExited } from '../record/exit-events.ts';
 /** How long a program may take to shut down after a stop signal. */
 const SHUTDOWN_NS = 11e9;
 /** An exit may be reported this late, because background programs are polled only once per second. */
-const REPORT_NS = 2e9;
+const REPORT_DELAY_NS = 2e9;
 
 /** Words of a command line that stops programs. */
-const STOPS =
+const STOP_COMMAND_PATTERN =
   /(?:^|[\s/;&|('"])(?:p?kill|killall5?|fuser|start-stop-daemon|stop|restart)(?:$|[\s;)'"])/u;
 /** Common commands that send no signals. */
-const SENDS_NO_SIGNAL =
+const HARMLESS_COMMAND_PATTERN =
   /^(?:.*\/)?(?:ip|bridge|tc|nft|ip6?tables|sysctl|ethtool|ss|ps|ls|cat|grep|echo|touch|sleep|true|f?ping|dig|curl|vtysh)$/u;
 
-export type Exit = ProgramExited & { readonly t: number };
+export type ProgramExit = ProgramExited & { readonly t: number };
 
 /** A step that can have stopped a program. */
 export interface ExitCause {
@@ -26,8 +26,8 @@ export interface ExitCause {
 }
 
 /** The step that can have sent the stop signal of an exit. The kernel does not report the sender. */
-export function causeOf(
-  exit: Exit,
+export function findExitCause(
+  exit: ProgramExit,
   steps: Plan['steps'],
   events: readonly RunEvent[],
 ): ExitCause | undefined {
@@ -35,37 +35,37 @@ export function causeOf(
   if (signal === undefined) return undefined;
   const causes = events.flatMap((event): ExitCause[] => {
     if (event.type !== 'act' && event.type !== 'node-fault') return [];
-    const stops = stopsProgramsOf(event, exit.node, signal, steps);
+    const stops = eventStopsPrograms(event, exit.node, signal, steps);
     if (stops === 'no') return [];
-    const graceNs = stops === 'yes' && signal !== 'SIGKILL' ? SHUTDOWN_NS : REPORT_NS;
+    const graceNs = stops === 'yes' && signal !== 'SIGKILL' ? SHUTDOWN_NS : REPORT_DELAY_NS;
     if (exit.t < event.from || exit.t > event.to + graceNs) return [];
     return [{ step: event.step, stopsPrograms: stops === 'yes' }];
   });
   return causes.find(({ stopsPrograms }) => stopsPrograms) ?? causes[0];
 }
 
-type Answer = 'yes' | 'no' | 'unknown';
+type StopsPrograms = 'yes' | 'no' | 'unknown';
 
-function stopsProgramsOf(
+function eventStopsPrograms(
   event: Extract<RunEvent, { type: 'act' | 'node-fault' }>,
   node: string,
   signal: string,
   steps: Plan['steps'],
-): Answer {
-  if (event.type === 'act') return event.node === node ? commandStops(event.argv) : 'no';
+): StopsPrograms {
+  if (event.type === 'act') return event.node === node ? commandStopsPrograms(event.argv) : 'no';
   const fault = steps.find(({ id }) => id === event.step)?.faults[event.fault];
   if (fault?.target.nodes?.includes(node) !== true) return 'no';
   if (fault.kind === 'exec') {
     const { argv, undo } = fault.params as ExecParams;
-    return commandStops(event.edge === 'on' ? argv : undo);
+    return commandStopsPrograms(event.edge === 'on' ? argv : undo);
   }
   // A supervisor such as watchfrr stops the other daemons when one of them has died.
   return signal !== 'SIGKILL' && ['kill', 'restart'].includes(fault.kind) ? 'yes' : 'no';
 }
 
-function commandStops(argv: readonly string[]): Answer {
+function commandStopsPrograms(argv: readonly string[]): StopsPrograms {
   const [name] = argv;
   if (name === undefined) return 'no';
-  if (SENDS_NO_SIGNAL.test(name) && !argv.includes('exec')) return 'no';
-  return STOPS.test(argv.join(' ')) ? 'yes' : 'unknown';
+  if (HARMLESS_COMMAND_PATTERN.test(name) && !argv.includes('exec')) return 'no';
+  return STOP_COMMAND_PATTERN.test(argv.join(' ')) ? 'yes' : 'unknown';
 }

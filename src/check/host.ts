@@ -1,16 +1,16 @@
 import type { HostEvent, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { latestEdge, type Lateness } from './edge-times.ts';
-import { livesOn } from './not-back.ts';
-import { ownStorm } from './own-storm.ts';
-import type { CheckResult, CleanAxis, HostAxis } from './result.ts';
-import { outOfMemoryText } from './why-truncated.ts';
-import { countText, textOfNs, listText } from './words.ts';
+import { findMostDelayedBoundary, type Lateness } from './edge-times.ts';
+import { labOutlivesRun } from './not-back.ts';
+import { findLabStorm } from './own-storm.ts';
+import type { CheckResult, CleanupAxis, HostAxis } from './result.ts';
+import { formatOutOfMemory } from './why-truncated.ts';
+import { formatCount, formatNs, formatList } from './words.ts';
 
 /** In the real clock a delay of our own of this size makes blackouts and missed adverts by itself. */
 const LATE_LIMIT_MS = 1000;
 
-interface HostSource {
+interface HostEvaluationInput {
   readonly run: RunFile;
   readonly events: readonly RunEvent[];
   readonly host: readonly HostEvent[];
@@ -20,7 +20,7 @@ interface HostSource {
 }
 
 /** Was the machine good enough? Being late matters when it could have turned a check, or by itself made an outage. */
-export function judgeHost(source: HostSource): HostAxis {
+export function evaluateHost(source: HostEvaluationInput): HostAxis {
   const { run, events, host, checks, isUnknown } = source;
   const problems: string[] = [];
   const late: Lateness[] = [];
@@ -30,29 +30,33 @@ export function judgeHost(source: HostSource): HostAxis {
     if (event.type === 'stall') {
       stalledMs += event.wallMs;
       byLab = true;
-      problems.push(stallText(run, event));
+      problems.push(formatStall(run, event));
     } else if (event.type === 'stood-still') {
       stalledMs += event.ms;
-      late.push(standstill(event, source));
+      late.push(describeEngineStall(event, source));
     } else if (event.type === 'late') {
       lateCount += event.count;
       lateMaxMs = Math.max(lateMaxMs, event.maxMs);
     } else if (event.type === 'clock-set' && run.kernel === 'host') {
-      const by = textOfNs(Math.abs(event.byMs) * 1e6);
+      const by = formatNs(Math.abs(event.byMs) * 1e6);
       const text = `the system clock jumped by ${by}, so packet timestamps are wrong`;
       late.push({ ms: Math.abs(event.byMs), text });
     } else if (event.type === 'out-of-memory') {
       byLab = event.guestMemoryMb !== null;
-      problems.push(outOfMemoryText(event));
+      problems.push(formatOutOfMemory(event));
     } else if (event.type === 'killed') {
       problems.push(`the run was killed: ${event.reason}`);
     }
   }
   if (run.clock === 'real') {
-    const sends = `${countText(lateCount, 'packet was', 'packets were')} sent late, by up to ${textOfNs(lateMaxMs * 1e6)}`;
-    const edge = latestEdge(run, events);
-    const all = [...late, { ms: lateMaxMs, text: sends }, ...(edge === undefined ? [] : [edge])];
-    const problem = latenessProblem(all, checks);
+    const sends = `${formatCount(lateCount, 'packet was', 'packets were')} sent late, by up to ${formatNs(lateMaxMs * 1e6)}`;
+    const boundaryDelay = findMostDelayedBoundary(run, events);
+    const all = [
+      ...late,
+      { ms: lateMaxMs, text: sends },
+      ...(boundaryDelay === undefined ? [] : [boundaryDelay]),
+    ];
+    const problem = findLatenessProblem(all, checks);
     if (problem !== undefined) {
       problems.push(problem.text);
       byLab ||= problem.byLab === true;
@@ -63,27 +67,27 @@ export function judgeHost(source: HostSource): HostAxis {
 }
 
 /** The clock inside stands still when something in the lab never sleeps: the host has no part in it. */
-function stallText(
+function formatStall(
   { plan }: RunFile,
   { wallMs, culprit, busiest = [] }: Extract<HostEvent, { type: 'stall' }>,
 ): string {
   const links = busiest.flatMap((wire) => plan.topology.links[wire - 1]?.id ?? []);
-  const frames = links.length === 0 ? '' : `frames were looping on ${listText(links)}; `;
-  return `lab time stalled for ${textOfNs(wallMs * 1e6)}: ${frames}${culprit}`;
+  const frames = links.length === 0 ? '' : `frames were looping on ${formatList(links)}; `;
+  return `lab time stalled for ${formatNs(wallMs * 1e6)}: ${frames}${culprit}`;
 }
 
-function standstill(
+function describeEngineStall(
   { t, ms }: Extract<HostEvent, { type: 'stood-still' }>,
-  { run, events }: HostSource,
+  { run, events }: HostEvaluationInput,
 ): Lateness {
-  const storm = ownStorm(run, events, t);
-  const why =
+  const storm = findLabStorm(run, events, t);
+  const reason =
     storm === undefined ? 'it was suspended or got no CPU time' : `overloaded by ${storm}`;
-  const text = `the engine stalled for ${textOfNs(ms * 1e6)}, until ${textOfNs(t)} (${why})`;
+  const text = `the engine stalled for ${formatNs(ms * 1e6)}, until ${formatNs(t)} (${reason})`;
   return { ms, text, byLab: storm !== undefined };
 }
 
-function latenessProblem(
+function findLatenessProblem(
   late: readonly Lateness[],
   checks: readonly CheckResult[],
 ): Lateness | undefined {
@@ -92,15 +96,15 @@ function latenessProblem(
   if (worst === undefined) return undefined;
   const cause = late.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
   if (worst.ms > LATE_LIMIT_MS) return cause;
-  const turned = checks.find(
-    (check) => check.outcome !== 'inconclusive' && distanceNs(check) < worst.ms * 1e6,
+  const affectedCheck = checks.find(
+    (check) => check.outcome !== 'inconclusive' && distanceFromLimitNs(check) < worst.ms * 1e6,
   );
-  if (turned === undefined) return undefined;
-  return { ...worst, text: `${worst.text}, which exceeds the margin of "${turned.name}"` };
+  if (affectedCheck === undefined) return undefined;
+  return { ...worst, text: `${worst.text}, which exceeds the margin of "${affectedCheck.name}"` };
 }
 
 /** From the limit; of a check that allows nothing all that broke it is beyond. */
-function distanceNs({ margin, budget: [use], violations }: CheckResult): number {
+function distanceFromLimitNs({ margin, budget: [use], violations }: CheckResult): number {
   if (margin !== null) return margin.unit === 'ns' ? Math.abs(margin.value) : Infinity;
   const isBroken = violations.length > 0 && use?.unit === 'ns' && use.allowed === 0;
   return isBroken ? (use.observed ?? Infinity) : Infinity;
@@ -110,14 +114,14 @@ function distanceNs({ margin, budget: [use], violations }: CheckResult): number 
  * Was the machine left as it was found? Nodes of a lab that lives on are a part of it; those of any other are gone, and
  * what was not as it should be in them is an outcome of the run (not-back.ts, dose.ts).
  */
-export function judgeClean(
+export function evaluateCleanup(
   run: RunFile,
   host: readonly HostEvent[],
   events: readonly RunEvent[],
   isUnknown: boolean,
-): CleanAxis {
-  const left = [
-    ...(livesOn(run)
+): CleanupAxis {
+  const leftovers = [
+    ...(labOutlivesRun(run)
       ? events.flatMap((event) =>
           event.type === 'not-undone' || event.type === 'not-back' ? event.what : [],
         )
@@ -125,7 +129,7 @@ export function judgeClean(
     ...host.flatMap((event) => (event.type === 'left-behind' ? event.what : [])),
     ...(host.findLast((event) => event.type === 'undone')?.failures ?? []),
   ];
-  if (left.length > 0) return { outcome: 'not-clean', left };
+  if (leftovers.length > 0) return { outcome: 'not-clean', left: leftovers };
   const digests = { before: '', after: '' };
   for (const event of host) {
     if (event.type === 'fingerprint') digests[event.when] = event.digest;

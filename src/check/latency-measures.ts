@@ -1,16 +1,16 @@
 import type { PlannedMeasure } from '../plan/plan.ts';
 import { decodeDelays, delayErrorNs } from '../probe/packets/delay-samples.ts';
 import type { ProbeSecond } from '../record/events.ts';
-import { evaluate, signalsOf } from '../scenario/expression/evaluate.ts';
+import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_S } from '../scenario/units.ts';
 import type { CheckContext } from './check-context.ts';
 import type { MeasureResult } from './result.ts';
-import { shownUnit } from './shown-unit.ts';
-import { ownerOf } from './signal-history.ts';
-import { spansWhere, stretchesOfSignal, totalNs, type Span } from './truth.ts';
-import { listText, textOfNs } from './words.ts';
+import { getExpressionUnit } from './shown-unit.ts';
+import { getSignalOwner } from './signal-history.ts';
+import { spansWhere, getSignalIntervals, totalNs, type Span } from './truth.ts';
+import { formatList, formatNs } from './words.ts';
 
-type LatencyFigure = Pick<
+type LatencyValue = Pick<
   MeasureResult,
   'value' | 'status' | 'answered' | 'unit' | 'resolution' | 'n' | 'notes'
 >;
@@ -29,7 +29,7 @@ interface LatencySignal {
   readonly isMax: boolean;
 }
 
-interface Samples {
+interface LatencySamples {
   /** Number of packets by delay in ns. */
   readonly counts: Map<number, number>;
   lost: number;
@@ -41,24 +41,24 @@ interface Samples {
  * Computes `min`, `p50`, `p99` or `max` of a probe's latency over the individual packets or requests sent in a window.
  * Returns undefined for other measures, and where the log or the expression does not allow it.
  */
-export function latencyFigure(
+export function measureLatency(
   planned: PlannedMeasure,
   window: Span,
   context: CheckContext,
-): LatencyFigure | undefined {
+): LatencyValue | undefined {
   const quantile = QUANTILES[planned.form];
-  const [signal] = latencySignals(planned, context);
+  const [signal] = findLatencySignals(planned, context);
   if (quantile === undefined || signal === undefined) return undefined;
-  if (whyPerSecond(planned, signal) !== undefined) return undefined;
-  const { counts, lost, cutSlotNs } = samplesIn(signal.seconds, window);
-  const valueOf = (delayNs: number): number => {
+  if (explainPerSecondFallback(planned, signal) !== undefined) return undefined;
+  const { counts, lost, cutSlotNs } = collectSamples(signal.seconds, window);
+  const evaluateDelay = (delayNs: number): number => {
     const value = evaluate(planned.expression, () => delayNs);
     if (typeof value !== 'number')
-      throw new Error(`the expression has no value for a latency of ${textOfNs(delayNs)}`);
+      throw new Error(`the expression has no value for a latency of ${formatNs(delayNs)}`);
     return value;
   };
   const sorted = [...counts]
-    .map(([delayNs, count]) => ({ delayNs, count, value: valueOf(delayNs) }))
+    .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
     .sort((a, b) => a.value - b.value);
   const n = sorted.reduce((sum, { count }) => sum + count, 0);
   // The nearest-rank method: the result is a latency that was measured.
@@ -70,14 +70,16 @@ export function latencyFigure(
     ];
     return { value: null, status: 'unknown', unit: '', resolution: null, n, notes };
   }
-  const { factor, unit } = shownUnit(planned.expression, context.histories);
-  const error = Math.abs(valueOf(picked.delayNs + delayErrorNs(picked.delayNs)) - picked.value);
+  const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
+  const error = Math.abs(
+    evaluateDelay(picked.delayNs + delayErrorNs(picked.delayNs)) - picked.value,
+  );
   const notes: string[] = [];
   if (lost > 0) {
     notes.push(`${signal.path} excludes ${lost} of ${n + lost} samples that failed or timed out`);
   }
   if (cutSlotNs > 0) {
-    notes.push(`${signal.path} excludes up to ${textOfNs(cutSlotNs)} at each end of the window`);
+    notes.push(`${signal.path} excludes up to ${formatNs(cutSlotNs)} at each end of the window`);
   }
   const status = isObserved(signal.path, window, context) ? 'exact' : 'partial';
   const answered = n / (n + lost);
@@ -94,9 +96,9 @@ export function latencyFigure(
 
 /** Whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
 function isObserved(path: string, window: Span, { histories }: CheckContext): boolean {
-  const answered = `${ownerOf(path)}.answered`;
+  const answered = `${getSignalOwner(path)}.answered`;
   const unknown = spansWhere(
-    stretchesOfSignal(answered, histories, window),
+    getSignalIntervals(answered, histories, window),
     (value) => value === null,
   );
   return totalNs(unknown) <= (histories.get(answered)?.declared?.resolutionNs ?? 0);
@@ -106,24 +108,31 @@ function isObserved(path: string, window: Span, { histories }: CheckContext): bo
  * For a measure that reads per-second latency signals: the share of its window in which their probes were answered, the
  * lowest one if there are several. A per-second signal describes the second before, so the window starts a second earlier.
  */
-export function answeredShare(
+export function getAnsweredRatio(
   planned: PlannedMeasure,
   window: Span,
   context: CheckContext,
 ): number | undefined {
   const span = { ...window, fromNs: window.fromNs - NS_PER_S };
-  const shares = latencySignals(planned, context).map(({ path }) => {
-    const stretches = stretchesOfSignal(`${ownerOf(path)}.answered`, context.histories, span);
-    return totalNs(spansWhere(stretches, (value) => value === true)) / (span.toNs - span.fromNs);
+  const ratios = findLatencySignals(planned, context).map(({ path }) => {
+    const intervals = getSignalIntervals(
+      `${getSignalOwner(path)}.answered`,
+      context.histories,
+      span,
+    );
+    return totalNs(spansWhere(intervals, (value) => value === true)) / (span.toNs - span.fromNs);
   });
-  return shares.length === 0 ? undefined : Math.min(...shares);
+  return ratios.length === 0 ? undefined : Math.min(...ratios);
 }
 
 /** Labels a `min`, `p50`, `p99` or `max` that is computed from the per-second latency signals. */
-export function perSecondNotes(planned: PlannedMeasure, context: CheckContext): readonly string[] {
-  const signals = latencySignals(planned, context);
-  const why = signals[0] && whyPerSecond(planned, signals[0]);
-  if (QUANTILES[planned.form] === undefined || why === undefined) return [];
+export function getPerSecondNotes(
+  planned: PlannedMeasure,
+  context: CheckContext,
+): readonly string[] {
+  const signals = findLatencySignals(planned, context);
+  const reason = signals[0] && explainPerSecondFallback(planned, signals[0]);
+  if (QUANTILES[planned.form] === undefined || reason === undefined) return [];
   // The maximum of the maxima is exact.
   if (
     planned.form === 'max' &&
@@ -135,14 +144,17 @@ export function perSecondNotes(planned: PlannedMeasure, context: CheckContext): 
   const sources = signals.map(
     ({ path, isMax }) => `the one-second ${isMax ? 'maxima' : 'means'} in ${path}`,
   );
-  return [`${planned.form} of ${listText(sources)}, not of individual packets or requests: ${why}`];
+  return [
+    `${planned.form} of ${formatList(sources)}, not of individual packets or requests: ${reason}`,
+  ];
 }
 
-function whyPerSecond(
+function explainPerSecondFallback(
   { form, expression }: PlannedMeasure,
   { path, seconds, isMax }: LatencySignal,
 ): string | undefined {
-  if (new Set(signalsOf(expression)).size > 1) return 'the expression combines several signals';
+  if (new Set(getSignalPaths(expression)).size > 1)
+    return 'the expression combines several signals';
   if (seconds.some(({ delays }) => delays === undefined))
     return 'this run did not record individual latencies';
   if (isMax && (form !== 'max' || expression.type !== 'signal')) {
@@ -152,19 +164,19 @@ function whyPerSecond(
 }
 
 /** The per-second latency signals of probes that an expression reads. */
-export function latencySignals(
+export function findLatencySignals(
   { expression }: Pick<PlannedMeasure, 'expression'>,
   { probes }: CheckContext,
 ): readonly LatencySignal[] {
-  return [...new Set(signalsOf(expression))].flatMap((path) => {
+  return [...new Set(getSignalPaths(expression))].flatMap((path) => {
     const [, probe = '', max] = /^([^.]+)\.(?:rtt|delay|latency)(-max)?$/.exec(path) ?? [];
     const seconds = probes.seconds.get(probe);
     return seconds === undefined ? [] : [{ path, seconds, isMax: max !== undefined }];
   });
 }
 
-function samplesIn(seconds: readonly ProbeSecond[], { fromNs, toNs }: Span): Samples {
-  const samples: Samples = { counts: new Map(), lost: 0, cutSlotNs: 0 };
+function collectSamples(seconds: readonly ProbeSecond[], { fromNs, toNs }: Span): LatencySamples {
+  const samples: LatencySamples = { counts: new Map(), lost: 0, cutSlotNs: 0 };
   for (const second of seconds) {
     const { since, delays = '', delaySlotNs = 0 } = second;
     // A request can start shortly before the second that it counts in.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { HostEvent } from '../record/events.ts';
 import type { PromisedRecord, RunFile } from '../record/run-file.ts';
-import type { Log } from './read-log.ts';
+import type { ParsedLog } from './read-log.ts';
 
 /** What is known of the two logs of a run beside what stands in them. */
 export interface LogState {
@@ -15,24 +15,24 @@ export interface LogState {
 }
 
 /** For who has events and no files. */
-export function stateOfEvents(host: readonly HostEvent[]): LogState {
+export function inferLogState(host: readonly HostEvent[]): LogState {
   return { digest: null, hostFile: host.length === 0 ? 'missing' : 'whole', isGoingOn: false };
 }
 
-export function promises(run: RunFile, record: PromisedRecord): boolean {
+export function guaranteesRecord(run: RunFile, record: PromisedRecord): boolean {
   return run.records?.includes(record) === true;
 }
 
 /** @param text undefined: there is no host.ndjson */
-export function stateOfHostFile(
+export function getHostFileState(
   run: RunFile,
   text: string | undefined,
-  { records, cut }: Log<HostEvent>,
+  { records, cut }: ParsedLog<HostEvent>,
 ): LogState['hostFile'] {
   if (text === undefined) return 'missing';
   if (text.trim() === '') return 'empty';
   if (cut || !records.some(({ type }) => type === 'ended')) return 'cut';
-  return promises(run, 'seal') && !isSealed(text, records) ? 'changed' : 'whole';
+  return guaranteesRecord(run, 'seal') && !isSealed(text, records) ? 'changed' : 'whole';
 }
 
 /** The last record of the runner has the digest of all before it; what undoes a dead run may add to it later. */
@@ -41,10 +41,10 @@ function isSealed(text: string, records: readonly HostEvent[]): boolean {
   const [seal] = seals;
   if (seals.length !== 1 || seal === undefined) return false;
   const at = text.lastIndexOf('\n', text.indexOf(`"host":"${seal}"`)) + 1;
-  return digestOf(text.slice(0, at)) === seal;
+  return computeLogChecksum(text.slice(0, at)) === seal;
 }
 
 /** SHA-256 */
-export function digestOf(text: string): string {
+export function computeLogChecksum(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }

@@ -1,19 +1,25 @@
-import { pauseTimeNs } from '../plan/pause-time.ts';
-import type { Plan, PlannedCheck, PlannedStep, PlannedWindow, WindowEdge } from '../plan/plan.ts';
+import { findPauseTimeNs } from '../plan/pause-time.ts';
+import type {
+  Plan,
+  PlannedCheck,
+  PlannedStep,
+  PlannedWindow,
+  WindowBoundary,
+} from '../plan/plan.ts';
 import type { HostEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import type { CheckResult, MeasureResult } from './result.ts';
-import { listText } from './words.ts';
+import { formatList } from './words.ts';
 
 /** Why a run that was touched or paused cannot pass. Undefined if neither can have affected a check. */
-export function manualChange(run: RunFile, host: readonly HostEvent[]): string | undefined {
+export function describeManualChange(run: RunFile, host: readonly HostEvent[]): string | undefined {
   const touched = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
   if (touched.length > 0) {
     const nodes = [...new Set(touched)].filter((node) => node !== '');
-    return `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : listText(nodes)}`;
+    return `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : formatList(nodes)}`;
   }
   if (!host.some(({ type }) => type === 'paused')) return undefined;
-  const effect = effectOfPause(run);
+  const effect = describePauseEffect(run);
   return effect === undefined ? undefined : `the run was paused, ${effect}`;
 }
 
@@ -26,11 +32,13 @@ export function withManualChanges(
   run: RunFile,
   host: readonly HostEvent[],
 ): readonly CheckResult[] {
-  const change = manualChange(run, host);
+  const change = describeManualChange(run, host);
   if (change === undefined) return checks;
-  const pause = host.some(({ type }) => type === 'paused') ? earlyPause(run) : undefined;
+  const pause = host.some(({ type }) => type === 'paused') ? findEarlyPause(run) : undefined;
   const moved = new Set(
-    run.plan.checks.filter((each) => pause && !keepsMeaning(each, pause)).map(({ name }) => name),
+    run.plan.checks
+      .filter((planned) => pause && !keepsMeaning(planned, pause))
+      .map(({ name }) => name),
   );
   const affectsAll = pause === undefined || host.some(({ type }) => type === 'touched');
   return checks.map((check) => {
@@ -47,39 +55,39 @@ export function withoutMovedMeasures(
   run: RunFile,
   host: readonly HostEvent[],
 ): readonly MeasureResult[] {
-  const pause = host.some(({ type }) => type === 'paused') ? earlyPause(run) : undefined;
-  const moved = new Set(pause === undefined ? [] : movedMeasures(pause));
+  const pause = host.some(({ type }) => type === 'paused') ? findEarlyPause(run) : undefined;
+  const moved = new Set(pause === undefined ? [] : findMovedMeasures(pause));
   const notes = ["the pause changed this measure's window"];
   return measures.map((measure) =>
     moved.has(measure.name) ? { ...measure, value: null, status: 'unknown', notes } : measure,
   );
 }
 
-function movedMeasures(pause: EarlyPause): readonly string[] {
+function findMovedMeasures(pause: EarlyPause): readonly string[] {
   return pause.plan.measures
     .filter(({ window }) => !keepsWindow(window, pause))
     .map(({ name }) => name);
 }
 
 /** Undefined for a pause after the first step has started, or at an unknown time. */
-function earlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
-  const pauseNs = pauseTimeNs(plan.steps, pauseAt ?? '');
+function findEarlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
+  const pauseNs = findPauseTimeNs(plan.steps, pauseAt ?? '');
   if (pauseNs === undefined || plan.steps.some(({ startNs }) => startNs < pauseNs))
     return undefined;
   return { plan, pauseNs };
 }
 
-function effectOfPause(run: RunFile): string | undefined {
+function describePauseEffect(run: RunFile): string | undefined {
   const { plan } = run;
-  const pause = earlyPause(run);
+  const pause = findEarlyPause(run);
   if (pause === undefined) {
-    return pauseTimeNs(plan.steps, run.pauseAt ?? '') === undefined
+    return findPauseTimeNs(plan.steps, run.pauseAt ?? '') === undefined
       ? 'and the time of the pause is unknown'
       : 'which changed the timing after the first step had started';
   }
-  const check = plan.checks.find((each) => !keepsMeaning(each, pause));
+  const check = plan.checks.find((planned) => !keepsMeaning(planned, pause));
   if (check !== undefined) return `which changed the window of the check "${check.name}"`;
-  const [measure] = movedMeasures(pause);
+  const [measure] = findMovedMeasures(pause);
   if (measure !== undefined) return `which changed the window of the measure "${measure}"`;
   const exit = (plan.allowedExits ?? []).find(
     ({ during }) => during !== undefined && !keepsWindow(during, pause),
@@ -100,16 +108,16 @@ function keepsMeaning(check: PlannedCheck, pause: EarlyPause): boolean {
       return keepsWindow(check.during, pause);
     case 'back':
     case 'eventually':
-      return keepsPlace(check.of, pause, check.withinNs + check.holdNs);
+      return keepsPosition(check.of, pause, check.withinNs + check.holdNs);
     case 'that':
-      return keepsPlace(check.at, pause);
+      return keepsPosition(check.at, pause);
     default:
       return check satisfies never;
   }
 }
 
 function keepsWindow({ from, to }: PlannedWindow, pause: EarlyPause): boolean {
-  return keepsPlace(from, pause) && keepsPlace(to, pause);
+  return keepsPosition(from, pause) && keepsPosition(to, pause);
 }
 
 /**
@@ -117,8 +125,8 @@ function keepsWindow({ from, to }: PlannedWindow, pause: EarlyPause): boolean {
  * counts from a step must lie after it.
  * @param lengthNs how long the check looks from this edge
  */
-function keepsPlace(
-  { of, edge, offsetNs }: WindowEdge,
+function keepsPosition(
+  { of, edge, offsetNs }: WindowBoundary,
   { plan, pauseNs }: EarlyPause,
   lengthNs = 0,
 ): boolean {
@@ -126,10 +134,11 @@ function keepsPlace(
     return offsetNs + lengthNs <= pauseNs;
   }
   // An `act:` step may end right after its start.
-  const earliestOf = (step: PlannedStep): number =>
+  const getEarliestNs = (step: PlannedStep): number =>
     edge === 'start' || step.act !== undefined ? step.startNs : step.endNs;
   const step = plan.steps.find(({ id }) => id === of);
-  let earliestNs = step === undefined ? Math.max(...plan.steps.map(earliestOf)) : earliestOf(step);
+  let earliestNs =
+    step === undefined ? Math.max(...plan.steps.map(getEarliestNs)) : getEarliestNs(step);
   if (of === 'baseline') earliestNs = Math.min(...plan.steps.map(({ startNs }) => startNs));
   return earliestNs + offsetNs >= pauseNs;
 }

@@ -1,40 +1,43 @@
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
 import type { ClockName } from '../record/run-file.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { CheckContext } from './check-context.ts';
 import {
-  flowConvergence,
-  whyNotConverged,
+  computeFlowConvergence,
+  explainMissingConvergence,
   type ConvergenceOutcome,
 } from './convergence/flow-convergence.ts';
-import { tableConvergence } from './convergence/table-convergence.ts';
-import { answeredShare, latencyFigure, perSecondNotes } from './latency-measures.ts';
-import { missingResultNotes } from './request-failures.ts';
-import { everKnown, unknownText, valueAt } from './signal-history.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
-import { shownUnit, type ShownUnit } from './shown-unit.ts';
+import { computeTableConvergence } from './convergence/table-convergence.ts';
+import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-measures.ts';
+import { getMissingResultNotes } from './request-failures.ts';
+import { wasEverKnown, formatUnknownSignals, valueAt } from './signal-history.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { getExpressionUnit, type DisplayUnit } from './shown-unit.ts';
 import {
   expressionAt,
   longestNs,
-  resolutionOf,
+  getResolutionNs,
   spansWhere,
-  stretchesOf,
+  getExpressionIntervals,
   totalNs,
   type Span,
-  type Stretch,
+  type ValueInterval,
 } from './truth.ts';
 import type { MeasureResult, MeasureStatus } from './result.ts';
-import { resolveEdge, resolveWindow } from './windows.ts';
-import { textOfNs, listText } from './words.ts';
+import { resolveBoundary, resolveWindow } from './windows.ts';
+import { formatNs, formatList } from './words.ts';
 
-type Figure = Pick<MeasureResult, 'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'> &
+type MeasuredValue = Pick<
+  MeasureResult,
+  'value' | 'unit' | 'resolution' | 'n' | 'notes' | 'window'
+> &
   Partial<Pick<MeasureResult, 'unknownNs' | 'status' | 'answered'>>;
 
 export const WARP_NOTE = 'warp clock: this value excludes CPU and disk time';
 
 /** A figure needs no verdict; it says how exactly it is known, from how much, and what is missing. */
-export function measure(
+export function evaluateMeasure(
   planned: PlannedMeasure,
   context: CheckContext,
   clock: ClockName,
@@ -48,77 +51,87 @@ export function measure(
     ...(planned.better !== undefined && { better: planned.better }),
   };
   try {
-    const figure = figureOf(planned, context, clock);
-    const { window, notes } = figure;
-    const missing = window === null ? [] : missingResultNotes(planned.expression, window, context);
+    const measured = computeValue(planned, context, clock);
+    const { window, notes } = measured;
+    const missing =
+      window === null ? [] : getMissingResultNotes(planned.expression, window, context);
     const answered =
-      figure.answered ?? (window === null ? undefined : answeredShare(planned, window, context));
-    const isPartial = figure.value !== null && missing.length > 0;
+      measured.answered ??
+      (window === null ? undefined : getAnsweredRatio(planned, window, context));
+    const isPartial = measured.value !== null && missing.length > 0;
     return {
       ...base,
       unknownNs: 0,
-      ...figure,
+      ...measured,
       ...(answered !== undefined && { answered }),
       ...(isPartial && { status: 'partial' }),
       notes: [...notes, ...missing],
     };
   } catch (error) {
-    const message = messageOf(error);
+    const message = errorMessage(error);
     return {
       ...base,
       unknownNs: 0,
-      ...noFigure(`internal error in this measure: ${message}`, null),
+      ...noValue(`internal error in this measure: ${message}`, null),
     };
   }
 }
 
-function figureOf(planned: PlannedMeasure, context: CheckContext, clock: ClockName): Figure {
-  if (planned.form === 'value') return valueFigure(planned, context, clock);
-  if (planned.form === 'convergence') return convergenceFigure(planned, context, clock);
+function computeValue(
+  planned: PlannedMeasure,
+  context: CheckContext,
+  clock: ClockName,
+): MeasuredValue {
+  if (planned.form === 'value') return measurePointValue(planned, context, clock);
+  if (planned.form === 'convergence') return measureConvergence(planned, context, clock);
   const window = resolveWindow(planned.window, context.times);
-  if (!window.found) return noFigure(window.why, null);
+  if (!window.found) return noValue(window.why, null);
   const { endNs } = context.times;
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
-  const latency = latencyFigure(planned, span, context);
-  const never = latency === undefined ? neverKnown(planned, context, span) : undefined;
-  if (never !== undefined) return noFigure(never, span);
-  const stretches = stretchesOf(planned.expression, context.histories, { ...span, endNs });
+  const latency = measureLatency(planned, span, context);
+  const noDataReason =
+    latency === undefined ? explainUnknownSignals(planned, context, span) : undefined;
+  if (noDataReason !== undefined) return noValue(noDataReason, span);
+  const intervals = getExpressionIntervals(planned.expression, context.histories, {
+    ...span,
+    endNs,
+  });
   const notes: string[] = [];
   if (window.toNs > endNs) notes.push('the run ended before the end of the window');
   if (latency !== undefined) {
-    const unit = shownUnit(planned.expression, context.histories);
+    const unit = getExpressionUnit(planned.expression, context.histories);
     const warp = latency.value === null ? [] : warpNotes(unit, clock);
     const status = window.toNs > endNs && latency.value !== null ? 'partial' : latency.status;
     return { ...latency, status, window: span, notes: [...notes, ...latency.notes, ...warp] };
   }
-  const unknownNs = totalNs(spansWhere(stretches, (value) => value === null));
-  const resolutionNs = resolutionOf(planned.expression, context.histories);
+  const unknownNs = totalNs(spansWhere(intervals, (value) => value === null));
+  const resolutionNs = getResolutionNs(planned.expression, context.histories);
   if (unknownNs > resolutionNs) {
-    notes.push(`no data for ${textOfNs(unknownNs)} of the window; the value excludes that time`);
+    notes.push(`no data for ${formatNs(unknownNs)} of the window; the value excludes that time`);
   }
-  const inDoubtNs = window.toNs - span.toNs + (unknownNs > resolutionNs ? unknownNs : 0);
-  const status = inDoubtNs > 0 ? 'partial' : 'exact';
-  const ofTime = timeFigure(planned, stretches, resolutionNs);
-  if (ofTime === undefined) {
-    const figure = rangeFigure(planned, stretches, context, clock);
-    return { status, ...figure, window: span, notes: [...notes, ...figure.notes] };
+  const uncertainNs = window.toNs - span.toNs + (unknownNs > resolutionNs ? unknownNs : 0);
+  const status = uncertainNs > 0 ? 'partial' : 'exact';
+  const episodeValue = measureEpisodes(planned, intervals, resolutionNs);
+  if (episodeValue === undefined) {
+    const measured = measureStatistic(planned, intervals, context, clock);
+    return { status, ...measured, window: span, notes: [...notes, ...measured.notes] };
   }
   return {
-    ...ofTime,
+    ...episodeValue,
     status,
     window: span,
-    unknownNs: inDoubtNs,
-    notes: [...notes, ...ofTime.notes],
+    unknownNs: uncertainNs,
+    notes: [...notes, ...episodeValue.notes],
   };
 }
 
 /** time, longest (in s) and count: of the stretches in which it is true. */
-function timeFigure(
+function measureEpisodes(
   { form }: PlannedMeasure,
-  stretches: readonly Stretch[],
+  intervals: readonly ValueInterval[],
   resolutionNs: number,
-): Figure | undefined {
-  const spans = spansWhere(stretches, (value) => value === true);
+): MeasuredValue | undefined {
+  const spans = spansWhere(intervals, (value) => value === true);
   const n = spans.length;
   const base = { notes: [], window: null, n };
   switch (form) {
@@ -129,49 +142,52 @@ function timeFigure(
     case 'longest':
       return { ...base, value: longestNs(spans) / 1e9, unit: 's', resolution: resolutionNs / 1e9 };
     case 'count':
-      return { ...base, value: countOf(stretches, n), unit: '', resolution: 0 };
+      return { ...base, value: countChanges(intervals, n), unit: '', resolution: 0 };
     default:
       return undefined;
   }
 }
 
 /** A condition is counted each time it comes to hold; anything else each time it changes. */
-function countOf(stretches: readonly Stretch[], episodes: number): number {
-  const known = stretches.filter((stretch) => stretch.value !== null);
-  if (known.every((stretch) => typeof stretch.value === 'boolean')) return episodes;
-  return known.filter((stretch, i) => i > 0 && known[i - 1]?.value !== stretch.value).length;
+function countChanges(intervals: readonly ValueInterval[], episodes: number): number {
+  const known = intervals.filter((interval) => interval.value !== null);
+  if (known.every((interval) => typeof interval.value === 'boolean')) return episodes;
+  return known.filter((interval, i) => i > 0 && known[i - 1]?.value !== interval.value).length;
 }
 
-function rangeFigure(
+function measureStatistic(
   planned: PlannedMeasure,
-  stretches: readonly Stretch[],
+  intervals: readonly ValueInterval[],
   context: CheckContext,
   clock: ClockName,
-): Figure {
-  const unit = shownUnit(planned.expression, context.histories);
-  const numbers = stretches.flatMap(({ value, fromNs, toNs }) =>
+): MeasuredValue {
+  const unit = getExpressionUnit(planned.expression, context.histories);
+  const numbers = intervals.flatMap(({ value, fromNs, toNs }) =>
     typeof value === 'number' ? [{ value, weightNs: toNs - fromNs }] : [],
   );
   if (numbers.length === 0)
-    return noFigure('the expression had no numeric value in this window', null);
-  const value = pick(planned.form, numbers);
+    return noValue('the expression had no numeric value in this window', null);
+  const value = computeStatistic(planned.form, numbers);
   return {
     value: value * unit.factor,
     unit: unit.unit,
     resolution: null,
     n: numbers.length,
     window: null,
-    notes: [...perSecondNotes(planned, context), ...warpNotes(unit, clock)],
+    notes: [...getPerSecondNotes(planned, context), ...warpNotes(unit, clock)],
   };
 }
 
-interface Weighted {
+interface TimeWeightedValue {
   readonly value: number;
   readonly weightNs: number;
 }
 
 /** Quantiles are by time: the value that the signal was at or below for that share of the known window. */
-function pick(form: PlannedMeasure['form'], numbers: readonly Weighted[]): number {
+function computeStatistic(
+  form: PlannedMeasure['form'],
+  numbers: readonly TimeWeightedValue[],
+): number {
   const sorted = [...numbers].sort((a, b) => a.value - b.value);
   switch (form) {
     case 'min':
@@ -193,33 +209,37 @@ function pick(form: PlannedMeasure['form'], numbers: readonly Weighted[]): numbe
   }
 }
 
-function quantile(sorted: readonly Weighted[], share: number): number {
+function quantile(sorted: readonly TimeWeightedValue[], fraction: number): number {
   const all = sorted.reduce((sum, { weightNs }) => sum + weightNs, 0);
   let sum = 0;
   for (const { value, weightNs } of sorted) {
     sum += weightNs;
-    if (sum >= all * share) return value;
+    if (sum >= all * fraction) return value;
   }
   return sorted.at(-1)?.value ?? NaN;
 }
 
 /** `value`: at the end of its window, which is a moment when it was written with `at`. */
-function valueFigure(planned: PlannedMeasure, context: CheckContext, clock: ClockName): Figure {
-  const edge = resolveEdge(planned.window.to, context.times);
-  if (!edge.found) return noFigure(edge.why, null);
-  const atNs = edge.atNs;
+function measurePointValue(
+  planned: PlannedMeasure,
+  context: CheckContext,
+  clock: ClockName,
+): MeasuredValue {
+  const boundary = resolveBoundary(planned.window.to, context.times);
+  if (!boundary.found) return noValue(boundary.why, null);
+  const atNs = boundary.atNs;
   const window = { fromNs: atNs, toNs: atNs };
-  if (atNs > context.times.endNs) return noFigure('the run ended before this time', null);
+  if (atNs > context.times.endNs) return noValue('the run ended before this time', null);
   const value = expressionAt(planned.expression, context.histories, atNs);
   if (value === null) {
-    const missing = signalsOf(planned.expression).filter(
+    const missing = getSignalPaths(planned.expression).filter(
       (path) => valueAt(context.histories.get(path), atNs) === null,
     );
-    return noFigure(`${listText(missing)} had no value at this time`, window);
+    return noValue(`${formatList(missing)} had no value at this time`, window);
   }
-  const unit = shownUnit(planned.expression, context.histories);
+  const unit = getExpressionUnit(planned.expression, context.histories);
   return {
-    value: shown(value, unit),
+    value: toDisplayValue(value, unit),
     unit: typeof value === 'number' ? unit.unit : '',
     resolution: null,
     n: 1,
@@ -235,13 +255,13 @@ const STATUS_BY_OUTCOME: Readonly<Partial<Record<ConvergenceOutcome, MeasureStat
 };
 
 /** Of the first edge of a step, or of its last one. */
-function convergenceFigure(
+function measureConvergence(
   { text: id, window }: PlannedMeasure,
   context: CheckContext,
   clock: ClockName,
-): Figure {
-  const edge = resolveEdge(window.from, context.times);
-  if (!edge.found) return noFigure(edge.why, null);
+): MeasuredValue {
+  const boundary = resolveBoundary(window.from, context.times);
+  if (!boundary.found) return noValue(boundary.why, null);
   const isStart = window.from.edge === 'start';
   const event = context
     .routing()
@@ -249,16 +269,18 @@ function convergenceFigure(
       causes.some(({ step, kind }) => step === window.from.of && (isStart || kind !== 'failing')),
     )
     .at(isStart ? 0 : -1);
-  if (event === undefined || edge.atNs === Infinity)
-    return noFigure(`no fault or action started or ended at ${window.text}`, null);
+  if (event === undefined || boundary.atNs === Infinity)
+    return noValue(`no fault or action started or ended at ${window.text}`, null);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
-  const converge = context.histories.has(`${id}.way`) ? flowConvergence : tableConvergence;
+  const converge = context.histories.has(`${id}.way`)
+    ? computeFlowConvergence
+    : computeTableConvergence;
   const { outcome, fullNs, resolutionNs } = converge(id, event, context);
   if (fullNs === null) {
-    const watched = `the ${textOfNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;
-    if (outcome === 'unknown') return noFigure(`${id} has incomplete data for ${watched}`, span);
+    const period = `the ${formatNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;
+    if (outcome === 'unknown') return noValue(`${id} has incomplete data for ${period}`, span);
     const status = STATUS_BY_OUTCOME[outcome] ?? 'unknown';
-    return { ...noFigure(whyNotConverged(id, outcome, watched), span), status };
+    return { ...noValue(explainMissingConvergence(id, outcome, period), span), status };
   }
   const notes = clock === 'warp' ? [WARP_NOTE] : [];
   return {
@@ -271,26 +293,37 @@ function convergenceFigure(
   };
 }
 
-function shown(value: NonNullable<SignalValue>, unit: ShownUnit): number | boolean | string {
+function toDisplayValue(
+  value: NonNullable<SignalValue>,
+  unit: DisplayUnit,
+): number | boolean | string {
   return typeof value === 'number' ? value * unit.factor : value;
 }
 
-function warpNotes(unit: ShownUnit, clock: ClockName): readonly string[] {
+function warpNotes(unit: DisplayUnit, clock: ClockName): readonly string[] {
   return unit.isLatency && clock === 'warp' ? [WARP_NOTE] : [];
 }
 
-function neverKnown(
+function explainUnknownSignals(
   planned: PlannedMeasure,
   context: CheckContext,
   span: Span,
 ): string | undefined {
-  const never = signalsOf(planned.expression).filter(
-    (path) => !everKnown(context.histories.get(path), span.fromNs, span.toNs),
+  const missingSignals = getSignalPaths(planned.expression).filter(
+    (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
   );
-  if (never.length === 0) return undefined;
-  return `${unknownText(never, context.histories, span.toNs)} had no value in this window`;
+  if (missingSignals.length === 0) return undefined;
+  return `${formatUnknownSignals(missingSignals, context.histories, span.toNs)} had no value in this window`;
 }
 
-function noFigure(why: string, window: Span | null): Figure {
-  return { value: null, status: 'unknown', unit: '', resolution: null, n: 0, notes: [why], window };
+function noValue(reason: string, window: Span | null): MeasuredValue {
+  return {
+    value: null,
+    status: 'unknown',
+    unit: '',
+    resolution: null,
+    n: 0,
+    notes: [reason],
+    window,
+  };
 }

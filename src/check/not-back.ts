@@ -4,7 +4,7 @@ import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 
 /** Is the lab there after the run, as it was before? */
-export function livesOn({ driver }: RunFile): boolean {
+export function labOutlivesRun({ driver }: RunFile): boolean {
   return driver === 'attach';
 }
 
@@ -13,9 +13,9 @@ export function livesOn({ driver }: RunFile): boolean {
  * scenario with such faults asks about, whether it has a check that sees it or not: a failed check, named `stopped programs restart`.
  * Where all of it runs there is no such check.
  */
-export function judgeNotBack(events: readonly RunEvent[], times: RunTimes): CheckResult | null {
-  const said = events.filter((event) => event.type === 'not-back');
-  const [first] = said;
+export function evaluateRestarts(events: readonly RunEvent[], times: RunTimes): CheckResult | null {
+  const failures = events.filter((event) => event.type === 'not-back');
+  const [first] = failures;
   if (first === undefined) return null;
   const span = { fromNs: first.t, toNs: Math.max(first.t, times.endNs) };
   return {
@@ -24,7 +24,7 @@ export function judgeNotBack(events: readonly RunEvent[], times: RunTimes): Chec
     form: 'settled',
     outcome: 'fail',
     expected: 'at the end: everything that a fault stopped is running again',
-    observed: said.flatMap(({ what }) => what).join('; '),
+    observed: failures.flatMap(({ what }) => what).join('; '),
     margin: null,
     notes: [],
     known: null,

@@ -1,25 +1,25 @@
-import type { FaultDose } from '../record/events.ts';
+import type { FaultVerificationEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { independentFrames } from '../want/dose.ts';
-import { wayText } from './dose-text.ts';
-import type { DoseResult } from './result.ts';
+import { effectiveSampleSize } from '../want/dose.ts';
+import { formatLinkDirection } from './dose-text.ts';
+import type { VerificationResult } from './result.ts';
 
 /** A dose of the log, judged: did the fault do on this way what was asked of it? */
-export function doseResult(
-  dose: FaultDose,
+export function verifyMeasurement(
+  dose: FaultVerificationEvent,
   activeNs: number,
-  all: readonly FaultDose[],
+  all: readonly FaultVerificationEvent[],
   { plan: { topology }, clock }: RunFile,
-): DoseResult {
+): VerificationResult {
   const { link, direction, quantity, asked, measured, interval = null, seen, hit } = dose;
-  const way = wayText(link, direction, topology);
-  const isUntold =
-    quantity === 'refused' && seen === 0 && all.some((other) => isTaken(dose, other));
-  const judged = isUntold
+  const way = formatLinkDirection(link, direction, topology);
+  const isSilentDrop =
+    quantity === 'refused' && seen === 0 && all.some((other) => wasDroppedSilently(dose, other));
+  const judged = isSilentDrop
     ? 'off'
-    : isRead(quantity)
-      ? judgeRead(dose, all, clock)
-      : judgeOne(dose, activeNs);
+    : isTimedQuantity(quantity)
+      ? verifyTimedQuantity(dose, all, clock)
+      : verifyCountedQuantity(dose, activeNs);
   return { link, direction, way, quantity, asked, measured, interval, seen, hit, judged };
 }
 
@@ -32,33 +32,36 @@ const TOLERANCES: Readonly<Record<string, { readonly share: number; readonly lat
   jitter: { share: 0.05, late: 1 },
   rate: { share: 0.02, late: 0 },
 };
-const TIMERS_LATE_NS = { warp: 0.3e6, real: 1e6 };
+const TIMER_SLACK_NS = { warp: 0.3e6, real: 1e6 };
 
 /** What was asked, give or take the tolerance, has to be where the true value lies (99.9 % sure). */
-function judgeRead(
-  dose: FaultDose,
-  all: readonly FaultDose[],
+function verifyTimedQuantity(
+  dose: FaultVerificationEvent,
+  all: readonly FaultVerificationEvent[],
   clock: RunFile['clock'],
-): DoseResult['judged'] {
+): VerificationResult['judged'] {
   const { asked, measured, interval, quantity, seen } = dose;
   const tolerance = TOLERANCES[quantity];
   if (asked === null || measured === null || interval === undefined || tolerance === undefined) {
-    const sameWay = all.filter((other) => isSameWay(other, dose));
+    const sameDirection = all.filter((other) => isSameDirection(other, dose));
     // the rule counts every frame, and here some are watched
-    if (seen === 0 && sameWay.every((other) => other.seen === 0)) return 'nothing-met-it';
+    if (seen === 0 && sameDirection.every((other) => other.seen === 0)) return 'nothing-met-it';
     return quantity === 'rate' ? 'not-reached' : 'not-counted';
   }
-  const allowed = asked * tolerance.share + tolerance.late * TIMERS_LATE_NS[clock];
+  const allowed = asked * tolerance.share + tolerance.late * TIMER_SLACK_NS[clock];
   const [low, high] = interval;
   return low <= asked + allowed && high >= asked - allowed ? 'as-asked' : 'off';
 }
 
 /** What was to be refused is gone, and nobody was told. */
-function isTaken(refused: FaultDose, other: FaultDose): boolean {
-  return isSameWay(refused, other) && other.quantity === 'loss' && other.hit > 0;
+function wasDroppedSilently(
+  refused: FaultVerificationEvent,
+  other: FaultVerificationEvent,
+): boolean {
+  return isSameDirection(refused, other) && other.quantity === 'loss' && other.hit > 0;
 }
 
-function isSameWay(a: FaultDose, b: FaultDose): boolean {
+function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): boolean {
   return a.link === b.link && a.direction === b.direction;
 }
 
@@ -67,7 +70,10 @@ function isSameWay(a: FaultDose, b: FaultDose): boolean {
  * distance to 0 or 1, and by one packet. They are those of what was asked, not the interval of what was measured: a fault
  * that leaves nothing to chance has none.
  */
-function judgeOne(dose: FaultDose, activeNs: number): DoseResult['judged'] {
+function verifyCountedQuantity(
+  dose: FaultVerificationEvent,
+  activeNs: number,
+): VerificationResult['judged'] {
   const { asked, measured, seen, quantity, dependence } = dose;
   // frames that went with a carrier are no measure of it, and mostly there are none: the events have what was read back
   if (quantity === 'carrier') return 'not-counted';
@@ -75,16 +81,16 @@ function judgeOne(dose: FaultDose, activeNs: number): DoseResult['judged'] {
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
   if (asked === null || measured === null) return seen === 0 ? 'nothing-met-it' : 'not-counted';
   if (seen === 0) return 'nothing-met-it';
-  const off = Math.abs(measured - asked);
+  const deviation = Math.abs(measured - asked);
   // to the last frame: what is off is a thread that was late, or a storm that was stopped
-  if (quantity === 'sent') return off <= asked / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
-  const n = independentFrames(seen, dependence, activeNs);
+  if (quantity === 'sent') return deviation <= asked / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
+  const n = effectiveSampleSize(seen, dependence, activeNs);
   const spread = 4 * Math.sqrt((asked * (1 - asked)) / n);
   const allowed = Math.min(asked, 1 - asked) / 10 + spread + 1 / seen + 0.005;
-  return off <= allowed ? 'as-asked' : 'off';
+  return deviation <= allowed ? 'as-asked' : 'off';
 }
 
 /** Read from the time stamps of a sample of the frames. */
-export function isRead(quantity: string): boolean {
+export function isTimedQuantity(quantity: string): boolean {
   return TOLERANCES[quantity] !== undefined;
 }

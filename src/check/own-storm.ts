@@ -3,31 +3,31 @@ import type { RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 
 /** Control frames that came too thick to be written, so shortly before, are a storm too. */
-const BEFORE_NS = 2e9;
+const LOOKBACK_NS = 2e9;
 
 /** What in the lab itself kept the machine busy at a moment; undefined: nothing that is known. */
-export function ownStorm(
+export function findLabStorm(
   run: RunFile,
   events: readonly RunEvent[],
   atNs: number,
 ): string | undefined {
-  const stormy = new Set(
+  const stormSteps = new Set(
     run.plan.steps
       .filter(({ faults }) => faults.some(({ kind }) => faultKinds[kind]?.storms === true))
       .map(({ id }) => id),
   );
-  const inForce = new Set<string>();
-  let flooded: string | undefined;
+  const activeSteps = new Set<string>();
+  let floodedLink: string | undefined;
   for (const event of events) {
     if (event.t > atNs) break;
-    if (event.type === 'edge' && stormy.has(event.step)) {
-      if (event.edge === 'on') inForce.add(event.step);
+    if (event.type === 'edge' && stormSteps.has(event.step)) {
+      if (event.edge === 'on') activeSteps.add(event.step);
       // what it has left behind in the queues goes on for a while
-      if (event.edge === 'end' && event.t < atNs - BEFORE_NS) inForce.delete(event.step);
+      if (event.edge === 'end' && event.t < atNs - LOOKBACK_NS) activeSteps.delete(event.step);
     }
-    if (event.type === 'frames-left-out' && event.t >= atNs - BEFORE_NS) flooded = event.link;
+    if (event.type === 'frames-left-out' && event.t >= atNs - LOOKBACK_NS) floodedLink = event.link;
   }
-  const [step] = inForce;
+  const [step] = activeSteps;
   if (step !== undefined) return `the storm from step '${step}'`;
-  return flooded === undefined ? undefined : `a storm of control packets on ${flooded}`;
+  return floodedLink === undefined ? undefined : `a storm of control packets on ${floodedLink}`;
 }

@@ -1,7 +1,7 @@
 import type { PlannedProbe } from '../plan/plan.ts';
 import type { RunEvent } from '../record/events.ts';
 import type { RunTimes } from './run-times.ts';
-import type { Gap } from './signal-history.ts';
+import type { SignalGap } from './signal-history.ts';
 
 /** A probe collects its results for up to this long before it reports them. */
 const REPORT_PERIOD_NS = 1e9;
@@ -10,11 +10,11 @@ const REPORT_PERIOD_NS = 1e9;
  * The periods for which probes had not reported yet when a run ended early. A loss shows only after the probe's timeout, so
  * the last value of a signal says nothing about them. A run that ends normally waits for these results.
  */
-export function pendingResults(
+export function findPendingResultGaps(
   probes: readonly PlannedProbe[],
   events: readonly RunEvent[],
   { ready, reason, endNs }: RunTimes,
-): readonly Gap[] {
+): readonly SignalGap[] {
   if (!ready || reason === 'completed') return [];
   if (events.some((event) => event.type === 'phase' && event.phase === 'settled')) return [];
   return probes.map(({ id, params }) => {

@@ -1,21 +1,24 @@
 import type { PlannedStep } from '../plan/plan.ts';
-import type { RunEvent, TargetNamed } from '../record/events.ts';
+import type { RunEvent, TargetResolvedEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 
 /** The run with the targets that its signals have named: what is judged and shown is what was acted on. */
-export function playedRun(run: RunFile, events: readonly RunEvent[]): RunFile {
-  const named = new Map<string, TargetNamed>();
+export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
+  const targets = new Map<string, TargetResolvedEvent>();
   for (const event of events) {
-    if (event.type === 'target') named.set(`${event.step} ${String(event.fault)}`, event);
+    if (event.type === 'target') targets.set(`${event.step} ${String(event.fault)}`, event);
   }
-  if (named.size === 0) return run;
-  const steps = run.plan.steps.map((step) => played(step, named));
+  if (targets.size === 0) return run;
+  const steps = run.plan.steps.map((step) => resolveStepTargets(step, targets));
   return { ...run, plan: { ...run.plan, steps } };
 }
 
-function played(step: PlannedStep, named: ReadonlyMap<string, TargetNamed>): PlannedStep {
+function resolveStepTargets(
+  step: PlannedStep,
+  targets: ReadonlyMap<string, TargetResolvedEvent>,
+): PlannedStep {
   const faults = step.faults.map((fault, index) => {
-    const found = named.get(`${step.id} ${String(index)}`);
+    const found = targets.get(`${step.id} ${String(index)}`);
     if (found === undefined || fault.live === undefined) return fault;
     const { directions, endpoints, nodes } = found;
     return { ...fault, target: { directions, endpoints, ...(nodes && { nodes }) } };

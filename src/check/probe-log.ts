@@ -7,7 +7,7 @@ export interface ProbeLog {
   readonly failures: ReadonlyMap<string, readonly RequestFailed[]>;
 }
 
-export function probeLog(events: readonly RunEvent[]): ProbeLog {
+export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
   const seconds = events.filter((event) => event.type === 'probe');
   const failures = events.filter((event) => event.type === 'request-failed');
   return {

@@ -3,33 +3,33 @@ import type { HostEvent, RunEvent } from '../record/events.ts';
 import {
   eventShapes,
   hostEventShapes,
-  misshapen,
-  type Misshapen,
+  findShapeMismatch,
+  type ShapeMismatch,
   type RecordShapes,
 } from './record-shapes.ts';
 
-export interface Log<T> {
+export interface ParsedLog<T> {
   readonly records: readonly T[];
   /** the last line ends early (a killed run) and was left out */
   readonly cut: boolean;
 }
 
 /** Reads events.ndjson. A truncated last line is left out; any other broken line is an error: nothing is judged by half. */
-export function readEvents(text: string): Log<RunEvent> {
-  return readWhole(eventReader(), text);
+export function readEvents(text: string): ParsedLog<RunEvent> {
+  return readAll(createEventReader(), text);
 }
 
 /** Reads host.ndjson, with the same tolerance. */
-export function readHostEvents(text: string): Log<HostEvent> {
-  return readWhole(new LogReader<HostEvent>('host.ndjson', 'wall', hostEventShapes), text);
+export function readHostEvents(text: string): ParsedLog<HostEvent> {
+  return readAll(new LogReader<HostEvent>('host.ndjson', 'wall', hostEventShapes), text);
 }
 
 /** For logs that are longer than a string may be. */
-export function eventReader(path = 'events.ndjson'): LogReader<RunEvent> {
+export function createEventReader(path = 'events.ndjson'): LogReader<RunEvent> {
   return new LogReader<RunEvent>(path, 't', eventShapes);
 }
 
-function readWhole<T>(reader: LogReader<T>, text: string): Log<T> {
+function readAll<T>(reader: LogReader<T>, text: string): ParsedLog<T> {
   reader.add(text);
   return reader.end();
 }
@@ -41,10 +41,10 @@ export class LogReader<T> {
   readonly #shapes: RecordShapes;
   readonly #records: T[] = [];
   /** millions of events say the same few hundred things */
-  readonly #texts = new Map<string, string>();
+  readonly #internedStrings = new Map<string, string>();
   #line = 0;
   /** of the last line so far */
-  #rest = '';
+  #partialLine = '';
 
   constructor(file: string, timeKey: string, shapes: RecordShapes) {
     this.#file = file;
@@ -52,21 +52,23 @@ export class LogReader<T> {
     this.#shapes = shapes;
   }
 
-  add(piece: string): void {
+  add(chunk: string): void {
     let start = 0;
-    for (let end = piece.indexOf('\n'); end !== -1; end = piece.indexOf('\n', start)) {
-      const raw = this.#rest + piece.slice(start, end);
-      this.#rest = '';
+    for (let end = chunk.indexOf('\n'); end !== -1; end = chunk.indexOf('\n', start)) {
+      const raw = this.#partialLine + chunk.slice(start, end);
+      this.#partialLine = '';
       start = end + 1;
       this.#line += 1;
-      if (raw.trim() !== '' && !this.#take(raw)) throw brokenLine(this.#file, this.#line);
+      if (raw.trim() !== '' && !this.#parseLine(raw))
+        throw invalidLineError(this.#file, this.#line);
     }
-    this.#rest += piece.slice(start);
-    if (this.#rest.length > LONGEST_LINE) throw brokenLine(this.#file, this.#line + 1);
+    this.#partialLine += chunk.slice(start);
+    if (this.#partialLine.length > MAX_LINE_LENGTH)
+      throw invalidLineError(this.#file, this.#line + 1);
   }
 
   /** What came before it was found to be damaged. */
-  soFar(): Log<T> {
+  partialLog(): ParsedLog<T> {
     return { records: this.#records, cut: true };
   }
 
@@ -75,40 +77,40 @@ export class LogReader<T> {
     return this.#records;
   }
 
-  end(): Log<T> {
+  end(): ParsedLog<T> {
     this.#line += 1;
-    const cut = this.#rest.trim() !== '' && !this.#take(this.#rest);
+    const cut = this.#partialLine.trim() !== '' && !this.#parseLine(this.#partialLine);
     return { records: this.#records, cut };
   }
 
   /** Gives whether it is a record. */
-  #take(raw: string): boolean {
+  #parseLine(raw: string): boolean {
     const record = parseRecord(raw, this.#timeKey);
     if (record === undefined) return false;
-    const wrong = misshapen(record, this.#shapes);
-    if (wrong !== undefined)
-      throw wrongMember(this.#file, { line: this.#line, raw, record, wrong });
+    const mismatch = findShapeMismatch(record, this.#shapes);
+    if (mismatch !== undefined)
+      throw invalidFieldError(this.#file, { line: this.#line, raw, record, mismatch });
     for (const key in record) {
       const value = record[key];
-      if (typeof value === 'string') record[key] = this.#once(value);
+      if (typeof value === 'string') record[key] = this.#intern(value);
     }
     this.#records.push(record as T);
     return true;
   }
 
-  #once(text: string): string {
-    const known = this.#texts.get(text);
-    if (known !== undefined) return known;
-    if (this.#texts.size < MOST_TEXTS) this.#texts.set(text, text);
+  #intern(text: string): string {
+    const interned = this.#internedStrings.get(text);
+    if (interned !== undefined) return interned;
+    if (this.#internedStrings.size < MAX_INTERNED_STRINGS) this.#internedStrings.set(text, text);
     return text;
   }
 }
 
 /** Many times what an event may say; without an end to its lines a log would be one text in memory. */
-const LONGEST_LINE = 2 ** 26;
+const MAX_LINE_LENGTH = 2 ** 26;
 
 /** Some logs say something else in each line. */
-const MOST_TEXTS = 100_000;
+const MAX_INTERNED_STRINGS = 100_000;
 
 function parseRecord(raw: string, timeKey: string): Record<string, unknown> | undefined {
   try {
@@ -123,22 +125,25 @@ function parseRecord(raw: string, timeKey: string): Record<string, unknown> | un
   }
 }
 
-interface WrongMember {
+interface InvalidFieldInfo {
   readonly line: number;
   readonly raw: string;
   readonly record: Readonly<Record<string, unknown>>;
-  readonly wrong: Misshapen;
+  readonly mismatch: ShapeMismatch;
 }
 
-function wrongMember(file: string, { line, raw, record, wrong }: WrongMember): ChaosError {
-  const { key, expected } = wrong;
-  const given = JSON.stringify(record[key]) as string | undefined;
-  const shown = given !== undefined && given.length > 60 ? `${given.slice(0, 60)}...` : given;
+function invalidFieldError(
+  file: string,
+  { line, raw, record, mismatch }: InvalidFieldInfo,
+): ChaosError {
+  const { key, expected } = mismatch;
+  const json = JSON.stringify(record[key]) as string | undefined;
+  const excerpt = json !== undefined && json.length > 60 ? `${json.slice(0, 60)}...` : json;
   return new ChaosError('invalid', `${file} is damaged at line ${String(line)}`, {
     problems: [
       {
         position: { file, line, column: Math.max(0, raw.indexOf(`"${key}":`)) + 1 },
-        message: `the ${String(record['type'])} event has ${given === undefined ? `no '${key}'` : `an invalid '${key}': ${String(shown)}`}`,
+        message: `the ${String(record['type'])} event has ${json === undefined ? `no '${key}'` : `an invalid '${key}': ${String(excerpt)}`}`,
         expected,
         hint: 'the file may have been edited; run the scenario again',
       },
@@ -146,7 +151,7 @@ function wrongMember(file: string, { line, raw, record, wrong }: WrongMember): C
   });
 }
 
-function brokenLine(file: string, line: number): ChaosError {
+function invalidLineError(file: string, line: number): ChaosError {
   return new ChaosError('invalid', `${file} is damaged at line ${String(line)}`, {
     problems: [
       {

@@ -1,88 +1,90 @@
 import type { HostEvent, RunEvent } from '../record/events.ts';
 
 /** Is a value what a record has there? */
-interface Shape {
+interface FieldShape {
   readonly is: (value: unknown) => boolean;
   /** 'a number' */
   readonly expected: string;
 }
 
-type Fields<E> = { readonly [K in Exclude<keyof E, 'type' | 't' | 'wall'>]-?: Shape };
-type Shapes<E extends { readonly type: string }> = {
-  readonly [T in E['type']]: Fields<Extract<E, { type: T }>>;
+type RecordFieldShapes<E> = {
+  readonly [K in Exclude<keyof E, 'type' | 't' | 'wall'>]-?: FieldShape;
+};
+type ShapesByRecordType<E extends { readonly type: string }> = {
+  readonly [T in E['type']]: RecordFieldShapes<Extract<E, { type: T }>>;
 };
 
-const text: Shape = { is: (value) => typeof value === 'string', expected: 'a string' };
-const number: Shape = {
+const text: FieldShape = { is: (value) => typeof value === 'string', expected: 'a string' };
+const number: FieldShape = {
   // JSON has null for infinity
-  is: (given) => typeof given === 'number' || given === null,
+  is: (input) => typeof input === 'number' || input === null,
   expected: 'a number',
 };
-const flag: Shape = { is: (value) => typeof value === 'boolean', expected: 'true or false' };
+const flag: FieldShape = { is: (value) => typeof value === 'boolean', expected: 'true or false' };
 /** of a signal */
-const value: Shape = {
-  is: (given) => given === null || typeof given !== 'object',
+const value: FieldShape = {
+  is: (input) => input === null || typeof input !== 'object',
   expected: 'a number, a string, true, false or null',
 };
 
-function optional({ is, expected }: Shape): Shape {
-  return { is: (given) => given === undefined || is(given), expected };
+function optional({ is, expected }: FieldShape): FieldShape {
+  return { is: (input) => input === undefined || is(input), expected };
 }
 
-function orNull({ is, expected }: Shape): Shape {
-  return { is: (given) => given === null || is(given), expected: `${expected} or null` };
+function orNull({ is, expected }: FieldShape): FieldShape {
+  return { is: (input) => input === null || is(input), expected: `${expected} or null` };
 }
 
-function oneOf<T extends string>(...names: readonly T[]): Shape {
+function oneOf<T extends string>(...names: readonly T[]): FieldShape {
   const known: ReadonlySet<unknown> = new Set(names);
-  return { is: (given) => known.has(given), expected: `one of ${names.join(', ')}` };
+  return { is: (input) => known.has(input), expected: `one of ${names.join(', ')}` };
 }
 
-function listOf({ is, expected }: Shape): Shape {
+function listOf({ is, expected }: FieldShape): FieldShape {
   return {
-    is: (given) => Array.isArray(given) && given.every(is),
+    is: (input) => Array.isArray(input) && input.every(is),
     expected: `a list in which each item is ${expected}`,
   };
 }
 
-function mapOf({ is, expected }: Shape): Shape {
+function mapOf({ is, expected }: FieldShape): FieldShape {
   return {
-    is: (given) => isMap(given) && Object.values(given).every(is),
+    is: (input) => isMap(input) && Object.values(input).every(is),
     expected: `a map in which each value is ${expected}`,
   };
 }
 
-function fields(shapes: Readonly<Record<string, Shape>>): Shape {
+function fields(shapes: Readonly<Record<string, FieldShape>>): FieldShape {
   const entries = Object.entries(shapes);
   return {
-    is: (given) => isMap(given) && entries.every(([name, { is }]) => is(given[name])),
+    is: (input) => isMap(input) && entries.every(([name, { is }]) => is(input[name])),
     expected: `a map with ${entries.map(([name, { expected }]) => `${name} (${expected})`).join(', ')}`,
   };
 }
 
-function isMap(given: unknown): given is Readonly<Record<string, unknown>> {
-  return typeof given === 'object' && given !== null && !Array.isArray(given);
+function isMap(input: unknown): input is Readonly<Record<string, unknown>> {
+  return typeof input === 'object' && input !== null && !Array.isArray(input);
 }
 
 const texts = listOf(text);
 const direction = oneOf('a>b', 'b>a');
-const way = fields({ link: text, direction });
+const linkDirection = fields({ link: text, direction });
 const conditions = listOf(
   fields({
     ...{ text, value, signals: mapOf(value) },
     ...{ shown: optional(mapOf(text)), because: optional(texts) },
   }),
 );
-const interval: Shape = {
-  is: (given) => Array.isArray(given) && given.length === 2 && given.every(number.is),
+const interval: FieldShape = {
+  is: (input) => Array.isArray(input) && input.length === 2 && input.every(number.is),
   expected: 'two numbers',
 };
 const stepFault = { step: text, fault: number } as const;
-const onWire = { link: text, direction } as const;
-const took = { from: number, to: number } as const;
+const linkFields = { link: text, direction } as const;
+const timeFields = { from: number, to: number } as const;
 
 /** Whatever a build of chaos has ever written is of these shapes: runs of released versions are read by them. */
-const EVENTS: Shapes<RunEvent> = {
+const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   'run-started': { scenario: text, seed: number },
   phase: { phase: oneOf('set-up', 'ready', 'timeline', 'recovery', 'settled', 'tear-down') },
   'node-up': { node: text, level: text },
@@ -108,36 +110,53 @@ const EVENTS: Shapes<RunEvent> = {
   ready: {},
   'never-ready': { conditions },
   edge: {
-    ...{ step: text, edge: oneOf('start', 'on', 'off', 'end', 'row'), scheduled: number, ...took },
+    ...{
+      step: text,
+      edge: oneOf('start', 'on', 'off', 'end', 'row'),
+      scheduled: number,
+      ...timeFields,
+    },
     ...{ row: optional(number), fault: optional(number) },
   },
   triggered: { step: text, edge: oneOf('start', 'end'), text, since: number },
   skipped: { step: text, reason: text, guard: optional(text), conditions: optional(conditions) },
   target: {
-    ...{ ...stepFault, by: text, names: texts, directions: listOf(way), endpoints: texts },
+    ...{
+      ...stepFault,
+      by: text,
+      names: texts,
+      directions: listOf(linkDirection),
+      endpoints: texts,
+    },
     nodes: optional(texts),
   },
   guard: { guard: text, step: text, then: oneOf('heal', 'stop'), text, since: number },
   act: {
     ...{ step: text, node: text, argv: texts, rc: number, expected: number, output: text },
-    ...{ ...took, problem: optional(text) },
+    ...{ ...timeFields, problem: optional(text) },
   },
-  'in-force': { step: text, ...onWire, readBack: text },
+  'in-force': { step: text, ...linkFields, readBack: text },
   dose: {
-    ...{ ...stepFault, ...onWire, quantity: text, asked: number },
+    ...{ ...stepFault, ...linkFields, quantity: text, asked: number },
     ...{ measured: number, interval: optional(interval), seen: number, hit: number },
     near: optional(number),
     dependence: optional(fields({ per: oneOf('time', 'frame') })),
   },
   'node-fault': {
-    ...{ ...stepFault, edge: oneOf('on', 'off'), scheduled: number, ...took, readBack: text },
+    ...{ ...stepFault, edge: oneOf('on', 'off'), scheduled: number, ...timeFields, readBack: text },
     ...{ problems: texts, unheeded: optional(texts) },
   },
   'not-back': { what: texts },
   'not-undone': { what: texts },
-  'storm-aborted': { ...stepFault, ...onWire, segment: way, amplification: number, most: number },
-  frame: { protocol: text, ...onWire, stage: oneOf('in', 'out'), summary: text },
-  'frames-left-out': { ...onWire, stage: oneOf('in', 'out'), count: number, since: number },
+  'storm-aborted': {
+    ...stepFault,
+    ...linkFields,
+    segment: linkDirection,
+    amplification: number,
+    most: number,
+  },
+  frame: { protocol: text, ...linkFields, stage: oneOf('in', 'out'), summary: text },
+  'frames-left-out': { ...linkFields, stage: oneOf('in', 'out'), count: number, since: number },
   probe: {
     ...{ probe: text, since: number, sent: number, received: number, late: number },
     ...{ delayMinNs: number, delayMeanNs: number, delayMaxNs: number },
@@ -160,7 +179,7 @@ const EVENTS: Shapes<RunEvent> = {
     routes: listOf(fields({ via: orNull(text), prefixes: texts })),
   },
   'flow-started': { probe: text, address: text },
-  'flow-disordered': { probe: text, count: number, ...took },
+  'flow-disordered': { probe: text, count: number, ...timeFields },
   'store-request': {
     ...{ ledger: text, client: text, member: text, since: number },
     ...{ told: oneOf('acked', 'failed', 'unknown'), problem: optional(text) },
@@ -181,7 +200,7 @@ const EVENTS: Shapes<RunEvent> = {
   },
 };
 
-const HOST_EVENTS: Shapes<HostEvent> = {
+const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
   started: { argv: texts, pid: number },
   'engine-started': { kernel: text, clock: text },
   progress: {},
@@ -203,26 +222,33 @@ const HOST_EVENTS: Shapes<HostEvent> = {
 };
 
 /** By type, what each record of a log has to be; of a type that is not there nothing is known. */
-export type RecordShapes = ReadonlyMap<unknown, readonly (readonly [key: string, shape: Shape])[]>;
+export type RecordShapes = ReadonlyMap<
+  unknown,
+  readonly (readonly [key: string, shape: FieldShape])[]
+>;
 
-export const eventShapes: RecordShapes = shapesOf(EVENTS);
-export const hostEventShapes: RecordShapes = shapesOf(HOST_EVENTS);
+export const eventShapes: RecordShapes = toRecordShapes(EVENT_SHAPES);
+export const hostEventShapes: RecordShapes = toRecordShapes(HOST_EVENT_SHAPES);
 
-function shapesOf(all: Readonly<Record<string, Readonly<Record<string, Shape>>>>): RecordShapes {
-  return new Map(Object.entries(all).map(([type, own]) => [type, Object.entries(own)]));
+function toRecordShapes(
+  all: Readonly<Record<string, Readonly<Record<string, FieldShape>>>>,
+): RecordShapes {
+  return new Map(
+    Object.entries(all).map(([type, fieldShapes]) => [type, Object.entries(fieldShapes)]),
+  );
 }
 
 /** What is wrong with a record: the first member that is not what its type has there. */
-export interface Misshapen {
+export interface ShapeMismatch {
   readonly key: string;
   readonly expected: string;
 }
 
 /** A log has millions of records: this looks at each member once and makes nothing. */
-export function misshapen(
+export function findShapeMismatch(
   record: Readonly<Record<string, unknown>>,
   shapes: RecordShapes,
-): Misshapen | undefined {
+): ShapeMismatch | undefined {
   for (const [key, { is, expected }] of shapes.get(record['type']) ?? []) {
     if (!is(record[key])) return { key, expected };
   }

@@ -1,66 +1,66 @@
 import type { PlannedCheck } from '../plan/plan.ts';
-import { failureText, isUnknownProblem } from '../probe/requests/failure.ts';
+import { formatRequestFailure, isUnknownProblem } from '../probe/requests/failure.ts';
 import type { RequestFailed } from '../record/events.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
-import type { CheckContext, Finding } from './check-context.ts';
-import { ownerOf, valueAt } from './signal-history.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import type { CheckContext, CheckFinding } from './check-context.ts';
+import { getSignalOwner, valueAt } from './signal-history.ts';
 import type { Span } from './truth.ts';
 
 /** Adds the exit codes and output of failed requests to a finding. Turns a pass that lacks results into inconclusive. */
 export function withRequestFailures(
   check: PlannedCheck,
-  finding: Finding,
+  finding: CheckFinding,
   context: CheckContext,
-): Finding {
+): CheckFinding {
   const { outcome, window, violations, notes } = finding;
   if (window === null) return finding;
   if (outcome === 'pass') {
-    const missing = missingResult(check, finding, window, context);
+    const missing = findMissingResult(check, finding, window, context);
     if (missing === undefined) return finding;
-    return { ...finding, outcome: 'inconclusive', notes: [noteOf(missing), ...notes] };
+    return { ...finding, outcome: 'inconclusive', notes: [formatFailureNote(missing), ...notes] };
   }
   const spans = outcome === 'fail' && violations.length > 0 ? violations : [window];
-  const failures = notableFailures(check.expression, spans, context);
+  const failures = findNotableFailures(check.expression, spans, context);
   // The first note becomes the reason of an inconclusive run.
   const isCause = ({ problem }: RequestFailed): boolean =>
     outcome === 'inconclusive' && isUnknownProblem(problem);
   return {
     ...finding,
     notes: [
-      ...failures.filter(isCause).map(noteOf),
+      ...failures.filter(isCause).map(formatFailureNote),
       ...notes,
-      ...failures.filter((failure) => !isCause(failure)).map(noteOf),
+      ...failures.filter((failure) => !isCause(failure)).map(formatFailureNote),
     ],
   };
 }
 
 /** Explains why the probes in an expression have no result for part of a window. */
-export function missingResultNotes(
+export function getMissingResultNotes(
   expression: Expression,
   window: Span,
   context: CheckContext,
 ): readonly string[] {
-  return notableFailures(expression, [window], context)
+  return findNotableFailures(expression, [window], context)
     .filter(({ problem }) => isUnknownProblem(problem))
-    .map(noteOf);
+    .map(formatFailureNote);
 }
 
 /**
  * A request without a result that a passing check depends on. Checks tolerate an unknown period as short as the signal's
  * resolution, but one such request may be the only one that would have failed the check.
  */
-function missingResult(
+function findMissingResult(
   check: PlannedCheck,
-  { unknownNs, budget }: Finding,
+  { unknownNs, budget }: CheckFinding,
   window: Span,
   context: CheckContext,
 ): RequestFailed | undefined {
   const fromNs = window.fromNs + (check.form === 'back' ? check.withinNs : 0);
   const allowsNone = check.form === 'back' || budget.some(({ allowed }) => allowed === 0);
-  const signals = signalsOf(check.expression);
-  return probesOf(check.expression)
-    .flatMap((probe) => failuresIn(probe, { ...window, fromNs }, context))
+  const signals = getSignalPaths(check.expression);
+  return getProbeNames(check.expression)
+    .flatMap((probe) => findFailures(probe, { ...window, fromNs }, context))
     .findLast(({ probe, problem }) => {
       if (!isUnknownProblem(problem)) return false;
       // `problem` stays known, so `never: db.problem == "exit"` would pass although the program never ran.
@@ -70,14 +70,14 @@ function missingResult(
 }
 
 /** For each probe, the last request without a result, or else the last failure that has details. */
-function notableFailures(
+function findNotableFailures(
   expression: Expression,
   spans: readonly Span[],
   context: CheckContext,
 ): readonly RequestFailed[] {
-  return probesOf(expression).flatMap((probe) => {
-    const hull = { fromNs: spans[0]?.fromNs ?? 0, toNs: spans.at(-1)?.toNs ?? 0 };
-    const failures = failuresIn(probe, hull, context);
+  return getProbeNames(expression).flatMap((probe) => {
+    const range = { fromNs: spans[0]?.fromNs ?? 0, toNs: spans.at(-1)?.toNs ?? 0 };
+    const failures = findFailures(probe, range, context);
     return (
       failures.findLast(({ problem }) => isUnknownProblem(problem)) ??
       failures.findLast(({ detail, output }) => detail !== undefined || output !== undefined) ??
@@ -87,7 +87,7 @@ function notableFailures(
 }
 
 /** Repeated failures are logged once, so the failure that applies at the start of a span may be older than the span. */
-function failuresIn(
+function findFailures(
   probe: string,
   { fromNs, toNs }: Span,
   { probes, histories }: CheckContext,
@@ -99,10 +99,10 @@ function failuresIn(
   return before !== undefined && isFailing ? [before, ...inside] : inside;
 }
 
-function probesOf(expression: Expression): readonly string[] {
-  return [...new Set(signalsOf(expression).map(ownerOf))];
+function getProbeNames(expression: Expression): readonly string[] {
+  return [...new Set(getSignalPaths(expression).map(getSignalOwner))];
 }
 
-function noteOf(failure: RequestFailed): string {
-  return `a request of probe ${failure.probe} ${failureText(failure)}`;
+function formatFailureNote(failure: RequestFailed): string {
+  return `a request of probe ${failure.probe} ${formatRequestFailure(failure)}`;
 }

@@ -1,6 +1,6 @@
 import type { MeasureForm } from '../plan/plan.ts';
 import type { RunEndReason } from '../record/events.ts';
-import type { BetterWay } from '../scenario/schema-check.ts';
+import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { Span } from './truth.ts';
 import type { Direction } from '../want/want.ts';
 
@@ -15,9 +15,9 @@ export interface RunResult {
   /** what a good verdict needs to know and nobody does, as a sentence; '': nothing */
   readonly unknown: string;
   readonly verdict: VerdictAxis;
-  readonly dose: DoseAxis;
+  readonly dose: VerificationAxis;
   readonly host: HostAxis;
-  readonly clean: CleanAxis;
+  readonly clean: CleanupAxis;
   readonly checks: readonly CheckResult[];
   readonly measures: readonly MeasureResult[];
   readonly endNs: number;
@@ -103,7 +103,7 @@ export interface MeasureResult {
   /** for the latency of a probe: the share of packets or requests that were answered */
   readonly answered?: number;
   /** absent: neither the scenario nor the signals declare it */
-  readonly better?: BetterWay;
+  readonly better?: BetterDirection;
   /** episodes for time, count, longest; steps of the signal for the others */
   readonly n: number;
   readonly windowText: string;
@@ -113,7 +113,7 @@ export interface MeasureResult {
   readonly notes: readonly string[];
 }
 
-export interface DoseAxis {
+export interface VerificationAxis {
   /** delivered: every fault did what was asked, as far as it can be counted */
   readonly outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown';
   /** of 'unknown': what is not known */
@@ -133,7 +133,7 @@ export interface FaultResult {
   readonly target: string;
   /** null: never injected */
   readonly window: Span | null;
-  readonly doses: readonly DoseResult[];
+  readonly doses: readonly VerificationResult[];
   /** faults that act in nodes: what the nodes showed after each act */
   readonly acted: readonly string[];
   /** ... and what could not be done */
@@ -147,7 +147,7 @@ export interface FaultResult {
   readonly needsFrames: boolean;
 }
 
-export interface DoseResult {
+export interface VerificationResult {
   readonly link: string;
   readonly direction: Direction;
   /** 'fw-a:eth1 -> fw-b:eth1' */
@@ -173,7 +173,7 @@ export interface HostAxis {
   readonly byLab: boolean;
 }
 
-export interface CleanAxis {
+export interface CleanupAxis {
   readonly outcome: 'clean' | 'not-clean' | 'unknown';
   readonly left: readonly string[];
 }

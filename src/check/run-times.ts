@@ -1,8 +1,8 @@
 import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEndReason, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { conditionText } from './conditions-text.ts';
-import type { EndWithoutWord } from './why-truncated.ts';
+import { formatConditionState } from './conditions-text.ts';
+import type { UnloggedEnd } from './why-truncated.ts';
 
 /** A step as it was really played. Times in ns since ready. */
 export interface StepTimes {
@@ -33,16 +33,16 @@ export interface RunTimes {
   readonly skipped: ReadonlyMap<string, string>;
 }
 
-const TRUNCATED: EndWithoutWord = {
+const TRUNCATED: UnloggedEnd = {
   reason: 'truncated',
   message: 'the log is truncated: the run was killed',
 };
 
 /** Reads the frame of a run from its events. With `--no-faults` steps have no edges: their windows are the plan's. */
-export function runTimes(
+export function computeRunTimes(
   run: RunFile,
   events: readonly RunEvent[],
-  unwritten: EndWithoutWord = TRUNCATED,
+  unloggedEnd: UnloggedEnd = TRUNCATED,
 ): RunTimes {
   let ready = false;
   let recoveryFromNs: number | null = null;
@@ -65,14 +65,16 @@ export function runTimes(
     recoveryFromNs,
     recoveredSinceNs,
     hasEnd: ended !== null,
-    reason: ended?.reason ?? unwritten.reason,
-    message: ended === null ? unwritten.message : (ended.message ?? null),
-    skipped: run.noFaults ? liveSteps(run) : skippedSteps(events),
-    steps: run.noFaults ? plannedSteps(run, endNs, ready) : playedSteps(events, endNs),
+    reason: ended?.reason ?? unloggedEnd.reason,
+    message: ended === null ? unloggedEnd.message : (ended.message ?? null),
+    skipped: run.noFaults ? findTriggeredSteps(run) : findSkippedSteps(events),
+    steps: run.noFaults
+      ? getPlannedStepTimes(run, endNs, ready)
+      : getActualStepTimes(events, endNs),
   };
 }
 
-interface Playing {
+interface MutableStepTimes {
   startNs: number;
   endNs: number | null;
   onNs: number | null;
@@ -80,62 +82,71 @@ interface Playing {
 }
 
 /** A window holds every moment at which its faults can have acted: from before the first call to after the last. */
-function playedSteps(events: readonly RunEvent[], endNs: number): ReadonlyMap<string, StepTimes> {
-  const playing = new Map<string, Playing>();
+function getActualStepTimes(
+  events: readonly RunEvent[],
+  endNs: number,
+): ReadonlyMap<string, StepTimes> {
+  const inProgress = new Map<string, MutableStepTimes>();
   for (const event of events) {
     if (event.type !== 'edge' || event.edge === 'row') continue;
-    let step = playing.get(event.step);
+    let step = inProgress.get(event.step);
     if (step === undefined) {
       step = { startNs: event.from, endNs: null, onNs: null, active: [] };
-      playing.set(event.step, step);
+      inProgress.set(event.step, step);
     }
     if (event.edge === 'start') step.startNs = event.from;
     else if (event.edge === 'on') step.onNs ??= event.from;
-    else if (event.edge === 'off') closeActive(step, event.to);
+    else if (event.edge === 'off') closeActivePeriod(step, event.to);
     else {
-      closeActive(step, event.to);
+      closeActivePeriod(step, event.to);
       step.endNs = event.to;
     }
   }
   const steps = new Map<string, StepTimes>();
-  for (const [id, step] of playing) {
-    closeActive(step, endNs);
+  for (const [id, step] of inProgress) {
+    closeActivePeriod(step, endNs);
     steps.set(id, { id, startNs: step.startNs, endNs: step.endNs, active: step.active });
   }
   return steps;
 }
 
-function closeActive(step: Playing, toNs: number): void {
+function closeActivePeriod(step: MutableStepTimes, toNs: number): void {
   if (step.onNs !== null) step.active.push({ fromNs: step.onNs, toNs });
   step.onNs = null;
 }
 
-function skippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> {
+function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> {
   return new Map(
     events.flatMap((event) => {
       if (event.type !== 'skipped') return [];
       const unmet = (event.conditions ?? []).filter((condition) => condition.value !== true);
-      const last =
-        unmet.length === 0 ? '' : `; when the wait ended: ${unmet.map(conditionText).join('; ')}`;
-      return [[event.step, `${event.reason}${last}`] as const];
+      const suffix =
+        unmet.length === 0
+          ? ''
+          : `; when the wait ended: ${unmet.map(formatConditionState).join('; ')}`;
+      return [[event.step, `${event.reason}${suffix}`] as const];
     }),
   );
 }
 
 /** Without faults nothing is triggered: nobody knows when those steps would have been. */
-function liveSteps(run: RunFile): ReadonlyMap<string, string> {
-  const live = run.plan.steps.filter(({ starts }) => starts !== undefined);
-  return new Map(live.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));
+function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
+  const triggered = run.plan.steps.filter(({ starts }) => starts !== undefined);
+  return new Map(triggered.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));
 }
 
-function plannedSteps(run: RunFile, endNs: number, ready: boolean): ReadonlyMap<string, StepTimes> {
+function getPlannedStepTimes(
+  run: RunFile,
+  endNs: number,
+  ready: boolean,
+): ReadonlyMap<string, StepTimes> {
   const started = run.plan.steps.filter(
     (step) => ready && step.starts === undefined && step.startNs <= endNs,
   );
-  return new Map(started.map((step) => [step.id, plannedTimes(step, endNs)]));
+  return new Map(started.map((step) => [step.id, toPlannedTimes(step, endNs)]));
 }
 
-function plannedTimes(step: PlannedStep, endNs: number): StepTimes {
+function toPlannedTimes(step: PlannedStep, endNs: number): StepTimes {
   return {
     id: step.id,
     startNs: step.startNs,
@@ -145,11 +156,11 @@ function plannedTimes(step: PlannedStep, endNs: number): StepTimes {
 }
 
 /** The first fault that begins or ends after a moment: what is seen from then on may be its doing. */
-export function nextFaultEdge(
+export function findNextFaultBoundary(
   { steps }: RunTimes,
   afterNs: number,
 ): { readonly atNs: number; readonly text: string } | undefined {
-  const edges = [...steps.values()].flatMap(({ id, active, startNs, endNs }) =>
+  const boundaries = [...steps.values()].flatMap(({ id, active, startNs, endNs }) =>
     active.length === 0
       ? []
       : [
@@ -157,7 +168,7 @@ export function nextFaultEdge(
           { atNs: endNs ?? Infinity, text: `step '${id}' ended` },
         ],
   );
-  return edges
+  return boundaries
     .filter(({ atNs }) => atNs > afterNs && atNs !== Infinity)
     .sort((a, b) => a.atNs - b.atNs)[0];
 }

@@ -1,15 +1,15 @@
 import type { RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
-import { leftoverNsOf, runEndText, type CheckContext } from './check-context.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { getStalenessNs, describeRunEnd, type CheckContext } from './check-context.ts';
 import type { RunTimes } from './run-times.ts';
 import type { CheckResult } from './result.ts';
-import { notReadyText } from './windows.ts';
-import { textOfNs, listText } from './words.ts';
-import { conditionText } from './conditions-text.ts';
+import { explainNotReady } from './windows.ts';
+import { formatNs, formatList } from './words.ts';
+import { formatConditionState } from './conditions-text.ts';
 
 /** What must hold at the end, as a check named `settled`. Unmet is a fail; a run that did not get there says nothing. */
-export function judgeSettled(
+export function evaluateSettled(
   run: RunFile,
   events: readonly RunEvent[],
   context: CheckContext,
@@ -20,65 +20,69 @@ export function judgeSettled(
   const base = {
     name: 'settled',
     form: 'settled',
-    expected: `at the end: ${listText(settled.map((condition) => condition.text))}`,
+    expected: `at the end: ${formatList(settled.map((condition) => condition.text))}`,
     margin: null,
     known: null,
     unknownNs: 0,
     budget: [],
-    signals: [...new Set(settled.flatMap((condition) => signalsOf(condition.expression)))],
+    signals: [...new Set(settled.flatMap((condition) => getSignalPaths(condition.expression)))],
   } as const;
-  const judged = events.findLast((event) => event.type === 'settled');
-  if (judged?.type !== 'settled') {
+  const settledEvent = events.findLast((event) => event.type === 'settled');
+  if (settledEvent?.type !== 'settled') {
     return {
       ...base,
       outcome: 'inconclusive',
       observed: 'not known',
       notes: [
-        times.ready ? `${runEndText(times)} before this check was evaluated` : notReadyText(times),
+        times.ready
+          ? `${describeRunEnd(times)} before this check was evaluated`
+          : explainNotReady(times),
       ],
       window: null,
       violations: [],
     };
   }
-  const window = { fromNs: judged.t, toNs: judged.t };
-  if (judged.holds) {
-    const afterNs = judged.t - lastFaultEndNs(times);
-    const neededNs = Math.max(...settled.map((one) => leftoverNsOf(one.expression, context)));
-    const isLeftover = afterNs < neededNs;
-    const note = `evaluated only ${textOfNs(afterNs)} after the last fault, but its signals lag by up to ${textOfNs(neededNs)}: make 'recovery' longer`;
+  const window = { fromNs: settledEvent.t, toNs: settledEvent.t };
+  if (settledEvent.holds) {
+    const afterNs = settledEvent.t - getLastFaultEndNs(times);
+    const neededNs = Math.max(
+      ...settled.map((condition) => getStalenessNs(condition.expression, context)),
+    );
+    const isStale = afterNs < neededNs;
+    const note = `evaluated only ${formatNs(afterNs)} after the last fault, but its signals lag by up to ${formatNs(neededNs)}: make 'recovery' longer`;
     return {
       ...base,
-      outcome: isLeftover ? 'inconclusive' : 'pass',
-      observed: heldText(times),
-      notes: isLeftover ? [note] : [],
+      outcome: isStale ? 'inconclusive' : 'pass',
+      observed: describeSteadyState(times),
+      notes: isStale ? [note] : [],
       window,
       violations: [],
     };
   }
-  const unmet = judged.conditions.filter((condition) => condition.value !== true);
-  const unknown = unmet.every((condition) => condition.value === null);
-  const fromNs = times.recoveryFromNs ?? judged.t;
+  const unmet = settledEvent.conditions.filter((condition) => condition.value !== true);
+  const isUnknown = unmet.every((condition) => condition.value === null);
+  const fromNs = times.recoveryFromNs ?? settledEvent.t;
   const limit =
     recovery.type === 'until' && times.recoveredSinceNs === null
-      ? [`the lab did not recover within ${textOfNs(recovery.atMostNs)}`]
+      ? [`the lab did not recover within ${formatNs(recovery.atMostNs)}`]
       : [];
   return {
     ...base,
-    outcome: unknown ? 'inconclusive' : 'fail',
-    observed: unmet.map(conditionText).join('; '),
+    outcome: isUnknown ? 'inconclusive' : 'fail',
+    observed: unmet.map(formatConditionState).join('; '),
     notes: limit,
     window,
-    violations: unknown ? [] : [{ fromNs, toNs: judged.t }],
+    violations: isUnknown ? [] : [{ fromNs, toNs: settledEvent.t }],
   };
 }
 
-function lastFaultEndNs({ steps }: RunTimes): number {
+function getLastFaultEndNs({ steps }: RunTimes): number {
   const ends = [...steps.values()].flatMap(({ active }) => active.map(({ toNs }) => toNs));
   return Math.max(-Infinity, ...ends);
 }
 
-function heldText({ recoveredSinceNs, recoveryFromNs }: RunTimes): string {
+function describeSteadyState({ recoveredSinceNs, recoveryFromNs }: RunTimes): string {
   if (recoveredSinceNs === null || recoveryFromNs === null) return 'all conditions are true';
   const afterNs = Math.max(0, recoveredSinceNs - recoveryFromNs);
-  return `steady state restored ${textOfNs(afterNs)} after the last step`;
+  return `steady state restored ${formatNs(afterNs)} after the last step`;
 }

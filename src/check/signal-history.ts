@@ -1,8 +1,8 @@
-import { firstWhere } from '../first-where.ts';
-import { failureText } from '../probe/requests/failure.ts';
+import { partitionPoint } from '../first-where.ts';
+import { formatRequestFailure } from '../probe/requests/failure.ts';
 import type { RunEvent, SignalDeclared } from '../record/events.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import { listText } from './words.ts';
+import { formatList } from './words.ts';
 
 /**
  * A signal as a step function of lab time: `values[i]` holds from `fromNs[i]` until `fromNs[i + 1]`. null is "not
@@ -17,14 +17,14 @@ export interface SignalHistory {
 
 export type SignalHistories = ReadonlyMap<string, SignalHistory>;
 
-interface Growing {
+interface MutableSignalHistory {
   readonly name: string;
   declared: SignalDeclared | null;
   fromNs: number[];
   values: SignalValue[];
 }
 
-export interface Gap {
+export interface SignalGap {
   readonly source: string;
   readonly fromNs: number;
   readonly toNs: number;
@@ -35,24 +35,25 @@ export interface Gap {
  * lost (`gap`) the signals that depend on the source are not known: those of the observer or probe of that name, or,
  * for a source that all share (the capture, netlink), those of every observer.
  */
-export function signalHistories(
+export function buildSignalHistories(
   events: readonly RunEvent[],
   observers: ReadonlySet<string>,
-  moreGaps: readonly Gap[] = [],
+  extraGaps: readonly SignalGap[] = [],
 ): SignalHistories {
-  const histories = new Map<string, Growing>();
-  const gaps: Gap[] = [...moreGaps];
+  const histories = new Map<string, MutableSignalHistory>();
+  const gaps: SignalGap[] = [...extraGaps];
   for (const event of events) {
     if (event.type === 'signal-declared') {
-      growing(histories, event.signal).declared = event;
+      getOrCreateHistory(histories, event.signal).declared = event;
     } else if (event.type === 'signal') {
-      setFrom(growing(histories, event.signal), event.since ?? event.t, event.value);
+      setFrom(getOrCreateHistory(histories, event.signal), event.since ?? event.t, event.value);
     } else if (event.type === 'gap') {
       gaps.push({ source: event.source, fromNs: event.since, toNs: event.t });
     }
   }
   for (const gap of gaps) {
-    for (const history of dependents(histories, gap.source, observers)) blank(history, gap);
+    for (const history of findDependentSignals(histories, gap.source, observers))
+      markUnknown(history, gap);
   }
   return histories;
 }
@@ -65,7 +66,7 @@ export function valueAt(history: SignalHistory | undefined, atNs: number): Signa
 }
 
 /** Was it known at any time in this span? */
-export function everKnown(
+export function wasEverKnown(
   history: SignalHistory | undefined,
   fromNs: number,
   toNs: number,
@@ -83,7 +84,7 @@ export function everKnown(
  * Of those that were never known in a span, for people: 'web.latency (the last request of web failed: refused)'. A probe whose
  * requests all fail says why, and has no latency.
  */
-export function unknownText(
+export function formatUnknownSignals(
   paths: readonly string[],
   histories: SignalHistories,
   toNs: number,
@@ -91,26 +92,31 @@ export function unknownText(
   const texts = paths.map((path) => {
     const [source = ''] = path.split('.');
     const problem = valueAt(histories.get(`${source}.problem`), toNs);
-    const isWhy = typeof problem === 'string' && problem !== 'none';
-    return isWhy ? `${path} (the last request of ${source} ${failureText({ problem })})` : path;
+    const hasProblem = typeof problem === 'string' && problem !== 'none';
+    return hasProblem
+      ? `${path} (the last request of ${source} ${formatRequestFailure({ problem })})`
+      : path;
   });
-  return listText(texts);
+  return formatList(texts);
 }
 
 /** Index of the last step at or before a moment, -1 if there is none. */
 export function lastStepAt(fromNs: readonly number[], atNs: number): number {
-  return firstWhere(fromNs, (stepNs) => stepNs > atNs) - 1;
+  return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
 
-function growing(histories: Map<string, Growing>, name: string): Growing {
-  const known = histories.get(name);
-  if (known !== undefined) return known;
-  const made: Growing = { name, declared: null, fromNs: [], values: [] };
-  histories.set(name, made);
-  return made;
+function getOrCreateHistory(
+  histories: Map<string, MutableSignalHistory>,
+  name: string,
+): MutableSignalHistory {
+  const existing = histories.get(name);
+  if (existing !== undefined) return existing;
+  const created: MutableSignalHistory = { name, declared: null, fromNs: [], values: [] };
+  histories.set(name, created);
+  return created;
 }
 
-function setFrom(history: Growing, fromNs: number, value: SignalValue): void {
+function setFrom(history: MutableSignalHistory, fromNs: number, value: SignalValue): void {
   while (history.fromNs.length > 0 && (history.fromNs.at(-1) ?? 0) >= fromNs) {
     history.fromNs.pop();
     history.values.pop();
@@ -120,23 +126,25 @@ function setFrom(history: Growing, fromNs: number, value: SignalValue): void {
   history.values.push(value);
 }
 
-function dependents(
-  histories: ReadonlyMap<string, Growing>,
+function findDependentSignals(
+  histories: ReadonlyMap<string, MutableSignalHistory>,
   source: string,
   observers: ReadonlySet<string>,
-): readonly Growing[] {
+): readonly MutableSignalHistory[] {
   const all = [...histories.values()];
-  const own = all.filter((history) => ownerOf(history.name) === source);
-  return own.length > 0 ? own : all.filter((history) => observers.has(ownerOf(history.name)));
+  const sourceSignals = all.filter((history) => getSignalOwner(history.name) === source);
+  return sourceSignals.length > 0
+    ? sourceSignals
+    : all.filter((history) => observers.has(getSignalOwner(history.name)));
 }
 
 /** 'gw.masters' belongs to 'gw' */
-export function ownerOf(signal: string): string {
+export function getSignalOwner(signal: string): string {
   const end = signal.search(/[.[]/);
   return end === -1 ? signal : signal.slice(0, end);
 }
 
-function blank(history: Growing, gap: Gap): void {
+function markUnknown(history: MutableSignalHistory, gap: SignalGap): void {
   if (gap.toNs <= gap.fromNs) return;
   const after = valueAt(history, gap.toNs);
   const fromNs: number[] = [];

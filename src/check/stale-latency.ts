@@ -1,17 +1,17 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import { NS_PER_S } from '../scenario/units.ts';
-import { cannotSay, type CheckContext, type Finding } from './check-context.ts';
-import { latencySignals } from './latency-measures.ts';
-import { ownerOf, type SignalHistories } from './signal-history.ts';
+import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
+import { findLatencySignals } from './latency-measures.ts';
+import { getSignalOwner, type SignalHistories } from './signal-history.ts';
 import {
   expressionAt,
   spansWhere,
-  stretchesOf,
-  stretchesOfSignal,
+  getExpressionIntervals,
+  getSignalIntervals,
   totalNs,
   type Span,
 } from './truth.ts';
-import { listText } from './words.ts';
+import { formatList } from './words.ts';
 
 /** Packets are sent one interval apart, give or take a little. */
 const INTERVAL_SLACK = 1.01;
@@ -22,24 +22,26 @@ const INTERVAL_SLACK = 1.01;
  */
 export function withoutStaleLatency(
   check: PlannedCheck,
-  finding: Finding,
+  finding: CheckFinding,
   context: CheckContext,
-): Finding {
+): CheckFinding {
   const { outcome, window } = finding;
   if (outcome !== 'pass' || window === null) return finding;
-  const isMoment = check.form === 'that';
-  const span = isMoment ? { ...window, fromNs: window.fromNs - NS_PER_S } : window;
-  const stale = latencySignals(check, context)
+  const isPointInTime = check.form === 'that';
+  const span = isPointInTime ? { ...window, fromNs: window.fromNs - NS_PER_S } : window;
+  const stale = findLatencySignals(check, context)
     .map(({ path }) => path)
-    .filter((path) => wasNeverAnswered(ownerOf(path), span, context.histories));
+    .filter((path) => wasNeverAnswered(getSignalOwner(path), span, context.histories));
   if (stale.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
   const others = new Map([...context.histories].filter(([path]) => !stale.includes(path)));
-  const intervalNs = Math.max(...stale.map((path) => intervalOf(ownerOf(path), context.histories)));
+  const intervalNs = Math.max(
+    ...stale.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)),
+  );
   if (isDecidedBy(others, check, window, intervalNs)) return finding;
-  const when = isMoment ? 'in the second before this time' : 'in this window';
-  return cannotSay(
-    `${listText(stale)} could not be measured: no packet or request sent ${when} succeeded`,
+  const when = isPointInTime ? 'in the second before this time' : 'in this window';
+  return inconclusiveFinding(
+    `${formatList(stale)} could not be measured: no packet or request sent ${when} succeeded`,
     window,
   );
 }
@@ -52,23 +54,26 @@ function isDecidedBy(
   slackNs: number,
 ): boolean {
   if (form === 'that') return expressionAt(expression, histories, window.toNs) === true;
-  const stretches = stretchesOf(expression, histories, { ...window, endNs: window.toNs });
-  if (form === 'eventually') return stretches.some(({ value }) => value === true);
-  const undecidedNs = totalNs(spansWhere(stretches, (value) => value === null));
+  const intervals = getExpressionIntervals(expression, histories, {
+    ...window,
+    endNs: window.toNs,
+  });
+  if (form === 'eventually') return intervals.some(({ value }) => value === true);
+  const undecidedNs = totalNs(spansWhere(intervals, (value) => value === null));
   return undecidedNs <= slackNs && undecidedNs < window.toNs - window.fromNs;
 }
 
-function intervalOf(probe: string, histories: SignalHistories): number {
+function getProbeIntervalNs(probe: string, histories: SignalHistories): number {
   return (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_SLACK;
 }
 
 function wasNeverAnswered(probe: string, span: Span, histories: SignalHistories): boolean {
-  const stretches = stretchesOfSignal(`${probe}.answered`, histories, span);
+  const intervals = getSignalIntervals(`${probe}.answered`, histories, span);
   // Until the first packet of the span is sent, the signal describes the previous packet.
-  const firstSentNs = span.fromNs + intervalOf(probe, histories);
+  const firstSentNs = span.fromNs + getProbeIntervalNs(probe, histories);
   return (
-    stretches.some(({ value }) => value === false) &&
-    stretches.every(
+    intervals.some(({ value }) => value === false) &&
+    intervals.every(
       ({ value, fromNs, toNs }) =>
         value !== true || (fromNs === span.fromNs && toNs <= firstSentNs),
     )

@@ -1,8 +1,8 @@
 import type { HostEvent, RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { promises, type LogState } from './log-state.ts';
+import { guaranteesRecord, type LogState } from './log-state.ts';
 
-interface Logs {
+interface EvidenceInput {
   readonly run: RunFile;
   readonly events: readonly RunEvent[];
   readonly host: readonly HostEvent[];
@@ -10,29 +10,29 @@ interface Logs {
 }
 
 /** A question that a good verdict needs an answer to, and what it takes to have one. */
-interface Question {
+interface EvidenceRequirement {
   readonly axis: 'host' | 'clean' | 'log';
   readonly text: string;
   /** why there is no answer; undefined: there is one */
-  readonly missing: (logs: Logs) => string | undefined;
+  readonly missing: (logs: EvidenceInput) => string | undefined;
 }
 
-const HOST_FILE = {
+const HOST_FILE_PROBLEMS = {
   missing: 'host.ndjson is missing',
   empty: 'host.ndjson is empty',
   cut: 'host.ndjson is truncated',
   changed: 'host.ndjson does not match its checksum',
 } as const;
 
-function hostFile({ state: { hostFile: state } }: Logs): string | undefined {
-  return state === 'whole' ? undefined : HOST_FILE[state];
+function findHostFileProblem({ state: { hostFile: state } }: EvidenceInput): string | undefined {
+  return state === 'whole' ? undefined : HOST_FILE_PROBLEMS[state];
 }
 
 /**
  * What must have been written for the absence of a problem to mean that there was none. Records that only newer versions
  * write count where run.json promises them.
  */
-const QUESTIONS: readonly Question[] = [
+const REQUIREMENTS: readonly EvidenceRequirement[] = [
   {
     axis: 'log',
     text: 'whether the event log is complete',
@@ -45,7 +45,7 @@ const QUESTIONS: readonly Question[] = [
       if (count('run-started') > 1 || count('run-ended') > 1) {
         return 'events.ndjson differs from what the engine wrote';
       }
-      if (!promises(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
+      if (!guaranteesRecord(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
         return undefined;
       }
       const ended = host.find((event) => event.type === 'ended');
@@ -60,10 +60,10 @@ const QUESTIONS: readonly Question[] = [
     text: 'whether the host was fast enough',
     missing(logs) {
       const { run, host } = logs;
-      const file = hostFile(logs);
-      if (file !== undefined) return file;
+      const fileProblem = findHostFileProblem(logs);
+      if (fileProblem !== undefined) return fileProblem;
       const isMeasured = run.clock === 'warp' || host.some(({ type }) => type === 'late');
-      return isMeasured || !promises(run, 'pace')
+      return isMeasured || !guaranteesRecord(run, 'pace')
         ? undefined
         : 'the engine recorded no timing data';
     },
@@ -75,28 +75,28 @@ const QUESTIONS: readonly Question[] = [
       const when = new Set(
         logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])),
       );
-      if (when.has('before') && when.has('after')) return hostFile(logs);
-      return hostFile(logs) ?? 'the state of the host was not recorded';
+      if (when.has('before') && when.has('after')) return findHostFileProblem(logs);
+      return findHostFileProblem(logs) ?? 'the state of the host was not recorded';
     },
   },
 ];
 
 /** The questions of these logs that have no answer. */
-export interface Unknown {
-  readonly axes: ReadonlySet<Question['axis']>;
+export interface MissingRunEvidence {
+  readonly axes: ReadonlySet<EvidenceRequirement['axis']>;
   /** 'whether the host was fast enough or whether cleanup succeeded (host.ndjson is missing)'; '': none */
   readonly text: string;
 }
 
-export function unknownOf(logs: Logs): Unknown {
-  const axes = new Set<Question['axis']>();
-  const byWhy = new Map<string, string[]>();
-  for (const { axis, text, missing } of QUESTIONS) {
-    const why = missing(logs);
-    if (why === undefined) continue;
+export function findMissingRunEvidence(logs: EvidenceInput): MissingRunEvidence {
+  const axes = new Set<EvidenceRequirement['axis']>();
+  const byReason = new Map<string, string[]>();
+  for (const { axis, text, missing } of REQUIREMENTS) {
+    const reason = missing(logs);
+    if (reason === undefined) continue;
     axes.add(axis);
-    byWhy.set(why, [...(byWhy.get(why) ?? []), text]);
+    byReason.set(reason, [...(byReason.get(reason) ?? []), text]);
   }
-  const parts = [...byWhy].map(([why, texts]) => `${texts.join(' or ')} (${why})`);
+  const parts = [...byReason].map(([reason, texts]) => `${texts.join(' or ')} (${reason})`);
   return { axes, text: parts.join('; ') };
 }

@@ -4,72 +4,75 @@ import type { RunFile } from '../record/run-file.ts';
 import type { RunTimes } from './run-times.ts';
 
 /** What a step of a finished run has left in the log, whatever came of it. */
-interface Left {
-  readonly edges: Set<string>;
+interface StepRecords {
+  readonly boundaries: Set<string>;
   /** by the index of the fault */
-  readonly doses: Set<number>;
-  readonly acts: Set<number>;
+  readonly verifications: Set<number>;
+  readonly nodeFaults: Set<number>;
   readonly targets: Set<number>;
-  hasActed: boolean;
+  hasActionResult: boolean;
 }
 
 /** Steps that were played and of which something is not in the log that always is: nobody knows what they did. */
-export function unrecordedOf(
+export function findMissingStepRecords(
   run: RunFile,
   events: readonly RunEvent[],
   times: RunTimes,
 ): readonly string[] {
-  const left = leftByStep(events);
+  const records = groupRecordsByStep(events);
   return run.plan.steps.flatMap((step) => {
-    const played = times.steps.get(step.id);
+    const stepTimes = times.steps.get(step.id);
     // a run that ended early may have ended in the middle of it
-    if (played === undefined || (played.endNs === null && times.reason !== 'completed')) return [];
-    return missingOf(step, left.get(step.id) ?? nothing()).map((what) => {
-      return `the log does not record ${what} of step '${step.id}'`;
+    if (stepTimes === undefined || (stepTimes.endNs === null && times.reason !== 'completed'))
+      return [];
+    return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
+      return `the log does not record ${record} of step '${step.id}'`;
     });
   });
 }
 
-function missingOf(step: PlannedStep, left: Left): readonly string[] {
+function listMissingRecords(step: PlannedStep, records: StepRecords): readonly string[] {
   const missing: string[] = [];
-  if (!left.edges.has('start') || !left.edges.has('end')) missing.push('the start or end');
-  if (step.act !== undefined) return left.hasActed ? missing : [...missing, 'the result'];
+  if (!records.boundaries.has('start') || !records.boundaries.has('end'))
+    missing.push('the start or end');
+  if (step.act !== undefined) return records.hasActionResult ? missing : [...missing, 'the result'];
   // `chaos why` has left it out
   if (step.faults.length === 0) return missing;
-  if (!left.edges.has('on') || !left.edges.has('off')) missing.push('the active period');
+  if (!records.boundaries.has('on') || !records.boundaries.has('off'))
+    missing.push('the active period');
   for (const [index, { target, live }] of step.faults.entries()) {
-    if (live !== undefined && !left.targets.has(index)) missing.push('the target');
+    if (live !== undefined && !records.targets.has(index)) missing.push('the target');
     const isInNodes = target.endpoints.length > 0 || target.nodes !== undefined;
     if (isInNodes) {
-      if (!left.acts.has(index)) missing.push('the effect on the nodes');
-    } else if (target.directions.length > 0 && !left.doses.has(index)) {
+      if (!records.nodeFaults.has(index)) missing.push('the effect on the nodes');
+    } else if (target.directions.length > 0 && !records.verifications.has(index)) {
       missing.push('the effect on the links');
     }
   }
   return [...new Set(missing)];
 }
 
-function leftByStep(events: readonly RunEvent[]): ReadonlyMap<string, Left> {
-  const steps = new Map<string, Left>();
+function groupRecordsByStep(events: readonly RunEvent[]): ReadonlyMap<string, StepRecords> {
+  const steps = new Map<string, StepRecords>();
   for (const event of events) {
     if (!('step' in event)) continue;
-    let left = steps.get(event.step);
-    if (left === undefined) steps.set(event.step, (left = nothing()));
-    if (event.type === 'edge') left.edges.add(event.edge);
-    else if (event.type === 'dose') left.doses.add(event.fault);
-    else if (event.type === 'node-fault') left.acts.add(event.fault);
-    else if (event.type === 'target') left.targets.add(event.fault);
-    else if (event.type === 'act') left.hasActed = true;
+    let records = steps.get(event.step);
+    if (records === undefined) steps.set(event.step, (records = emptyRecords()));
+    if (event.type === 'edge') records.boundaries.add(event.edge);
+    else if (event.type === 'dose') records.verifications.add(event.fault);
+    else if (event.type === 'node-fault') records.nodeFaults.add(event.fault);
+    else if (event.type === 'target') records.targets.add(event.fault);
+    else if (event.type === 'act') records.hasActionResult = true;
   }
   return steps;
 }
 
-function nothing(): Left {
+function emptyRecords(): StepRecords {
   return {
-    edges: new Set(),
-    doses: new Set(),
-    acts: new Set(),
+    boundaries: new Set(),
+    verifications: new Set(),
+    nodeFaults: new Set(),
     targets: new Set(),
-    hasActed: false,
+    hasActionResult: false,
   };
 }

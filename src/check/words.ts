@@ -3,57 +3,62 @@
 const NS_PER_SECOND = 1e9;
 
 /** A duration: '0 s', '850 µs', '12 ms', '4.25 s', '312 s'. */
-export function textOfNs(ns: number): string {
+export function formatNs(ns: number): string {
   const size = Math.abs(ns);
   if (size === 0) return '0 s';
-  if (size < 1e6) return `${trimmed(ns / 1e3, 0)} µs`;
-  if (size < 1e9) return `${trimmed(ns / 1e6, size < 1e7 ? 1 : 0)} ms`;
-  return `${trimmed(ns / NS_PER_SECOND, size < 1e11 ? 2 : 1)} s`;
+  if (size < 1e6) return `${formatDecimal(ns / 1e3, 0)} µs`;
+  if (size < 1e9) return `${formatDecimal(ns / 1e6, size < 1e7 ? 1 : 0)} ms`;
+  return `${formatDecimal(ns / NS_PER_SECOND, size < 1e11 ? 2 : 1)} s`;
 }
 
 /** A ratio as percent: 0.3 is '30 %'. */
-export function percentText(ratio: number): string {
+export function formatPercent(ratio: number): string {
   const percent = ratio * 100;
   const size = Math.abs(percent);
-  return `${trimmed(percent, size >= 10 || size === 0 ? 1 : 2)} %`;
+  return `${formatDecimal(percent, size >= 10 || size === 0 ? 1 : 2)} %`;
 }
 
 /** '1 episode', '6 episodes' */
-export function countText(n: number, singular: string, plural = `${singular}s`): string {
+export function formatCount(n: number, singular: string, plural = `${singular}s`): string {
   return `${String(n)} ${n === 1 ? singular : plural}`;
 }
 
 /** At most `decimals` digits after the point, no trailing zeros, never '-0'. */
-export function trimmed(value: number, decimals: number): string {
+export function formatDecimal(value: number, decimals: number): string {
   const text = value.toFixed(decimals);
   const short = text.includes('.') ? text.replace(/\.?0+$/, '') : text;
   return short === '-0' ? '0' : short;
 }
 
 /** 'a', 'a and b', 'a, b and c' */
-export function listText(items: readonly string[]): string {
+export function formatList(items: readonly string[]): string {
   if (items.length <= 1) return items[0] ?? '';
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
 /** Why a limit that was kept or broken by so little is neither. */
-export function marginInDoubtText(marginNs: number, resolutionNs: number): string {
-  return `too close to the limit: the margin (${textOfNs(marginNs)}) is smaller than the signal's resolution (${textOfNs(resolutionNs)})`;
+export function formatTooCloseNote(marginNs: number, resolutionNs: number): string {
+  return `too close to the limit: the margin (${formatNs(marginNs)}) is smaller than the signal's resolution (${formatNs(resolutionNs)})`;
 }
 
 /**
  * The phrases that chaos starts its own messages with. Any other text may start with the name of a node, probe, signal or file,
  * and names are case-sensitive.
  */
-const OWN_OPENING =
+const KNOWN_OPENINGS =
   /^(?:the |it is |all \d+ checks |both checks |could not |did not |recovered after |at \d|during setup|step '|cleanup failed|out of memory|lab time |lab \S+ is already running|internal error)/u;
 
 /** Capitalizes a text only if it starts with one of chaos's own phrases, so that a name never changes. */
-export function capitalized(text: string): string {
-  return text.replace(OWN_OPENING, (opening) => opening.charAt(0).toUpperCase() + opening.slice(1));
+export function capitalizeMessage(text: string): string {
+  return text.replace(
+    KNOWN_OPENINGS,
+    (opening) => opening.charAt(0).toUpperCase() + opening.slice(1),
+  );
 }
 
 /** Turns a message into a sentence with final punctuation. A name at its start keeps its case. */
-export function sentence(text: string): string {
-  return text === '' || /[.?!…]$/u.test(text) ? capitalized(text) : `${capitalized(text)}.`;
+export function toSentence(text: string): string {
+  return text === '' || /[.?!…]$/u.test(text)
+    ? capitalizeMessage(text)
+    : `${capitalizeMessage(text)}.`;
 }

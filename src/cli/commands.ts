@@ -1,6 +1,6 @@
 import type { CommandEntry } from './command.ts';
 
-const CHAOS_LAB: CommandEntry = {
+const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
   about:
     'manage labs manually: up, down, graph, exec, shell, list, import, lock, containerlab, images',
@@ -58,7 +58,7 @@ const CHAOS_LAB: CommandEntry = {
   ],
 };
 
-const KERNEL: CommandEntry = {
+const KERNEL_COMMANDS: CommandEntry = {
   name: 'kernel',
   about: 'manage the embedded kernel: build, info',
   commands: [
@@ -75,7 +75,7 @@ const KERNEL: CommandEntry = {
   ],
 };
 
-const IMAGES: CommandEntry = {
+const IMAGE_COMMANDS: CommandEntry = {
   name: 'images',
   about: 'manage node images: build, list, pull, import, export, remove',
   commands: [
@@ -139,8 +139,8 @@ export const commands: readonly CommandEntry[] = [
     about: 'list faults, observers, probes, services, drivers, profiles, scenarios, signals',
     load: async () => (await import('./command/list.ts')).command,
   },
-  CHAOS_LAB,
-  IMAGES,
+  LAB_COMMANDS,
+  IMAGE_COMMANDS,
   {
     name: 'check',
     about: 'evaluate a stored run again and print the result',
@@ -206,7 +206,7 @@ export const commands: readonly CommandEntry[] = [
     about: 'check this machine, and show how to install missing requirements',
     load: async () => (await import('./command/doctor.ts')).command,
   },
-  KERNEL,
+  KERNEL_COMMANDS,
   {
     name: 'cleanup',
     about: 'undo the changes and remove the files that killed runs left behind',
@@ -225,6 +225,7 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'completion',
     about: 'print a completion script for bash, zsh or fish',
-    load: async () => (await import('./command/completion.ts')).completionCommand(() => commands),
+    load: async () =>
+      (await import('./command/completion.ts')).createCompletionCommand(() => commands),
   },
 ];

@@ -1,27 +1,27 @@
-import { commandText } from '../report/figures.ts';
-import { optionValues } from '../report/report-json.ts';
+import { formatShellCommand } from '../report/figures.ts';
+import { getOptionValues } from '../report/report-json.ts';
 import type { CommandSyntax } from './arguments.ts';
 
 const TOPOLOGY_OPTIONS = ['-t', '--topo', '--topology'];
 
-interface Arguments {
+interface ContainerlabArguments {
   /** The value of -t, quoted for a shell, or a placeholder. */
   readonly file: string;
   /** The value of --name, quoted for a shell. */
   readonly name: string | undefined;
 }
 
-type Hint = (given: Arguments) => string;
+type HintFormatter = (args: ContainerlabArguments) => string;
 
-const up: Hint = ({ file, name }) =>
+const up: HintFormatter = ({ file, name }) =>
   `chaos lab up -d ${name === undefined ? '' : `--name ${name} `}${file}`;
-const down: Hint = ({ name }) => `chaos lab down ${name ?? '[NAME]'}`;
+const down: HintFormatter = ({ name }) => `chaos lab down ${name ?? '[NAME]'}`;
 
 /** containerlab's commands with their aliases (as of 0.79), and their counterparts. */
-const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: Hint])[] = [
+const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: HintFormatter])[] = [
   [['deploy', 'dep', 'apply'], up],
   [['destroy', 'des'], down],
-  [['redeploy', 'rdep'], (given) => `${down(given)}, then ${up(given)}`],
+  [['redeploy', 'rdep'], (args) => `${down(args)}, then ${up(args)}`],
   [['inspect', 'ins'], () => 'chaos lab list'],
   [['exec'], () => 'chaos lab exec NODE -- COMMAND'],
   [['graph'], ({ file }) => `chaos lab graph ${file}`],
@@ -29,7 +29,7 @@ const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: Hint])[]
   [['version'], () => 'chaos --version'],
   [
     ['start', 'stop', 'restart'],
-    (given) => `${up(given)} and ${down(given)} for a lab, or the node-stop fault for a node`,
+    (args) => `${up(args)} and ${down(args)} for a lab, or the node-stop fault for a node`,
   ],
   [
     ['tools', 'netem'],
@@ -46,12 +46,12 @@ export function containerlabHint(verb: string, argv: readonly string[]): string 
   const [, hint] = COUNTERPARTS.find(([verbs]) => verbs.includes(verb)) ?? [];
   if (hint === undefined) return undefined;
   const file =
-    TOPOLOGY_OPTIONS.flatMap((option) => optionValues(argv, option))[0] ??
+    TOPOLOGY_OPTIONS.flatMap((option) => getOptionValues(argv, option))[0] ??
     argv.find((word) => /\.ya?ml$/iu.test(word));
-  const [name] = optionValues(argv, '--name');
+  const [name] = getOptionValues(argv, '--name');
   const counterpart = hint({
-    file: file === undefined ? 'FILE' : commandText([file]),
-    name: name === undefined ? undefined : commandText([name]),
+    file: file === undefined ? 'FILE' : formatShellCommand([file]),
+    name: name === undefined ? undefined : formatShellCommand([name]),
   });
   return `this is a containerlab command. In chaos, use ${counterpart}`;
 }

@@ -1,32 +1,38 @@
-import { countText, textOfNs } from '../check/words.ts';
+import { formatCount, formatNs } from '../check/words.ts';
 import type { RunEvent } from '../record/events.ts';
-import { buildDifferences } from '../runner/compare-logs.ts';
+import { describeBuildDifferences } from '../runner/compare-logs.ts';
 import type { DebugTarget, HeldReplay } from '../runner/debug/debug-run.ts';
 
 /** The engine may complete an event this long after the event's time. */
 const LATE_EVENT_NS = 500e6;
-const LONGEST_EVENT = 300;
+const MAX_EVENT_LENGTH = 300;
 
 /** '41 s, near the end of step "deaf"' */
-export function momentText({ moment: { atNs, why, isBeforeReady } }: DebugTarget): string {
+export function formatDebugMoment({
+  moment: { atNs, description: why, isBeforeReady },
+}: DebugTarget): string {
   if (isBeforeReady) return why;
-  return why === '' ? textOfNs(atNs) : `${textOfNs(atNs)}, ${why}`;
+  return why === '' ? formatNs(atNs) : `${formatNs(atNs)}, ${why}`;
 }
 
 /** What `chaos debug` prints before the shell opens. */
-export function heldLines(target: DebugTarget, replay: HeldReplay): readonly string[] {
-  return [stopLine(target, replay), ...faultLines(replay), ...comparisonLines(target, replay)];
+export function formatDebugSummary(target: DebugTarget, replay: HeldReplay): readonly string[] {
+  return [
+    formatStopLine(target, replay),
+    ...formatActiveFaults(replay),
+    ...formatComparison(target, replay),
+  ];
 }
 
-function stopLine(target: DebugTarget, { isReady }: HeldReplay): string {
+function formatStopLine(target: DebugTarget, { isReady }: HeldReplay): string {
   if (!isReady) return 'The lab did not become ready. It keeps running in real time.';
-  const where = target.moment.isBeforeReady
+  const stopMessage = target.moment.isBeforeReady
     ? 'The lab became ready this time, and the replay stopped there.'
-    : `Stopped at ${textOfNs(target.moment.atNs)}.`;
-  return `${where} The lab keeps running in real time, and no step starts or ends.`;
+    : `Stopped at ${formatNs(target.moment.atNs)}.`;
+  return `${stopMessage} The lab keeps running in real time, and no step starts or ends.`;
 }
 
-function faultLines({ steps, run }: HeldReplay): readonly string[] {
+function formatActiveFaults({ steps, run }: HeldReplay): readonly string[] {
   if (steps.length === 0) return ['No fault is active.'];
   return steps.map(({ id, isActive, row }) => {
     const step = run.plan.steps.find((planned) => planned.id === id);
@@ -38,37 +44,41 @@ function faultLines({ steps, run }: HeldReplay): readonly string[] {
   });
 }
 
-function comparisonLines(target: DebugTarget, replay: HeldReplay): readonly string[] {
-  const { repeats } = target.again;
+function formatComparison(target: DebugTarget, replay: HeldReplay): readonly string[] {
+  const { repeats } = target.rerun;
   if (repeats.clock === 'real') {
     return ['Events were not compared: the run used real time, so a replay cannot match it.'];
   }
   const { equal, difference } = replay.comparison;
   if (difference === undefined) {
-    return [`Events match the stored run: all ${countText(equal, 'event')} up to this moment.`];
+    return [`Events match the stored run: all ${formatCount(equal, 'event')} up to this moment.`];
   }
   const { atNs, stored, replayed } = difference;
   return [
-    `Events differ from the stored run at ${textOfNs(atNs)}, after ${countText(equal, 'equal event')}:`,
-    `  stored  ${eventText(stored)}`,
-    `  replay  ${eventText(replayed)}`,
-    ...likelyReason(target, replay, atNs).map((line) => `  ${line}`),
+    `Events differ from the stored run at ${formatNs(atNs)}, after ${formatCount(equal, 'equal event')}:`,
+    `  stored  ${formatEvent(stored)}`,
+    `  replay  ${formatEvent(replayed)}`,
+    ...explainDifference(target, replay, atNs).map((line) => `  ${line}`),
   ];
 }
 
-function likelyReason(target: DebugTarget, replay: HeldReplay, atNs: number): readonly string[] {
-  const { repeats } = target.again;
-  const changes = buildDifferences(repeats, replay.run);
+function explainDifference(
+  target: DebugTarget,
+  replay: HeldReplay,
+  atNs: number,
+): readonly string[] {
+  const { repeats } = target.rerun;
+  const changes = describeBuildDifferences(repeats, replay.run);
   if (changes.length > 0) return ['The build has changed since the stored run:', ...changes];
-  const leftNs = target.moment.atNs - atNs;
-  if (leftNs > 0 && leftNs < LATE_EVENT_NS && atNs >= 0) {
+  const remainingNs = target.moment.atNs - atNs;
+  if (remainingNs > 0 && remainingNs < LATE_EVENT_NS && atNs >= 0) {
     return ['This event is just before the stop, and may depend on what happened after the stop.'];
   }
   return ['The build is the same. Either the run directory was edited, or this is a bug in chaos.'];
 }
 
-function eventText(event: RunEvent | undefined): string {
+function formatEvent(event: RunEvent | undefined): string {
   if (event === undefined) return '(no more events)';
   const text = JSON.stringify(event);
-  return text.length > LONGEST_EVENT ? `${text.slice(0, LONGEST_EVENT)}...` : text;
+  return text.length > MAX_EVENT_LENGTH ? `${text.slice(0, MAX_EVENT_LENGTH)}...` : text;
 }

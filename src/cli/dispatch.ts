@@ -1,46 +1,51 @@
 import { ChaosError } from '../errors.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import type { Command, CommandEntry, CommandLeaf } from './command.ts';
 import { commands } from './commands.ts';
 import { containerlabHint } from './containerlab-hints.ts';
 import { EXIT } from './exit-code.ts';
-import { commandText, groupText, overviewText } from './help.ts';
+import { formatCommandHelp, formatGroupHelp, formatMainHelp } from './help.ts';
 import type { Io } from './io.ts';
 import { parseArgv, splitRest } from './parse-argv.ts';
-import { sayError } from './say-error.ts';
+import { printError } from './say-error.ts';
 import { splitLabHostOptions } from './lab-host-options.ts';
-import { sendErrand } from './errand.ts';
+import { runRemoteCommand } from './errand.ts';
 
 /** argv to exit code. Never throws: every error becomes words on stderr and a code. */
 export async function dispatch(argv: readonly string[], io: Io): Promise<number> {
   try {
     return await findAndRun(argv, io);
   } catch (error) {
-    return sayError(error, io);
+    return printError(error, io);
   }
 }
 
 async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
   const [name, ...rest] = argv;
   if (name === undefined) {
-    io.err(overviewText());
+    io.err(formatMainHelp());
     return EXIT.usage;
   }
-  const entry = find(
+  const entry = findEntry(
     name,
     commands,
     'command',
     containerlabHint(name, rest) ?? subcommandHint(name),
   );
   if (!('commands' in entry)) return runCommand(entry.name, await entry.load(), rest, io);
-  const [inner, ...innerRest] = rest;
-  if (inner === undefined || inner === '--help' || inner === '-h') {
-    (inner === undefined ? io.err : io.out)(groupText(entry));
-    return inner === undefined ? EXIT.usage : EXIT.pass;
+  const [subcommand, ...subcommandArgs] = rest;
+  if (subcommand === undefined || subcommand === '--help' || subcommand === '-h') {
+    (subcommand === undefined ? io.err : io.out)(formatGroupHelp(entry));
+    return subcommand === undefined ? EXIT.usage : EXIT.pass;
   }
-  const hint = entry.name === 'lab' ? containerlabHint(inner, innerRest) : undefined;
-  const leaf: CommandLeaf = find(inner, entry.commands, `"chaos ${entry.name}" command`, hint);
-  return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), innerRest, io);
+  const hint = entry.name === 'lab' ? containerlabHint(subcommand, subcommandArgs) : undefined;
+  const leaf: CommandLeaf = findEntry(
+    subcommand,
+    entry.commands,
+    `"chaos ${entry.name}" command`,
+    hint,
+  );
+  return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), subcommandArgs, io);
 }
 
 /** For `chaos shell` instead of `chaos lab shell`. */
@@ -51,21 +56,23 @@ function subcommandHint(name: string): string | undefined {
   return matches.length === 0 ? undefined : `did you mean ${matches.join(' or ')}?`;
 }
 
-function find<E extends CommandEntry>(
+function findEntry<E extends CommandEntry>(
   name: string,
   entries: readonly E[],
-  what: string,
+  noun: string,
   hint: string | undefined,
 ): E {
   const entry = entries.find((e) => e.name === name);
   if (entry !== undefined) return entry;
   const names = entries.map((e) => e.name);
-  const near = nearName(name, names);
-  const message = name.startsWith('-') ? `unknown option ${name}` : `unknown ${what}: ${name}`;
+  const suggestion = suggestName(name, names);
+  const message = name.startsWith('-') ? `unknown option ${name}` : `unknown ${noun}: ${name}`;
   throw new ChaosError('usage', message, {
     hint:
       hint ??
-      (near === undefined ? `available commands: ${names.join(', ')}` : `did you mean ${near}?`),
+      (suggestion === undefined
+        ? `available commands: ${names.join(', ')}`
+        : `did you mean ${suggestion}?`),
   });
 }
 
@@ -75,9 +82,9 @@ async function runCommand(
   argv: readonly string[],
   io: Io,
 ): Promise<number> {
-  const { own } = splitRest(command, argv);
-  if (own.includes('--help') || own.includes('-h')) {
-    io.out(commandText(path, command));
+  const { own: ownArgs } = splitRest(command, argv);
+  if (ownArgs.includes('--help') || ownArgs.includes('-h')) {
+    io.out(formatCommandHelp(path, command));
     return EXIT.pass;
   }
   const { args, labHost: options } = splitLabHostOptions(command, parseArgv(command, argv));
@@ -88,6 +95,6 @@ async function runCommand(
   if (host.lost.aborted) command.onUnreachable?.(args);
   if (command.onLabHost !== 'runs') host.lost.throwIfAborted();
   return command.onLabHost === 'whole'
-    ? await sendErrand(host, { type: 'command', path, args }, io)
+    ? await runRemoteCommand(host, { type: 'command', path, args }, io)
     : await command.run(args, io, host);
 }

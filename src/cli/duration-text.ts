@@ -1,5 +1,5 @@
 /** A moment of lab time for people, from ms: `+1:05.250`, before ready `-0:12.000`. */
-export function labTime(ms: number): string {
+export function formatLabTimestamp(ms: number): string {
   const sign = ms < 0 ? '-' : '+';
   const rounded = Math.round(Math.abs(ms));
   const minutes = Math.floor(rounded / 60_000);
@@ -8,7 +8,7 @@ export function labTime(ms: number): string {
 }
 
 /** A length of time for people, from ms: `850 ms`, `3.2 s`, `4 min 5 s`, `2 h 5 min`. */
-export function textOfMs(ms: number): string {
+export function formatElapsedMs(ms: number): string {
   if (ms < 1000) return `${Math.round(ms).toString()} ms`;
   const seconds = Math.round(ms / 1000);
   if (seconds < 60) return `${(ms / 1000).toFixed(1)} s`;

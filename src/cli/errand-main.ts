@@ -1,41 +1,45 @@
 // The program that does an errand on a lab host: it is its input, and what it says is a line of JSON each.
 import assert from 'node:assert/strict';
 import { json } from 'node:stream/consumers';
-import type { ErrandNews } from '../remote/calls.ts';
-import { sentError } from '../remote/sent-error.ts';
+import type { RemoteCommandUpdate } from '../remote/calls.ts';
+import { serializeError } from '../remote/sent-error.ts';
 import { commands } from './commands.ts';
-import type { Errand } from './errand.ts';
+import type { RemoteCommandRequest } from './errand.ts';
 import type { Io } from './io.ts';
 
-function tell(news: ErrandNews): void {
-  process.stdout.write(`${JSON.stringify(news)}\n`);
+function emit(update: RemoteCommandUpdate): void {
+  process.stdout.write(`${JSON.stringify(update)}\n`);
 }
 
 const io: Io = {
-  out: (text) => tell({ type: 'out', text }),
-  err: (text) => tell({ type: 'err', text }),
+  out: (text) => emit({ type: 'out', text }),
+  err: (text) => emit({ type: 'err', text }),
   outIsTty: false,
   errIsTty: false,
   env: process.env,
   cwd: process.cwd(),
 };
 
-async function run(errand: Errand): Promise<number> {
-  if (errand.type === 'doctor') return (await import('./examine.ts')).examine(errand, io);
-  if (errand.type === 'lab-up') return (await import('./lab/bring-up.ts')).bringUp(errand, io);
-  const [outer, inner] = errand.path.split(' ');
-  const entry = commands.find(({ name }) => name === outer);
+async function run(remoteCommand: RemoteCommandRequest): Promise<number> {
+  if (remoteCommand.type === 'doctor')
+    return (await import('./examine.ts')).runDoctor(remoteCommand, io);
+  if (remoteCommand.type === 'lab-up')
+    return (await import('./lab/bring-up.ts')).runLabUp(remoteCommand, io);
+  const [commandName, subcommandName] = remoteCommand.path.split(' ');
+  const entry = commands.find(({ name }) => name === commandName);
   const leaf =
-    entry && 'commands' in entry ? entry.commands.find(({ name }) => name === inner) : entry;
+    entry && 'commands' in entry
+      ? entry.commands.find(({ name }) => name === subcommandName)
+      : entry;
   assert(leaf !== undefined);
-  return (await leaf.load()).run(errand.args, io);
+  return (await leaf.load()).run(remoteCommand.args, io);
 }
 
 // a lab is taken down in good order, whether or not anybody listens
 process.stdout.on('error', () => undefined);
 try {
-  tell({ type: 'exit', code: await run((await json(process.stdin)) as Errand) });
+  emit({ type: 'exit', code: await run((await json(process.stdin)) as RemoteCommandRequest) });
 } catch (error) {
-  tell({ type: 'error', error: sentError(error) });
+  emit({ type: 'error', error: serializeError(error) });
 }
 process.stdout.write('', () => process.exit());

@@ -15,7 +15,7 @@ export const EXIT = {
 } as const;
 
 /** What outweighs what when one command did several things, heaviest first. */
-const HEAVIEST_FIRST: readonly number[] = [
+const MOST_SEVERE_FIRST: readonly number[] = [
   EXIT.interrupted,
   EXIT.terminated,
   EXIT.bug,
@@ -29,13 +29,13 @@ const HEAVIEST_FIRST: readonly number[] = [
 
 /** The exit code of several runs; of none it is a usage error (no scenario matched). */
 export function combineExitCodes(codes: readonly number[]): number {
-  const heaviest = HEAVIEST_FIRST.find((code) => codes.includes(code));
-  if (heaviest !== undefined) return heaviest;
+  const mostSevere = MOST_SEVERE_FIRST.find((code) => codes.includes(code));
+  if (mostSevere !== undefined) return mostSevere;
   return codes.length === 0 ? EXIT.usage : EXIT.bug;
 }
 
 /** The exit code of an operational error. */
-export function exitCodeOf(code: ErrorCode): number {
+export function exitCodeForError(code: ErrorCode): number {
   switch (code) {
     case 'usage':
     case 'invalid':
@@ -57,7 +57,7 @@ export function exitCodeOf(code: ErrorCode): number {
 }
 
 /** The exit code of an outcome. */
-export function exitCodeOfOutcome(
+export function exitCodeForOutcome(
   outcome: Outcome,
   options: { readonly allowInconclusive: boolean },
 ): number {

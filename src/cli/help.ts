@@ -3,13 +3,13 @@ import type { Command, CommandGroup } from './command.ts';
 import { commands } from './commands.ts';
 
 /** `chaos --help`: from the table alone, without loading a command or yargs. */
-export function overviewText(): string {
+export function formatMainHelp(): string {
   return [
     'chaos: test how your network behaves when a link is flaky but not down',
     '',
     'Usage: chaos COMMAND [OPTIONS]',
     '',
-    ...columns(commands.map(({ name, about }) => [name, about])),
+    ...formatColumns(commands.map(({ name, about }) => [name, about])),
     '',
     'Run chaos COMMAND --help for details. To get started: chaos init && chaos run two-nodes.yml',
     '',
@@ -17,22 +17,22 @@ export function overviewText(): string {
 }
 
 /** `chaos lab --help` */
-export function groupText(group: CommandGroup): string {
+export function formatGroupHelp(group: CommandGroup): string {
   return [
     `chaos ${group.name}: ${group.about}`,
     '',
     `Usage: chaos ${group.name} COMMAND [OPTIONS]`,
     '',
-    ...columns(group.commands.map(({ name, about }) => [name, about])),
+    ...formatColumns(group.commands.map(({ name, about }) => [name, about])),
     '',
   ].join('\n');
 }
 
 /** `chaos run --help`; `path` is how the command is called: 'lab up' */
-export function commandText(path: string, command: Command): string {
+export function formatCommandHelp(path: string, command: Command): string {
   const options = Object.entries(command.options).map(([name, spec]) => [
     optionUsage(name, spec),
-    optionAbout(spec),
+    describeOption(spec),
   ]);
   options.push(['--help', 'show this help']);
   const rest = command.rest === undefined ? '' : ` -- ${command.rest}`;
@@ -41,12 +41,18 @@ export function commandText(path: string, command: Command): string {
   if (command.positionals.length > 0) {
     lines.push('', 'Arguments:');
     lines.push(
-      ...columns(command.positionals.map((p) => [p.name.toUpperCase(), positionalAbout(p)])),
+      ...formatColumns(
+        command.positionals.map((p) => [p.name.toUpperCase(), describePositional(p)]),
+      ),
     );
   }
-  lines.push('', 'Options:', ...columns(options));
+  lines.push('', 'Options:', ...formatColumns(options));
   if (command.examples.length > 0) {
-    lines.push('', 'Examples:', ...columns(command.examples.map(([line, what]) => [line, what])));
+    lines.push(
+      '',
+      'Examples:',
+      ...formatColumns(command.examples.map(([line, description]) => [line, description])),
+    );
   }
   return `${lines.join('\n')}\n`;
 }
@@ -56,7 +62,7 @@ function optionUsage(name: string, spec: OptionSpec): string {
   return spec.type === 'boolean' ? flag : `${flag} ${spec.value ?? 'VALUE'}`;
 }
 
-function optionAbout(spec: OptionSpec): string {
+function describeOption(spec: OptionSpec): string {
   const choices = spec.choices === undefined ? '' : ` (${spec.choices.join(', ')})`;
   return spec.about + choices + (spec.type === 'list' ? ' (may be repeated)' : '');
 }
@@ -66,11 +72,11 @@ function positionalUsage(spec: PositionalSpec): string {
   return spec.required ? name : `[${name}]`;
 }
 
-function positionalAbout(spec: PositionalSpec): string {
+function describePositional(spec: PositionalSpec): string {
   return spec.choices === undefined ? spec.about : `${spec.about}: ${spec.choices.join(', ')}`;
 }
 
-function columns(rows: readonly (readonly string[])[]): string[] {
+function formatColumns(rows: readonly (readonly string[])[]): string[] {
   const width = Math.min(30, Math.max(...rows.map(([left = '']) => left.length)));
   return rows.map(([left = '', right = '']) =>
     left.length > width

@@ -1,5 +1,5 @@
-import { ChaosError, visibleText } from '../errors.ts';
-import { fitLines } from './fit-lines.ts';
+import { ChaosError, replaceControlCharacters } from '../errors.ts';
+import { wrapLines } from './fit-lines.ts';
 
 /** The streams and the surroundings of a command. Only main.ts takes them from the process. */
 export interface Io {
@@ -18,11 +18,13 @@ export interface Io {
 }
 
 /** The Io of this process. */
-export function processIo(): Io {
+export function createProcessIo(): Io {
   return {
-    out: (text) => void process.stdout.write(fitted(visibleText(text), process.stdout)),
-    err: (text) => void process.stderr.write(fitted(visibleText(text), process.stderr)),
-    raw: (text) => void process.stdout.write(fitted(text, process.stdout)),
+    out: (text) =>
+      void process.stdout.write(formatForStream(replaceControlCharacters(text), process.stdout)),
+    err: (text) =>
+      void process.stderr.write(formatForStream(replaceControlCharacters(text), process.stderr)),
+    raw: (text) => void process.stdout.write(formatForStream(text, process.stdout)),
     outIsTty: process.stdout.isTTY,
     errIsTty: process.stderr.isTTY,
     env: process.env,
@@ -45,13 +47,13 @@ function workingDirectory(): string {
 }
 
 /** Files and pipes get every line as long as it is. */
-function fitted(text: string, { isTTY, columns }: NodeJS.WriteStream): string {
-  const lines = isTTY && columns > 0 ? fitLines(text, columns) : text;
-  return process.env['GITHUB_ACTIONS'] === 'true' ? withoutWorkflowCommands(lines) : lines;
+function formatForStream(text: string, { isTTY, columns }: NodeJS.WriteStream): string {
+  const lines = isTTY && columns > 0 ? wrapLines(text, columns) : text;
+  return process.env['GITHUB_ACTIONS'] === 'true' ? escapeWorkflowCommands(lines) : lines;
 }
 
 /** GitHub's runner obeys `::name::` at the start of a line and `##[name]` anywhere. In JSON the escapes are the same text. */
-function withoutWorkflowCommands(text: string): string {
+function escapeWorkflowCommands(text: string): string {
   return text
     .replaceAll(/^([^\S\n]*)::(?=[a-z].*::)/gimu, '$1\\u003a:')
     .replaceAll('##[', '##\\u005b');

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { overviewText } from './help.ts';
-import { processIo } from './io.ts';
+import { formatMainHelp } from './help.ts';
+import { createProcessIo } from './io.ts';
 
 /** Of exit-code.ts, which would load what `--version` does without. */
 const CANNOT_RUN_HERE = 69;
@@ -13,7 +13,7 @@ process.exitCode = BUG;
 
 /** `--version` and `--help` load nothing else: they answer as fast as node starts. */
 async function main(argv: readonly string[]): Promise<number> {
-  const io = processIo();
+  const io = createProcessIo();
   const [first] = argv;
   if (first === '--version' || first === '-V') {
     const path = new URL('../../package.json', import.meta.url);
@@ -22,7 +22,7 @@ async function main(argv: readonly string[]): Promise<number> {
     return 0;
   }
   if (first === '--help' || first === '-h' || (first === 'help' && argv.length === 1)) {
-    io.out(overviewText());
+    io.out(formatMainHelp());
     return 0;
   }
   // said at once, and not by whatever would miss it first
@@ -52,55 +52,55 @@ function canOpenFiles(): boolean {
 }
 
 /** Why not all of the output could be written: a full disk, say. */
-let unwritten: NodeJS.ErrnoException | undefined;
+let writeError: NodeJS.ErrnoException | undefined;
 
 /** Output in a pipe is written later: the process may end only when it is out. */
-function endWith(code: number): void {
+function flushAndExit(code: number): void {
   process.exitCode = code;
-  process.stdout.write('', () => process.stderr.write('', () => end(code)));
+  process.stdout.write('', () => process.stderr.write('', () => exitProcess(code)));
 }
 
-function end(code: number): void {
+function exitProcess(code: number): void {
   // an error of a stream is told in the next turn of the loop
   setImmediate(() => {
-    if (unwritten?.code === 'EIO') {
+    if (writeError?.code === 'EIO') {
       // The terminal is gone. Node 20 would want to set it back, and abort: end as whoever does not listen ends.
       process.removeAllListeners('SIGHUP');
       process.kill(process.pid, 'SIGHUP');
-    } else if (unwritten === undefined) process.exit(code);
+    } else if (writeError === undefined) process.exit(code);
     else {
-      process.stderr.write(`chaos: the output is incomplete: ${unwritten.message}\n`, () =>
+      process.stderr.write(`chaos: the output is incomplete: ${writeError.message}\n`, () =>
         process.exit(CANNOT_RUN_HERE),
       );
     }
   });
 }
 
-let isBug = false;
+let hasCrashed = false;
 
 /** Every error that nobody foresaw is our bug, wherever it was thrown: one line, and where the details are. */
-async function endWithBug(error: unknown): Promise<void> {
-  if (isBug) return;
-  isBug = true;
+async function exitWithInternalError(error: unknown): Promise<void> {
+  if (hasCrashed) return;
+  hasCrashed = true;
   try {
-    const { sayError } = await import('./say-error.ts');
-    endWith(sayError(error, processIo()));
+    const { printError: sayError } = await import('./say-error.ts');
+    flushAndExit(sayError(error, createProcessIo()));
   } catch {
     // what would say it cannot be loaded either, and mostly for the same reason
     const { code, message = String(error) } = error as Partial<NodeJS.ErrnoException>;
     process.stderr.write(`chaos: ${message}\n`);
-    endWith(code === undefined ? BUG : CANNOT_RUN_HERE);
+    flushAndExit(code === undefined ? BUG : CANNOT_RUN_HERE);
   }
 }
 
 // the reader of a pipe may leave early (`chaos list faults | head -1`): the work, and its exit code, go on
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') unwritten ??= error;
+    if (error.code !== 'EPIPE') writeError ??= error;
   });
 }
-process.on('uncaughtException', (error) => void endWithBug(error));
+process.on('uncaughtException', (error) => void exitWithInternalError(error));
 
 void main(process.argv.slice(2)).then((code) => {
-  if (!isBug) endWith(code);
-}, endWithBug);
+  if (!hasCrashed) flushAndExit(code);
+}, exitWithInternalError);

@@ -1,6 +1,6 @@
 import yargs from 'yargs';
 import { ChaosError } from '../errors.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import {
   flagOf,
   type CommandSyntax,
@@ -16,11 +16,11 @@ export function parseArgv(
   command: CommandSyntax,
   argv: readonly string[],
 ): Record<string, unknown> {
-  const { own, rest } = splitRest(command, argv);
-  const given = readOptions(command, own);
+  const { own: ownArgs, rest } = splitRest(command, argv);
+  const options = readOptions(command, ownArgs);
   return {
-    ...readPositionals(command, given._.map(String)),
-    ...readOptionValues(command.options, given),
+    ...readPositionals(command, options._.map(String)),
+    ...readOptionValues(command.options, options),
     ...(command.rest !== undefined && { rest }),
   };
 }
@@ -28,12 +28,13 @@ export function parseArgv(
 /** Validates the options in `given`, and fills in the defaults of the others. */
 export function readOptionValues<O extends OptionSpecs>(
   specs: O,
-  given: Readonly<Record<string, unknown>>,
+  options: Readonly<Record<string, unknown>>,
 ): OptionValues<O> {
   const values: Record<string, unknown> = {};
   for (const [name, spec] of Object.entries(specs)) {
     const defaultValue = { boolean: false, list: [], string: spec.default }[spec.type];
-    const value = given[name] === undefined ? defaultValue : checkValue(name, spec, given[name]);
+    const value =
+      options[name] === undefined ? defaultValue : checkValue(name, spec, options[name]);
     if (value !== undefined) values[name] = value;
   }
   return values as OptionValues<O>;
@@ -49,25 +50,25 @@ export function splitRest(
 ): { readonly own: readonly string[]; readonly rest: readonly string[] } {
   if (command.rest === undefined) return { own: argv, rest: [] };
   let missing = command.positionals.length;
-  for (let at = 0; at < argv.length; at++) {
-    const word = argv[at] ?? '';
-    if (word === '--') return { own: argv.slice(0, at), rest: argv.slice(at + 1) };
+  for (let index = 0; index < argv.length; index++) {
+    const word = argv[index] ?? '';
+    if (word === '--') return { own: argv.slice(0, index), rest: argv.slice(index + 1) };
     const [flag = '', value] = word.split('=', 2);
     const name = /^--?(.+)$/u.exec(flag)?.[1];
     const option = name === undefined ? undefined : command.options[name];
     if (option !== undefined) {
-      if (option.type !== 'boolean' && value === undefined) at += 1;
-    } else if (missing === 0) return { own: argv.slice(0, at), rest: argv.slice(at) };
+      if (option.type !== 'boolean' && value === undefined) index += 1;
+    } else if (missing === 0) return { own: argv.slice(0, index), rest: argv.slice(index) };
     else if (name === undefined) missing -= 1;
   }
   return { own: argv, rest: [] };
 }
 
-type Given = { readonly _: readonly (string | number)[] } & Readonly<Record<string, unknown>>;
+type YargsResult = { readonly _: readonly (string | number)[] } & Readonly<Record<string, unknown>>;
 
-function readOptions(command: CommandSyntax, argv: readonly string[]): Given {
+function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResult {
   const names = Object.keys(command.options);
-  const kinds = (type: OptionSpec['type']): string[] =>
+  const optionsOfType = (type: OptionSpec['type']): string[] =>
     names.filter((name) => command.options[name]?.type === type);
   const shorts = new Map(
     Object.entries(command.options).flatMap(([name, { short }]) =>
@@ -75,9 +76,9 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): Given {
     ),
   );
   // yargs accepts `-` (standard output) as a value only after a one-letter option.
-  const words = argv.map((word, at) => {
+  const words = argv.map((word, index) => {
     const short =
-      word.startsWith('--') && argv[at + 1] === '-' ? shorts.get(word.slice(2)) : undefined;
+      word.startsWith('--') && argv[index + 1] === '-' ? shorts.get(word.slice(2)) : undefined;
     return short === undefined ? word : flagOf(short);
   });
   // a list takes one value per flag: `--set a=1 file.yml` must not swallow the file
@@ -96,24 +97,24 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): Given {
     .help(false)
     .version(false)
     .alias(Object.fromEntries(shorts))
-    .string(kinds('string'))
-    .boolean(kinds('boolean'))
-    .array(kinds('list'))
-    .string(kinds('list'))
+    .string(optionsOfType('string'))
+    .boolean(optionsOfType('boolean'))
+    .array(optionsOfType('list'))
+    .string(optionsOfType('list'))
     .fail((message: string | null, error: Error | undefined) => {
       throw new ChaosError('usage', message ?? error?.message ?? 'invalid arguments');
     });
-  const given = parser.parseSync(words) as Given;
-  for (const name of Object.keys(given)) {
+  const options = parser.parseSync(words) as YargsResult;
+  for (const name of Object.keys(options)) {
     if (name === '_' || name === '$0' || names.includes(name)) continue;
     const flag = flagOf(name);
-    const near = nearName(name, names);
-    const typo = near === undefined ? undefined : `did you mean ${flagOf(near)}?`;
+    const suggestion = suggestName(name, names);
+    const typo = suggestion === undefined ? undefined : `did you mean ${flagOf(suggestion)}?`;
     throw new ChaosError('usage', `unknown option ${flag}`, {
       hint: topologyOptionHint(flag, command) ?? typo,
     });
   }
-  return given;
+  return options;
 }
 
 function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
@@ -128,7 +129,7 @@ function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
     if (typeof text !== 'string' || text === '')
       throw new ChaosError('usage', `${flag} needs a value`);
     if (spec.choices !== undefined && !spec.choices.includes(text))
-      throw notAChoice(flag, text, spec.choices);
+      throw invalidChoiceError(flag, text, spec.choices);
     if (spec.schema === undefined) return text;
     const result = spec.schema.safeParse(text, PLAIN_MESSAGES);
     if (result.success) return result.data;
@@ -142,34 +143,40 @@ function readPositionals(
   words: readonly string[],
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {};
-  let at = 0;
+  let index = 0;
   for (const spec of command.positionals) {
-    const own = spec.many === true ? words.slice(at) : words.slice(at, at + 1);
-    at += own.length;
-    if (own.length === 0 && spec.required) {
-      const wanted = spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;
-      throw new ChaosError('usage', `missing argument ${spec.name.toUpperCase()}: ${wanted}`);
+    const consumed = spec.many === true ? words.slice(index) : words.slice(index, index + 1);
+    index += consumed.length;
+    if (consumed.length === 0 && spec.required) {
+      const expected =
+        spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;
+      throw new ChaosError('usage', `missing argument ${spec.name.toUpperCase()}: ${expected}`);
     }
-    for (const word of own) {
+    for (const word of consumed) {
       if (spec.choices !== undefined && !spec.choices.includes(word)) {
-        throw notAChoice('invalid argument', word, spec.choices);
+        throw invalidChoiceError('invalid argument', word, spec.choices);
       }
     }
-    if (spec.many === true) values[spec.name] = own;
-    else if (own.length > 0) values[spec.name] = own[0];
+    if (spec.many === true) values[spec.name] = consumed;
+    else if (consumed.length > 0) values[spec.name] = consumed[0];
     else if (spec.default !== undefined) values[spec.name] = spec.default;
   }
-  if (at < words.length) throw new ChaosError('usage', `unexpected argument: ${words[at] ?? ''}`);
+  if (index < words.length)
+    throw new ChaosError('usage', `unexpected argument: ${words[index] ?? ''}`);
   return values;
 }
 
-function notAChoice(what: string, given: string, choices: readonly string[]): ChaosError {
-  const near = nearName(given, choices);
+function invalidChoiceError(
+  subject: string,
+  value: string,
+  choices: readonly string[],
+): ChaosError {
+  const suggestion = suggestName(value, choices);
   return new ChaosError(
     'usage',
-    `${what}: ${JSON.stringify(given)} is not one of ${choices.join(', ')}`,
+    `${subject}: ${JSON.stringify(value)} is not one of ${choices.join(', ')}`,
     {
-      hint: near === undefined ? undefined : `did you mean ${near}?`,
+      hint: suggestion === undefined ? undefined : `did you mean ${suggestion}?`,
     },
   );
 }

@@ -22,13 +22,13 @@ export class ProcessSignals extends Interrupts implements Disposable {
 
   /** undefined: none came */
   get exitCode(): number | undefined {
-    if (this.seen === undefined) return undefined;
-    return this.seen === 'SIGINT' ? EXIT.interrupted : EXIT.terminated;
+    if (this.received === undefined) return undefined;
+    return this.received === 'SIGINT' ? EXIT.interrupted : EXIT.terminated;
   }
 
   /** A closed terminal sends SIGHUP twice, from the kernel and from the shell. That is no request to kill the run. */
   #hangUp(): void {
-    if (this.seen === undefined) this.interrupt('SIGTERM');
+    if (this.received === undefined) this.interrupt('SIGTERM');
   }
 
   [Symbol.dispose](): void {
@@ -37,12 +37,12 @@ export class ProcessSignals extends Interrupts implements Disposable {
 }
 
 /** What a command adds to what it has the runner do. */
-export function callerOf(io: Io, interrupts: Interrupts): Caller {
-  return { environment: io.env, interrupts, say: (line) => io.err(`${line}\n`) };
+export function createCaller(io: Io, interrupts: Interrupts): Caller {
+  return { environment: io.env, interrupts, log: (line) => io.err(`${line}\n`) };
 }
 
 /** Do something that signals end in good order. */
-export async function withCaller<T>(io: Io, act: (caller: Caller) => Promise<T>): Promise<T> {
+export async function withCaller<T>(io: Io, action: (caller: Caller) => Promise<T>): Promise<T> {
   using signals = new ProcessSignals();
-  return await act(callerOf(io, signals));
+  return await action(createCaller(io, signals));
 }

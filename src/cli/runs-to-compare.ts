@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import type { RunSet } from '../history/gate.ts';
-import { latestResults, withoutReplays } from '../history/latest-results.ts';
-import { nightsOf, type Night } from '../history/nights.ts';
+import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
+import { groupIntoBatches, type RunBatch } from '../history/nights.ts';
 import { exists } from '../host/absent.ts';
 import { HISTORY_FILE } from '../runner/history-file.ts';
 import { findHistory, type FoundHistory } from '../runner/read-history.ts';
@@ -12,35 +12,43 @@ import { findHistory, type FoundHistory } from '../runner/read-history.ts';
  * `reports@earlier`: of all nights but the last. A night in which nothing could run is a night too.
  * @throws ChaosError 'not-found', 'usage'
  */
-export function runSetOf(text: string): RunSet {
-  const { directory, night } = placeOf(text);
-  const found = findHistory(directory);
-  const { notRun = [] } = found.data;
-  const runs = withoutReplays(found.data.runs);
-  const nights = nightsOf(runs, notRun);
-  if (nights.length === 0) {
+export function selectRuns(text: string): RunSet {
+  const { directory, night: batch } = parseRunSelector(text);
+  const history = findHistory(directory);
+  const { notRun = [] } = history.data;
+  const runs = withoutReplays(history.data.runs);
+  const batches = groupIntoBatches(runs, notRun);
+  if (batches.length === 0) {
     throw new ChaosError('usage', `there are no runs in ${directory}`, {
       hint: 'give a run directory, or a directory of runs',
     });
   }
-  const selected = night === undefined ? nights : chosen(nights, night);
-  if (selected.length === 0) throw missingBatch(directory, night ?? '', nights);
-  const commands = new Set(selected.flatMap((one) => one.commands));
+  const selected = batch === undefined ? batches : selectBatches(batches, batch);
+  if (selected.length === 0) throw missingBatchError(directory, batch ?? '', batches);
+  const commands = new Set(selected.flatMap((entry) => entry.commands));
   // A plain directory means the runs that are in it, so the history of runs that later ones replaced is left out.
   const replaced = new Set(
-    found.lines.flatMap(({ run, isKept }) => (run.isGone === true && isKept !== true ? [run] : [])),
+    history.lines.flatMap(({ run, isKept }) =>
+      run.isGone === true && isKept !== true ? [run] : [],
+    ),
   );
   const isSelected = ({ invokedAt }: { invokedAt: string }): boolean => commands.has(invokedAt);
-  const own = runs.filter((run) => isSelected(run) && (night !== undefined || !replaced.has(run)));
-  const newest = selected.at(-1) === nights.at(-1) ? nights.at(-1) : undefined;
+  const selectedRuns = runs.filter(
+    (run) => isSelected(run) && (batch !== undefined || !replaced.has(run)),
+  );
+  const newest = selected.at(-1) === batches.at(-1) ? batches.at(-1) : undefined;
   return {
-    runs: own,
-    notRun: latestResults({ runs: own, notRun: notRun.filter(isSelected) }).notRun,
-    unreadable: newest === undefined ? [] : unreadableOf(directory, found, newest),
+    runs: selectedRuns,
+    notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
+    unreadable: newest === undefined ? [] : findUnreadable(directory, history, newest),
   };
 }
 
-function missingBatch(directory: string, name: string, batches: readonly Night[]): ChaosError {
+function missingBatchError(
+  directory: string,
+  name: string,
+  batches: readonly RunBatch[],
+): ChaosError {
   if (name === 'previous' || name === 'earlier') {
     return new ChaosError(
       'usage',
@@ -61,8 +69,12 @@ function missingBatch(directory: string, name: string, batches: readonly Night[]
 }
 
 /** The damaged records that may belong to the newest night, or be a newer one. */
-function unreadableOf(directory: string, found: FoundHistory, newest: Night): readonly string[] {
-  const lines = found.written.unreadable
+function findUnreadable(
+  directory: string,
+  history: FoundHistory,
+  newest: RunBatch,
+): readonly string[] {
+  const lines = history.written.unreadable
     .filter(({ next }) => next === undefined || newest.commands.includes(next))
     .map(({ line }) => `${join(directory, HISTORY_FILE)}:${String(line)}`);
   const [line] = lines;
@@ -71,29 +83,32 @@ function unreadableOf(directory: string, found: FoundHistory, newest: Night): re
     ...(line === undefined
       ? []
       : [`${line}${more} is damaged or was written by a newer version, so a run may be missing`]),
-    ...found.unreadable.map(
-      (below) => `${join(directory, below)} has no readable report.json or run.json`,
+    ...history.unreadable.map(
+      (relativePath) => `${join(directory, relativePath)} has no readable report.json or run.json`,
     ),
   ];
 }
 
 /** A directory may have an @ in its name. */
-export function placeOf(text: string): { readonly directory: string; readonly night?: string } {
-  const [, directory, night] = /^(.+)@([^@/]+)$/s.exec(text) ?? [];
-  return directory === undefined || night === undefined || exists(text)
+export function parseRunSelector(text: string): {
+  readonly directory: string;
+  readonly night?: string;
+} {
+  const [, directory, batch] = /^(.+)@([^@/]+)$/s.exec(text) ?? [];
+  return directory === undefined || batch === undefined || exists(text)
     ? { directory: text }
-    : { directory, night };
+    : { directory, night: batch };
 }
 
-function chosen(nights: readonly Night[], name: string): readonly Night[] {
-  if (name === 'last') return nights.slice(-1);
-  if (name === 'previous') return nights.slice(-2, -1);
-  if (name === 'earlier') return nights.slice(0, -1);
-  return /^\d{4}-/.test(name) ? nights.filter(({ at }) => at.startsWith(name)) : [];
+function selectBatches(batches: readonly RunBatch[], name: string): readonly RunBatch[] {
+  if (name === 'last') return batches.slice(-1);
+  if (name === 'previous') return batches.slice(-2, -1);
+  if (name === 'earlier') return batches.slice(0, -1);
+  return /^\d{4}-/.test(name) ? batches.filter(({ at }) => at.startsWith(name)) : [];
 }
 
 /** '10%' -> 0.1 */
-export function toleranceOf(text: string): number {
+export function parseTolerance(text: string): number {
   const [, percent] = /^(\d+(?:\.\d+)?)\s*%$/.exec(text.trim()) ?? [];
   if (percent !== undefined) return Number(percent) / 100;
   throw new ChaosError('usage', `--tolerance: expected a percentage such as 10%, not '${text}'`);

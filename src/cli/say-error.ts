@@ -1,33 +1,33 @@
 import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { ChaosError, formatProblem, messageOf } from '../errors.ts';
-import { EXIT, exitCodeOf } from './exit-code.ts';
+import { ChaosError, formatProblem, errorMessage } from '../errors.ts';
+import { EXIT, exitCodeForError } from './exit-code.ts';
 import type { Io } from './io.ts';
-import { isOfAnother } from '../host/cache-directory.ts';
-import { fileError } from '../host/file-error.ts';
+import { belongsToOtherUser } from '../host/cache-directory.ts';
+import { toFileError } from '../host/file-error.ts';
 import { makeDirectory } from '../host/make-directory.ts';
 
 const MAX_PROBLEMS = 30;
-const AGAIN = 'run again with CHAOS_DEBUG=1';
+const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';
 
 /** Say an error as a person reads it, and give its exit code. No stack trace unless CHAOS_DEBUG is set. */
-export function sayError(error: unknown, io: Io): number {
+export function printError(error: unknown, io: Io): number {
   if (error instanceof ChaosError && error.code !== 'bug') {
-    sayChaosError(error, io);
-    if (debugs(io)) io.err(`${stackOf(error)}\n`);
-    return exitCodeOf(error.code);
+    printChaosError(error, io);
+    if (isDebugEnabled(io)) io.err(`${formatStack(error)}\n`);
+    return exitCodeForError(error.code);
   }
-  const ofFile = fileError(error, { does: 'write' });
-  if (ofFile !== undefined) {
-    sayChaosError(ofFile, io);
-    return exitCodeOf(ofFile.code);
+  const fileFailure = toFileError(error, { operation: 'write' });
+  if (fileFailure !== undefined) {
+    printChaosError(fileFailure, io);
+    return exitCodeForError(fileFailure.code);
   }
-  sayBug(error, io);
+  printInternalError(error, io);
   return EXIT.bug;
 }
 
-function sayChaosError(error: ChaosError, io: Io): void {
+function printChaosError(error: ChaosError, io: Io): void {
   const shown = error.problems.slice(0, MAX_PROBLEMS);
   for (const problem of shown) io.err(`${formatProblem(problem)}\n`);
   const more = error.problems.length - shown.length;
@@ -36,37 +36,37 @@ function sayChaosError(error: ChaosError, io: Io): void {
   if (error.hint !== undefined) io.err(`  hint: ${error.hint}\n`);
 }
 
-function sayBug(error: unknown, io: Io): void {
-  const message = messageOf(error);
-  const details = debugs(io) ? undefined : writeDetails(error, io);
+function printInternalError(error: unknown, io: Io): void {
+  const message = errorMessage(error);
+  const details = isDebugEnabled(io) ? undefined : writeDetails(error, io);
   const [firstLine = ''] = message.split('\n');
   io.err(`chaos: internal error: ${firstLine}\n`);
   if (details !== undefined) io.err(`  details: ${details}\n`);
-  if (debugs(io)) io.err(`${stackOf(error)}\n`);
+  if (isDebugEnabled(io)) io.err(`${formatStack(error)}\n`);
 }
 
 function writeDetails(error: unknown, io: Io): string | undefined {
   try {
     const { XDG_STATE_HOME } = io.env;
     const state = XDG_STATE_HOME ?? join(homedir(), '.local', 'state');
-    if (isOfAnother(state)) return AGAIN;
+    if (belongsToOtherUser(state)) return DEBUG_HINT;
     const directory = join(state, 'chaos');
     makeDirectory(directory);
     const path = join(directory, 'last-internal-error.txt');
-    writeFileSync(path, `${new Date().toISOString()}\n${stackOf(error)}\n`);
+    writeFileSync(path, `${new Date().toISOString()}\n${formatStack(error)}\n`);
     return path;
   } catch {
-    return AGAIN;
+    return DEBUG_HINT;
   }
 }
 
-function debugs(io: Io): boolean {
+function isDebugEnabled(io: Io): boolean {
   return io.env['CHAOS_DEBUG'] !== undefined && io.env['CHAOS_DEBUG'] !== '';
 }
 
 /** The stack with those of its causes. */
-function stackOf(error: unknown): string {
+function formatStack(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const own = error.stack ?? error.message;
-  return error.cause === undefined ? own : `${own}\ncaused by: ${stackOf(error.cause)}`;
+  const stack = error.stack ?? error.message;
+  return error.cause === undefined ? stack : `${stack}\ncaused by: ${formatStack(error.cause)}`;
 }

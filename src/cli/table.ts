@@ -1,5 +1,5 @@
 /** Rows as lines with aligned columns; no trailing blanks. */
-export function table(rows: readonly (readonly string[])[]): string[] {
+export function formatTableRows(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) {
     row.forEach((cell, column) => (widths[column] = Math.max(widths[column] ?? 0, cell.length)));

@@ -5,10 +5,10 @@ import { ProcessSignals } from './process-signals.ts';
 /** Does something with images, and says how far it is. With Ctrl-C nothing half done stays. */
 export async function withImages<T>(
   io: Io,
-  act: (options: StoreOptions) => Promise<T>,
+  action: (options: StoreOptions) => Promise<T>,
 ): Promise<T> {
   using signals = new ProcessSignals();
-  return await act({
+  return await action({
     ...{ environment: io.env, signal: signals.signal },
     progress: (line) => io.err(`images: ${line}\n`),
   });

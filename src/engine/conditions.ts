@@ -1,34 +1,41 @@
 import type { PlannedCondition } from '../plan/plan.ts';
-import { evaluate, signalsOf } from '../scenario/expression/evaluate.ts';
+import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { ConditionState } from '../record/events.ts';
 import type { SignalBoard } from './signal-board.ts';
 
 /** Do they all hold now? Unknown is no. */
-export function allHold(conditions: readonly PlannedCondition[], board: SignalBoard): boolean {
-  return conditions.every((c) => evaluate(c.expression, (path) => board.get(path)) === true);
+export function areAllConditionsTrue(
+  conditions: readonly PlannedCondition[],
+  board: SignalBoard,
+): boolean {
+  return conditions.every(
+    (condition) => evaluate(condition.expression, (path) => board.get(path)) === true,
+  );
 }
 
 /** Each condition with its value and the last values of what it reads: what a person needs to see why not. */
-export function conditionStates(
+export function getConditionStates(
   conditions: readonly PlannedCondition[],
   board: SignalBoard,
   explain: (path: string) => readonly string[] = () => [],
 ): readonly ConditionState[] {
-  return conditions.map((c) => {
-    const value = evaluate(c.expression, (path) => board.get(path));
-    const paths = signalsOf(c.expression);
+  return conditions.map((condition) => {
+    const value = evaluate(condition.expression, (path) => board.get(path));
+    const paths = getSignalPaths(condition.expression);
     const because = value === true ? [] : [...new Set(paths.flatMap(explain))];
     return {
-      text: c.text,
+      text: condition.text,
       value,
       signals: Object.fromEntries(paths.map((path) => [path, board.get(path)])),
-      shown: Object.fromEntries(paths.map((path) => [path, board.text(path, board.get(path))])),
+      shown: Object.fromEntries(
+        paths.map((path) => [path, board.formatValue(path, board.get(path))]),
+      ),
       ...(because.length > 0 && { because }),
     };
   });
 }
 
-export interface HoldOptions {
+export interface ConditionWaitOptions {
   readonly conditions: readonly PlannedCondition[];
   readonly board: SignalBoard;
   readonly holdNs: number;
@@ -46,29 +53,29 @@ export interface HoldOptions {
  * Wait until the conditions have held for `holdNs` without a break. Gives the lab time from which they held, or null
  * when `withinNs` is over. The moment of *having held* is that plus holdNs.
  */
-export async function waitUntilHeld(options: HoldOptions): Promise<number | null> {
+export async function waitForConditions(options: ConditionWaitOptions): Promise<number | null> {
   const { conditions, board, holdNs, withinNs, now, signal } = options;
   signal.throwIfAborted();
   return new Promise((resolve, reject) => {
     const deadlineNs = now() + withinNs;
     let heldFromNs: number | null = null;
     let timer: NodeJS.Timeout | undefined;
-    let over = false;
+    let isDone = false;
     let { confirm } = options;
     let isConfirming = false;
     const finish = (settle: () => void): void => {
-      over = true;
+      isDone = true;
       clearTimeout(timer);
       settle();
     };
-    const arm = (atNs: number): void => {
+    const scheduleCheck = (atNs: number): void => {
       clearTimeout(timer);
-      timer = setTimeout(look, Math.max(0, Math.ceil((atNs - now()) / 1e6)));
+      timer = setTimeout(check, Math.max(0, Math.ceil((atNs - now()) / 1e6)));
     };
-    const look = (): void => {
-      if (over) return;
+    const check = (): void => {
+      if (isDone) return;
       const nowNs = now();
-      if (allHold(conditions, board)) heldFromNs ??= nowNs;
+      if (areAllConditionsTrue(conditions, board)) heldFromNs ??= nowNs;
       else heldFromNs = null;
       if (heldFromNs !== null && nowNs - heldFromNs >= holdNs) {
         if (confirm !== undefined) {
@@ -76,7 +83,7 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
           confirm().then(
             () => {
               isConfirming = false;
-              look();
+              check();
             },
             (error: unknown) =>
               finish(() => reject(error instanceof Error ? error : new Error(String(error)))),
@@ -93,7 +100,7 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
           resolve(null);
         });
       } else {
-        arm(Math.min(deadlineNs, heldFromNs === null ? deadlineNs : heldFromNs + holdNs));
+        scheduleCheck(Math.min(deadlineNs, heldFromNs === null ? deadlineNs : heldFromNs + holdNs));
       }
     };
     signal.addEventListener(
@@ -105,7 +112,7 @@ export async function waitUntilHeld(options: HoldOptions): Promise<number | null
       },
       { once: true },
     );
-    board.onChange(look);
-    look();
+    board.onChange(check);
+    check();
   });
 }

@@ -1,69 +1,80 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { hearServices } from '../lab/hear-services.ts';
+import { collectServiceNotices } from '../lab/hear-services.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import { notHonouredBy, saidOnce } from '../lab/topology.ts';
-import type { Frame } from '../observe/decode/frame.ts';
+import { settingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
+import type { ControlFrame } from '../observe/decode/frame.ts';
 import { listSignals } from '../observe/signals.ts';
-import type { Room, RoomOptions, RoomReport } from '../wire/room.ts';
-import { conditionStates, waitUntilHeld } from './conditions.ts';
+import type { LinkNamespace, LinkNamespaceOptions, LinkNamespaceReport } from '../wire/room.ts';
+import { getConditionStates, waitForConditions } from './conditions.ts';
 import { EventLog } from './event-log.ts';
 import type { RunEndReason, RunEvent } from '../record/events.ts';
 import { FRAMES_FILE } from '../host/frame-file.ts';
 import { LOG_TIMES_FILE } from '../record/log-times.ts';
 import { LabHold } from './lab-hold.ts';
-import type { Outer } from './outer.ts';
+import type { RunnerChannel } from './outer.ts';
 import type { EngineFile } from '../record/engine-file.ts';
 import { SignalBoard } from './signal-board.ts';
-import { endLab, imagesAtHand, openLabSite, raiseLab, type LabSite } from './raise-lab.ts';
-import { NodeFaults } from './node-faults.ts';
-import { Pace } from './pace.ts';
-import { plannedInNodes } from './planned-in-nodes.ts';
+import {
+  tearDownLab,
+  locateImageLayers,
+  openLabResources,
+  startLabWithDriver,
+  type LabResources,
+} from './raise-lab.ts';
+import { NodeFaultInjector } from './node-faults.ts';
+import { PaceMonitor } from './pace.ts';
+import { getFaultEnvironment } from './planned-in-nodes.ts';
 import { ProgramWatch } from './programs/program-watch.ts';
-import { Timeline } from './timeline/timeline.ts';
-import { Watches } from './watches.ts';
-import { roomFailure, whyEnded } from './why-ended.ts';
-import { isWorthALine } from './worth-a-line.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
+import { TimelinePlayer } from './timeline/timeline.ts';
+import { WatchManager } from './watches.ts';
+import { toLinkNamespaceError, getEndReason } from './why-ended.ts';
+import { createLiveEventFilter } from './worth-a-line.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 
 /** Lab time. In warp a second passes in 20 ms, and to wake up for nothing is a good part of what a quiet one costs. */
-const FLUSH_EVERY_MS = { real: 500, warp: 2000 } as const;
-const BEAT_EVERY_MS = { real: 1000, warp: 2000 } as const;
+const FLUSH_INTERVAL_MS = { real: 500, warp: 2000 } as const;
+const HEARTBEAT_INTERVAL_MS = { real: 1000, warp: 2000 } as const;
 /** Recovery cannot end before the probes have results for this much traffic after the last step. */
 const RECOVERY_CONFIRMATION_NS = 1_000_000_000;
 
 /** What the phases of a run share. */
-interface Run extends LabSite {
+interface EngineRun extends LabResources {
   readonly file: EngineFile;
-  readonly outer: Outer;
+  readonly runner: RunnerChannel;
   readonly log: EventLog;
   readonly board: SignalBoard;
-  readonly watches: Watches;
-  readonly timeline: Timeline;
-  readonly nodeFaults: NodeFaults;
+  readonly watches: WatchManager;
+  readonly timeline: TimelinePlayer;
+  readonly nodeFaults: NodeFaultInjector;
   readonly programs: ProgramWatch;
   readonly abort: AbortController;
   readonly hold: LabHold;
   /** the real clock's alone */
-  readonly pace: Pace | undefined;
+  readonly pace: PaceMonitor | undefined;
 }
 
 /** Execute a run inside its sandbox: from an empty room to a closed events.ndjson. */
-export async function runEngine(file: EngineFile, directory: string, outer: Outer): Promise<void> {
-  const site = openLabSite(directory, {
+export async function executeRunInEngine(
+  file: EngineFile,
+  directory: string,
+  runner: RunnerChannel,
+): Promise<void> {
+  const site = openLabResources(directory, {
     sendAhead: file.kernel === 'embedded',
-    frames: keeperOfFrames(file, directory),
+    frames: chooseFrameWriter(file, directory),
   });
-  const { room } = site;
-  const worthALine = isWorthALine(file.plan);
+  const { linkNamespace } = site;
+  const isLiveEvent = createLiveEventFilter(file.plan);
   const log = new EventLog(join(directory, 'events.ndjson'), (event: RunEvent) => {
-    if (!worthALine(event)) return;
-    const shown = event.type === 'signal' ? run.board.text(event.signal, event.value) : undefined;
-    outer.tell({ type: 'event', event, ...(shown !== undefined && { shown }) });
+    if (!isLiveEvent(event)) return;
+    const shown =
+      event.type === 'signal' ? run.board.formatValue(event.signal, event.value) : undefined;
+    runner.tell({ type: 'event', event, ...(shown !== undefined && { shown }) });
   });
-  const run = prepare(file, site, outer, log);
-  const stopBeating = beat(run);
+  const run = createRun(file, site, runner, log);
+  const stopHeartbeat = startHeartbeat(run);
   let lab: StartedLab | undefined;
   let reason: RunEndReason = 'completed';
   let message: string | undefined;
@@ -71,60 +82,77 @@ export async function runEngine(file: EngineFile, directory: string, outer: Oute
     lab = await setUp(run);
     reason = await execute(run, lab);
   } catch (error) {
-    ({ reason, message } = whyEnded(error, run.abort.signal));
+    ({ reason, message } = getEndReason(error, run.abort.signal));
     if (reason === 'bug') process.stderr.write(`${(error as Error).stack ?? String(error)}\n`);
   }
   run.pace?.end();
   await run.nodeFaults.undoAll();
   run.programs.stop();
-  stopBeating();
+  stopHeartbeat();
   run.abort.abort(new ChaosError('interrupted', 'the run has ended'));
-  const endNs = room.now();
+  const endNs = linkNamespace.now();
   log.add(endNs, { type: 'phase', phase: 'tear-down' });
   log.add(endNs, { type: 'run-ended', reason, ...(message !== undefined && { message }) });
   const digest = log.close(endNs);
-  if (log.failure !== null) outer.tell({ type: 'log-failed', code: codeOf(log.failure) });
+  if (log.failure !== null) runner.tell({ type: 'log-failed', code: getErrorCode(log.failure) });
   if (lab !== undefined) await run.hold.atEnd(lab, reason);
-  await endLab(run, lab, outer);
-  outer.tell({ type: 'done', reason, digest });
+  await tearDownLab(run, lab, runner);
+  runner.tell({ type: 'done', reason, digest });
 }
 
-function keeperOfFrames({ clock }: EngineFile, directory: string): RoomOptions['frames'] {
+function chooseFrameWriter(
+  { clock }: EngineFile,
+  directory: string,
+): LinkNamespaceOptions['frames'] {
   // even to look for the file would make another run
   if (clock === 'warp') return { by: 'kernel' };
   const path = join(directory, FRAMES_FILE);
   return existsSync(path) ? { by: 'room', path } : undefined;
 }
 
-function prepare(file: EngineFile, site: LabSite, outer: Outer, log: EventLog): Run {
-  const { room, journal, undoing } = site;
+function createRun(
+  file: EngineFile,
+  site: LabResources,
+  runner: RunnerChannel,
+  log: EventLog,
+): EngineRun {
+  const { linkNamespace, journal, undoContext } = site;
   const abort = new AbortController();
   const { plan } = file;
   const board = new SignalBoard(log, listSignals(plan));
   const onFailure = (error: unknown): void => {
     abort.abort(error);
   };
-  const onFrame = (frame: Frame): void => {
-    timeline.frame(frame);
+  const onFrame = (frame: ControlFrame): void => {
+    timeline.onFrame(frame);
   };
   const { signal } = abort;
-  const watches = new Watches({ plan, room, log, board, journal, signal, onFrame, onFailure });
-  const nodeFaults = new NodeFaults({ room, log, journal, undoing });
-  const programs = new ProgramWatch(site.directory, (event) => log.add(room.now(), event));
-  const timeline = new Timeline({ file, room, log, board, nodeFaults });
-  const pace = file.clock === 'real' ? paceOf(room, outer) : undefined;
+  const watches = new WatchManager({
+    plan,
+    linkNamespace,
+    log,
+    board,
+    journal,
+    signal,
+    onFrame,
+    onFailure,
+  });
+  const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext });
+  const programs = new ProgramWatch(site.directory, (event) => log.add(linkNamespace.now(), event));
+  const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults });
+  const pace = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const hold = new LabHold({
-    ...{ file, outer, directory: site.directory },
+    ...{ file, runner, directory: site.directory },
     freeze: () => timeline.freeze(),
-    flushEvents: () => log.flush(room.now()),
+    flushEvents: () => log.flush(linkNamespace.now()),
     end: (reason) => abort.abort(reason),
   });
-  outer.onInterrupt(() => {
+  runner.onInterrupt(() => {
     abort.abort(new ChaosError('interrupted', 'interrupted'));
   });
-  room.onReport((reports: readonly RoomReport[]) => {
+  linkNamespace.onReport((reports: readonly LinkNamespaceReport[]) => {
     for (const report of reports) {
-      if (report.type === 'error') onFailure(roomFailure(report, file));
+      if (report.type === 'error') onFailure(toLinkNamespaceError(report, file));
       else if (report.type === 'gap') {
         const { source, lost, sinceNs, tNs } = report;
         log.add(tNs, { type: 'gap', source, lost, since: sinceNs });
@@ -137,7 +165,7 @@ function prepare(file: EngineFile, site: LabSite, outer: Outer, log: EventLog): 
   return {
     ...site,
     file,
-    outer,
+    runner,
     abort,
     hold,
     log,
@@ -151,160 +179,168 @@ function prepare(file: EngineFile, site: LabSite, outer: Outer, log: EventLog): 
 }
 
 /** The lab is up, everything watches; nothing is known to be well yet. */
-async function setUp(run: Run): Promise<StartedLab> {
-  const { file, room, log, outer, abort } = run;
+async function setUp(run: EngineRun): Promise<StartedLab> {
+  const { file, linkNamespace, log, runner, abort } = run;
   const { plan } = file;
-  const startedNs = room.now();
+  const startedNs = linkNamespace.now();
   log.add(startedNs, { type: 'run-started', scenario: plan.name, seed: plan.seed });
-  room.watchLogs({
+  linkNamespace.watchLogs({
     root: join(run.directory, 'logs'),
     timesPath: join(run.directory, LOG_TIMES_FILE),
     startedNs,
   });
-  log.add(room.now(), { type: 'phase', phase: 'set-up' });
-  run.board.declareAll(room.now());
+  log.add(linkNamespace.now(), { type: 'phase', phase: 'set-up' });
+  run.board.declareAll(linkNamespace.now());
   await run.timeline.prepare();
-  outer.tell({
+  runner.tell({
     type: 'progress',
     text: `starting ${plan.topology.nodes.length} node${plan.topology.nodes.length === 1 ? '' : 's'}`,
   });
-  for (const { node, key, message, otherLab } of saidOnce(
-    notHonouredBy(plan.topology, file.driver),
+  for (const { node, key, message, otherLab } of mergeEqualNotices(
+    settingsIgnoredBy(plan.topology, file.driver),
   )) {
-    const where = node === undefined ? {} : { node };
-    log.add(room.now(), { type: 'notice', ...where, key, message, ...(otherLab && { otherLab }) });
+    const nodeField = node === undefined ? {} : { node };
+    log.add(linkNamespace.now(), {
+      type: 'notice',
+      ...nodeField,
+      key,
+      message,
+      ...(otherLab && { otherLab }),
+    });
   }
-  const lab = await raiseLab(run, plan.topology, file.driver, {
+  const lab = await startLabWithDriver(run, plan.topology, file.driver, {
     signal: abort.signal,
-    ...plannedInNodes(file),
-    ...imagesAtHand(file.images, process.env['CHAOS_LAYERS']),
-    isRootOfMachine: process.env['CHAOS_ROOT_OF'] === 'machine',
+    ...getFaultEnvironment(file),
+    ...locateImageLayers(file.images, process.env['CHAOS_LAYERS']),
+    isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
     onEvent: (event: LabEvent) => {
-      log.add(room.now(), event);
+      log.add(linkNamespace.now(), event);
       run.watches.onLabEvent(event);
       run.programs.onLabEvent(event);
     },
   });
   run.programs.start(lab, (error) => abort.abort(error));
-  outer.tell({ type: 'progress', text: 'lab is up; starting observers and probes' });
+  runner.tell({ type: 'progress', text: 'lab is up; starting observers and probes' });
   await run.watches.start(lab);
   if (!file.noFaults) await run.nodeFaults.prepare(plan.steps);
   return lab;
 }
 
-async function execute(run: Run, lab: StartedLab): Promise<RunEndReason> {
+async function execute(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
   const { plan } = run.file;
-  if (!(await becomeReady(run, lab))) return 'never-ready';
+  if (!(await waitUntilReady(run, lab))) return 'never-ready';
   await run.timeline.play(lab, run.abort.signal, () => run.hold.pause(lab));
-  await recover(run);
+  await observeRecovery(run);
   // a check may ask for longer than a lab that recovers early would be watched
-  await run.timeline.watchOn(run.abort.signal);
+  await run.timeline.waitForCheckWindows(run.abort.signal);
   await run.hold.released();
   run.abort.signal.throwIfAborted();
-  const watchedToNs = run.room.now();
+  const watchedToNs = run.linkNamespace.now();
   run.log.add(watchedToNs, { type: 'phase', phase: 'settled' });
-  await run.watches.known(watchedToNs);
+  await run.watches.waitUntilKnown(watchedToNs);
   await run.watches.stop();
-  const conditions = conditionStates(plan.settled, run.board, run.watches.explain);
-  run.log.add(run.room.now(), {
+  const conditions = getConditionStates(plan.settled, run.board, run.watches.explain);
+  run.log.add(run.linkNamespace.now(), {
     type: 'settled',
-    holds: conditions.every((c) => c.value === true),
+    holds: conditions.every((condition) => condition.value === true),
     conditions,
   });
   return 'completed';
 }
 
-async function becomeReady(run: Run, lab: StartedLab): Promise<boolean> {
-  const { room, log, board, outer, abort } = run;
+async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean> {
+  const { linkNamespace, log, board, runner, abort } = run;
   const { ready } = run.file.plan;
-  outer.tell({ type: 'progress', text: 'waiting until the lab is ready' });
-  const heldFromNs = await waitUntilHeld({
+  runner.tell({ type: 'progress', text: 'waiting until the lab is ready' });
+  const heldFromNs = await waitForConditions({
     conditions: ready.that,
     board,
     holdNs: ready.holdNs,
     withinNs: ready.withinNs,
-    now: () => room.now(),
+    now: () => linkNamespace.now(),
     signal: abort.signal,
   });
   const originNs =
-    heldFromNs === null ? room.now() : await run.watches.prepare(heldFromNs + ready.holdNs);
-  for (const said of hearServices(lab)) log.add(originNs, said);
+    heldFromNs === null
+      ? linkNamespace.now()
+      : await run.watches.prepare(heldFromNs + ready.holdNs);
+  for (const event of collectServiceNotices(lab)) log.add(originNs, event);
   if (heldFromNs === null) {
     log.add(originNs, {
       type: 'never-ready',
-      conditions: conditionStates(ready.that, board, run.watches.explain),
+      conditions: getConditionStates(ready.that, board, run.watches.explain),
     });
     return false;
   }
   log.startAt(originNs);
   log.add(originNs, { type: 'ready' });
   run.timeline.startAt(originNs);
-  run.hold.schedule(lab, room.now() - originNs);
+  run.hold.schedule(lab, linkNamespace.now() - originNs);
   run.pace?.startAt(originNs);
   return true;
 }
 
-async function recover(run: Run): Promise<void> {
-  const { room, log, board, abort } = run;
+async function observeRecovery(run: EngineRun): Promise<void> {
+  const { linkNamespace, log, board, abort } = run;
   const { recovery } = run.file.plan;
-  const startNs = room.now();
+  const startNs = linkNamespace.now();
   run.timeline.recoverFrom(startNs);
   if (recovery.type === 'time') {
     await run.timeline.sleep(recovery.forNs, abort.signal);
     return;
   }
   // A probe reports a lost packet only after its timeout, so a short hold could end on values from before the last step.
-  const signals = recovery.conditions.flatMap(({ expression }) => signalsOf(expression));
+  const signals = recovery.conditions.flatMap(({ expression }) => getSignalPaths(expression));
   const confirmedToNs = startNs + Math.min(recovery.holdNs, RECOVERY_CONFIRMATION_NS);
-  const sinceNs = await waitUntilHeld({
-    confirm: () => run.watches.probesKnown(signals, confirmedToNs),
+  const sinceNs = await waitForConditions({
+    confirm: () => run.watches.waitUntilProbesKnown(signals, confirmedToNs),
     conditions: recovery.conditions,
     board,
     holdNs: recovery.holdNs,
     withinNs: recovery.atMostNs,
-    now: () => room.now(),
+    now: () => linkNamespace.now(),
     signal: abort.signal,
   });
-  if (sinceNs !== null) log.add(room.now(), { type: 'recovered', since: sinceNs });
+  if (sinceNs !== null) log.add(linkNamespace.now(), { type: 'recovered', since: sinceNs });
   else {
-    const conditions = conditionStates(recovery.conditions, board, run.watches.explain);
-    log.add(room.now(), { type: 'not-recovered', conditions });
+    const conditions = getConditionStates(recovery.conditions, board, run.watches.explain);
+    log.add(linkNamespace.now(), { type: 'not-recovered', conditions });
   }
 }
 
-function paceOf(room: Room, outer: Outer): Pace {
-  return new Pace({
-    now: () => room.now(),
+function createPaceMonitor(linkNamespace: LinkNamespace, runner: RunnerChannel): PaceMonitor {
+  return new PaceMonitor({
+    now: () => linkNamespace.now(),
     busyMs() {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;
     },
     tell(message) {
-      outer.tell(message);
+      runner.tell(message);
     },
   });
 }
 
 /** 'ENOSPC' */
-function codeOf(error: Error): string {
+function getErrorCode(error: Error): string {
   return (error as NodeJS.ErrnoException).code ?? error.message;
 }
 
 /** Lab time goes on: events leave, and the outer process sees it. */
-function beat(run: Run): () => void {
+function startHeartbeat(run: EngineRun): () => void {
   const { clock } = run.file;
-  const flush = setInterval(() => {
-    const { log, room, abort } = run;
-    log.flush(room.now());
+  const flushTimer = setInterval(() => {
+    const { log, linkNamespace, abort } = run;
+    log.flush(linkNamespace.now());
     if (log.failure === null || abort.signal.aborted) return;
     abort.abort(new ChaosError('lab-failed', `events.ndjson: ${log.failure.message}`));
-  }, FLUSH_EVERY_MS[clock]);
-  const beats = setInterval(() => {
-    run.pace?.tell();
-    run.outer.tell({ type: 'beat', labMs: run.timeline.labMs() });
-  }, BEAT_EVERY_MS[clock]);
+  }, FLUSH_INTERVAL_MS[clock]);
+  const heartbeatTimer = setInterval(() => {
+    run.pace?.flush();
+    run.runner.tell({ type: 'beat', labMs: run.timeline.labMs() });
+  }, HEARTBEAT_INTERVAL_MS[clock]);
   return () => {
-    clearInterval(flush);
-    clearInterval(beats);
+    clearInterval(flushTimer);
+    clearInterval(heartbeatTimer);
   };
 }

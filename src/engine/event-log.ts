@@ -7,9 +7,9 @@ import type { RunEvent, RunEventBody } from '../record/events.ts';
  * How long an event may arrive after a later one: reports of the room come in batches. Events wait here for so long
  * (lab time) and leave in order of time, so the file is in order and a killed run loses a moment at most.
  */
-const REORDER_NS = 500_000_000;
+const REORDER_WINDOW_NS = 500_000_000;
 
-interface Waiting {
+interface BufferedEvent {
   readonly labNs: number;
   readonly order: number;
   readonly event: RunEventBody;
@@ -23,7 +23,7 @@ export class EventLog {
   readonly #file: number;
   readonly #hash: Hash = createHash('sha256');
   readonly #onWritten: (event: RunEvent) => void;
-  #waiting: Waiting[] = [];
+  #buffer: BufferedEvent[] = [];
   #order = 0;
   #originNs: number | null = null;
   #failure: Error | null = null;
@@ -35,7 +35,7 @@ export class EventLog {
   }
 
   add(labNs: number, event: RunEventBody): void {
-    this.#waiting.push({ labNs, order: this.#order++, event });
+    this.#buffer.push({ labNs, order: this.#order++, event });
   }
 
   /** Why it cannot be written on (the disk is full): it ends where it is, and nothing more is written. */
@@ -50,21 +50,21 @@ export class EventLog {
 
   /** Write what can no longer be overtaken. */
   flush(nowNs: number): void {
-    if (this.#originNs !== null) this.#write(nowNs - REORDER_NS);
+    if (this.#originNs !== null) this.#write(nowNs - REORDER_WINDOW_NS);
   }
 
   /** Write everything, make it durable; returns the digest of the whole file, or null when it is not whole. */
   close(nowNs: number): string | null {
     this.#originNs ??= nowNs;
     this.#write(Number.POSITIVE_INFINITY);
-    this.#guarded(() => {
+    this.#recordFailure(() => {
       fsyncSync(this.#file);
       closeSync(this.#file);
     });
     return this.#failure === null ? this.#hash.digest('hex') : null;
   }
 
-  #guarded(body: () => void): void {
+  #recordFailure(body: () => void): void {
     try {
       body();
     } catch (error) {
@@ -73,14 +73,14 @@ export class EventLog {
   }
 
   #write(upToNs: number): void {
-    const due = this.#waiting.filter((w) => w.labNs <= upToNs);
+    const due = this.#buffer.filter((buffered) => buffered.labNs <= upToNs);
     if (due.length === 0) return;
-    this.#waiting = this.#waiting.filter((w) => w.labNs > upToNs);
+    this.#buffer = this.#buffer.filter((buffered) => buffered.labNs > upToNs);
     due.sort((a, b) => a.labNs - b.labNs || a.order - b.order);
-    const events = due.map((w) => this.#rebase(w));
+    const events = due.map((buffered) => this.#rebase(buffered));
     const text = events.map((event) => `${JSON.stringify(event)}\n`).join('');
     if (this.#failure === null) {
-      this.#guarded(() => {
+      this.#recordFailure(() => {
         writeAll(this.#file, text);
       });
     }
@@ -88,17 +88,17 @@ export class EventLog {
     for (const event of events) this.#onWritten(event);
   }
 
-  #rebase({ labNs, event }: Waiting): RunEvent {
+  #rebase({ labNs, event }: BufferedEvent): RunEvent {
     const origin = this.#originNs ?? 0;
     const t = Math.round(labNs - origin);
-    const moved = { ...event } as Record<string, unknown>;
-    for (const key of TIMES) {
-      const value = moved[key];
-      if (typeof value === 'number') moved[key] = Math.round(value - origin);
+    const rebased = { ...event } as Record<string, unknown>;
+    for (const key of TIMESTAMP_FIELDS) {
+      const value = rebased[key];
+      if (typeof value === 'number') rebased[key] = Math.round(value - origin);
     }
-    return { t, ...moved } as unknown as RunEvent;
+    return { t, ...rebased } as unknown as RunEvent;
   }
 }
 
 /** The members of events that are moments. */
-const TIMES = ['since', 'scheduled', 'from', 'to'] as const;
+const TIMESTAMP_FIELDS = ['since', 'scheduled', 'from', 'to'] as const;

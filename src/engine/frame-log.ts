@@ -1,19 +1,19 @@
-import type { Frame } from '../observe/decode/frame.ts';
-import { frameSummary } from '../observe/decode/decode.ts';
-import type { RoomReport } from '../wire/room.ts';
+import type { ControlFrame } from '../observe/decode/frame.ts';
+import { summarizeFrame } from '../observe/decode/decode.ts';
+import type { LinkNamespaceReport } from '../wire/room.ts';
 import type { EventLog } from './event-log.ts';
 
 /** Far more than protocols say, far fewer than go round in a loop (millions of adverts: half a gigabyte of events). */
-const MOST_PER_SECOND = 100;
+const MAX_FRAMES_PER_SECOND = 100;
 
-type FramesLeftOut = Extract<RoomReport, { type: 'frames-left-out' }>;
-type Where = Pick<Frame, 'tNs' | 'link' | 'direction' | 'stage'>;
+type OmittedFramesReport = Extract<LinkNamespaceReport, { type: 'frames-left-out' }>;
+type FrameCapturePoint = Pick<ControlFrame, 'tNs' | 'link' | 'direction' | 'stage'>;
 
-interface Flood {
+interface FrameRateWindow {
   second: number;
   /** by protocol: the hello that a storm holds up is worth more than one more frame of the storm */
   written: Map<string, number>;
-  leftOut: number;
+  omitted: number;
   sinceNs: number;
 }
 
@@ -23,58 +23,72 @@ interface Flood {
  */
 export class FrameLog {
   readonly #log: EventLog;
-  readonly #floods = new Map<string, Flood & Where>();
+  readonly #windows = new Map<string, FrameRateWindow & FrameCapturePoint>();
 
   constructor(log: EventLog) {
     this.#log = log;
   }
 
-  add(frame: Frame): void {
+  add(frame: ControlFrame): void {
     const { tNs, link, direction, stage } = frame;
     const { protocol } = frame.body;
-    const flood = this.#floodOf(frame);
-    const written = flood.written.get(protocol) ?? 0;
-    if (written >= MOST_PER_SECOND) {
-      if (flood.leftOut === 0) flood.sinceNs = tNs;
-      flood.leftOut += 1;
+    const rateWindow = this.#getWindow(frame);
+    const written = rateWindow.written.get(protocol) ?? 0;
+    if (written >= MAX_FRAMES_PER_SECOND) {
+      if (rateWindow.omitted === 0) rateWindow.sinceNs = tNs;
+      rateWindow.omitted += 1;
       return;
     }
-    flood.written.set(protocol, written + 1);
-    const summary = frameSummary(frame);
+    rateWindow.written.set(protocol, written + 1);
+    const summary = summarizeFrame(frame);
     this.#log.add(tNs, { type: 'frame', protocol, link, direction, stage, summary });
   }
 
   /** So many that are like others came too thick for the observers as well. */
-  leftOut(report: FramesLeftOut): void {
-    const flood = this.#floodOf(report);
-    if (flood.leftOut === 0) flood.sinceNs = report.sinceNs;
-    flood.leftOut += report.count;
+  addOmitted(report: OmittedFramesReport): void {
+    const rateWindow = this.#getWindow(report);
+    if (rateWindow.omitted === 0) rateWindow.sinceNs = report.sinceNs;
+    rateWindow.omitted += report.count;
   }
 
-  #floodOf({ tNs, link, direction, stage }: Where): Flood & Where {
+  #getWindow({
+    tNs,
+    link,
+    direction,
+    stage,
+  }: FrameCapturePoint): FrameRateWindow & FrameCapturePoint {
     const key = `${link} ${direction} ${stage}`;
     const second = Math.floor(tNs / 1e9);
-    let flood = this.#floods.get(key);
-    if (flood === undefined) {
-      flood = { tNs, link, direction, stage, second, written: new Map(), leftOut: 0, sinceNs: tNs };
-      this.#floods.set(key, flood);
+    let rateWindow = this.#windows.get(key);
+    if (rateWindow === undefined) {
+      rateWindow = {
+        tNs,
+        link,
+        direction,
+        stage,
+        second,
+        written: new Map(),
+        omitted: 0,
+        sinceNs: tNs,
+      };
+      this.#windows.set(key, rateWindow);
     }
-    if (second > flood.second) {
-      this.#close(flood, tNs);
-      Object.assign(flood, { second, written: new Map() });
+    if (second > rateWindow.second) {
+      this.#close(rateWindow, tNs);
+      Object.assign(rateWindow, { second, written: new Map() });
     }
-    return flood;
+    return rateWindow;
   }
 
   /** Say what was left out so far. */
   close(nowNs: number): void {
-    for (const flood of this.#floods.values()) this.#close(flood, nowNs);
+    for (const rateWindow of this.#windows.values()) this.#close(rateWindow, nowNs);
   }
 
-  #close(flood: Flood & Where, tNs: number): void {
-    if (flood.leftOut === 0) return;
-    const { link, direction, stage, leftOut: count, sinceNs } = flood;
+  #close(rateWindow: FrameRateWindow & FrameCapturePoint, tNs: number): void {
+    if (rateWindow.omitted === 0) return;
+    const { link, direction, stage, omitted: count, sinceNs } = rateWindow;
     this.#log.add(tNs, { type: 'frames-left-out', link, direction, stage, count, since: sinceNs });
-    flood.leftOut = 0;
+    rateWindow.omitted = 0;
   }
 }

@@ -8,13 +8,13 @@ import type { EngineFile } from '../record/engine-file.ts';
 import { KEEP_LAB_FILE, type HoldCause } from '../record/engine-message.ts';
 import type { RunEndReason } from '../record/events.ts';
 import { serveRelayed } from './lab-server.ts';
-import type { Outer } from './outer.ts';
-import { setOrigin, setRealTime } from './real-time.ts';
+import type { RunnerChannel } from './outer.ts';
+import { setKernelTimeOrigin, setRealTime } from './real-time.ts';
 
 export interface LabHoldContext {
   readonly file: EngineFile;
   readonly directory: string;
-  readonly outer: Outer;
+  readonly runner: RunnerChannel;
   /** Stops the timeline for good. */
   readonly freeze: () => void;
   readonly flushEvents: () => void;
@@ -38,14 +38,14 @@ export class LabHold {
 
   constructor(context: LabHoldContext) {
     this.#context = context;
-    context.outer.onInterrupt(() => (this.#isInterrupted = true));
+    context.runner.onInterrupt(() => (this.#isInterrupted = true));
   }
 
   /** Prepares for the moment of `chaos debug`. Call it when the lab is ready. */
   schedule(lab: StartedLab, sinceReadyNs: number): void {
     const { holdAtNs } = this.#context.file;
-    const inNs = holdAtNs === undefined ? undefined : holdAtNs - sinceReadyNs;
-    this.#schedule(lab, sinceReadyNs, inNs, 'request');
+    const delayNs = holdAtNs === undefined ? undefined : holdAtNs - sinceReadyNs;
+    this.#schedule(lab, sinceReadyNs, delayNs, 'request');
   }
 
   /** Resolves when the run may go on. `chaos lab down` interrupts the run instead. */
@@ -60,8 +60,8 @@ export class LabHold {
       await this.#holdInRealTime(lab, 'end');
     } else if (reason === 'never-ready' && !this.#isScheduled) {
       // With the boot time as the origin, a request for the moment 0 is due at once.
-      const inNs = this.#context.file.holdAtNs === undefined ? undefined : 0;
-      this.#schedule(lab, Number(process.hrtime.bigint()), inNs, 'end');
+      const delayNs = this.#context.file.holdAtNs === undefined ? undefined : 0;
+      this.#schedule(lab, Number(process.hrtime.bigint()), delayNs, 'end');
       await sleep(5);
       await this.#released;
     }
@@ -75,7 +75,7 @@ export class LabHold {
   #schedule(
     lab: StartedLab,
     sinceOriginNs: number,
-    inNs: number | undefined,
+    delayNs: number | undefined,
     cause: HoldCause,
   ): void {
     const hold = (): void => {
@@ -84,8 +84,8 @@ export class LabHold {
     this.#isScheduled = true;
     if (this.#context.file.clock === 'warp') {
       process.on('SIGUSR2', hold);
-      setOrigin(Math.max(0, Number(process.hrtime.bigint()) - sinceOriginNs));
-    } else if (inNs !== undefined) setTimeout(hold, Math.max(0, Math.ceil(inNs / 1e6)));
+      setKernelTimeOrigin(Math.max(0, Number(process.hrtime.bigint()) - sinceOriginNs));
+    } else if (delayNs !== undefined) setTimeout(hold, Math.max(0, Math.ceil(delayNs / 1e6)));
   }
 
   /** The kernel has already switched to real time. */
@@ -109,7 +109,7 @@ export class LabHold {
   }
 
   async #hold(lab: StartedLab, cause: HoldCause): Promise<'resume' | 'end'> {
-    const { file, outer } = this.#context;
+    const { file, runner } = this.#context;
     // The console would echo the runner's lines into the engine's messages.
     if (file.kernel === 'embedded') {
       execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
@@ -118,15 +118,15 @@ export class LabHold {
     // The stall watchdog needs a clock that moves, even when the lab is idle.
     const tick = setInterval(() => undefined, 1000);
     return new Promise((resolve) => {
-      const release = (how: 'resume' | 'end'): void => {
+      const release = (outcome: 'resume' | 'end'): void => {
         clearInterval(tick);
         stopServing();
-        resolve(how);
+        resolve(outcome);
       };
-      const stopServing = serveRelayed(lab, outer, () => release('end'));
-      outer.onResume(() => release('resume'));
-      outer.onInterrupt(() => release('end'));
-      outer.tell({ type: 'held', cause });
+      const stopServing = serveRelayed(lab, runner, () => release('end'));
+      runner.onResume(() => release('resume'));
+      runner.onInterrupt(() => release('end'));
+      runner.tell({ type: 'held', cause });
     });
   }
 

@@ -3,92 +3,99 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hearServices } from '../lab/hear-services.ts';
+import { collectServiceNotices } from '../lab/hear-services.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import { notHonouredBy, saidOnce } from '../lab/topology.ts';
+import { settingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import { serveLab, serveRelayed } from './lab-server.ts';
-import { outerProcess } from './outer.ts';
-import { endLab, imagesAtHand, openLabSite, raiseLab } from './raise-lab.ts';
+import { createRunnerChannel } from './outer.ts';
+import {
+  tearDownLab,
+  locateImageLayers,
+  openLabResources,
+  startLabWithDriver,
+} from './raise-lab.ts';
 import type { RunFile } from '../record/run-file.ts';
 
 /** Daemons that are ready may still be reading their configuration. */
-const HEAR_AFTER_MS = 500;
+const SERVICE_LOG_DELAY_MS = 500;
 
 /** The program of `chaos lab up`, inside a sandbox: `node lab-main.js <directory>`; no faults, no probes, no end. */
 async function main(): Promise<void> {
   const directory = process.argv[2];
   if (directory === undefined) throw new ChaosError('usage', 'lab-main: no directory');
   const file = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunFile;
-  const outer = outerProcess();
+  const runner = createRunnerChannel();
   const { topology } = file.plan;
-  const site = openLabSite(directory, { sendAhead: false });
+  const site = openLabResources(directory, { sendAhead: false });
   const abort = new AbortController();
-  for (const { node, key, message } of saidOnce(notHonouredBy(topology, file.driver))) {
-    outer.tell({ type: 'progress', text: `${node ?? 'lab'}: ${key}: ${message}` });
+  for (const { node, key, message } of mergeEqualNotices(
+    settingsIgnoredBy(topology, file.driver),
+  )) {
+    runner.tell({ type: 'progress', text: `${node ?? 'lab'}: ${key}: ${message}` });
   }
   let lab: StartedLab | undefined;
-  const takeDown = async (): Promise<void> => {
+  const stopLab = async (): Promise<void> => {
     abort.abort(new ChaosError('interrupted', 'interrupted'));
-    await endLab(site, lab, outer);
-    outer.tell({ type: 'done', reason: 'down', digest: '' });
+    await tearDownLab(site, lab, runner);
+    runner.tell({ type: 'done', reason: 'down', digest: '' });
   };
-  let down: Promise<void> | undefined;
-  const downAndOut = (): void => {
+  let stopping: Promise<void> | undefined;
+  const stopAndExit = (): void => {
     // asked by a terminal and by `chaos lab down`: once
-    down ??= takeDown().then(() => process.exit(0), failed);
+    stopping ??= stopLab().then(() => process.exit(0), exitWithError);
   };
-  outer.onInterrupt(() => {
+  runner.onInterrupt(() => {
     if (lab === undefined) abort.abort(new ChaosError('interrupted', 'interrupted'));
-    else downAndOut();
+    else stopAndExit();
   });
-  const say = (event: LabEvent): void => {
+  const reportEvent = (event: LabEvent): void => {
     if (event.type === 'node-up' || event.type === 'node-down' || event.type === 'program-exited')
       return;
-    const what =
+    const description =
       event.type === 'notice'
         ? event.message
         : `${event.service} ${event.type.replace('service-', '')}`;
-    outer.tell({ type: 'progress', text: `${event.node ?? 'lab'}: ${what}` });
+    runner.tell({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });
   };
   try {
-    lab = await raiseLab(site, topology, file.driver, {
-      ...imagesAtHand(file.images, process.env['CHAOS_LAYERS']),
-      isRootOfMachine: process.env['CHAOS_ROOT_OF'] === 'machine',
+    lab = await startLabWithDriver(site, topology, file.driver, {
+      ...locateImageLayers(file.images, process.env['CHAOS_LAYERS']),
+      isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
       signal: abort.signal,
       onExecOutput: (node, text) => {
-        outer.tell({ type: 'progress', text: `${node}: ${text.trimEnd()}` });
+        runner.tell({ type: 'progress', text: `${node}: ${text.trimEnd()}` });
       },
-      onEvent: say,
+      onEvent: reportEvent,
     });
     const started = lab;
     if (topology.nodes.some(({ name }) => started.node(name).services.length > 0)) {
-      await sleep(HEAR_AFTER_MS);
-      for (const said of hearServices(lab)) say(said);
+      await sleep(SERVICE_LOG_DELAY_MS);
+      for (const notice of collectServiceNotices(lab)) reportEvent(notice);
     }
   } catch (error) {
-    await takeDown();
+    await stopLab();
     throw error;
   }
   try {
     if (file.kernel === 'embedded') {
       // what is said to us would come back between our own words
       execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
-      serveRelayed(lab, outer, downAndOut);
-    } else await serveLab(lab, join(directory, 'control.sock'), downAndOut);
+      serveRelayed(lab, runner, stopAndExit);
+    } else await serveLab(lab, join(directory, 'control.sock'), stopAndExit);
   } catch (error) {
     // nobody could work with it
-    await takeDown();
+    await stopLab();
     throw error;
   }
-  outer.tell({ type: 'event', event: { t: 0, type: 'ready' } });
+  runner.tell({ type: 'event', event: { t: 0, type: 'ready' } });
 }
 
-main().catch(failed);
+main().catch(exitWithError);
 
-function failed(error: unknown): void {
-  const said = error instanceof ChaosError ? [error.message, error.hint].filter(Boolean) : [error];
+function exitWithError(error: unknown): void {
+  const parts = error instanceof ChaosError ? [error.message, error.hint].filter(Boolean) : [error];
   process.stderr.write(
-    `${said.map((s) => (s instanceof Error ? s.stack : String(s))).join('\n')}\n`,
+    `${parts.map((part) => (part instanceof Error ? part.stack : String(part))).join('\n')}\n`,
   );
   process.exit(error instanceof ChaosError ? 69 : 70);
 }

@@ -5,13 +5,13 @@ import { Duplex } from 'node:stream';
 import { execFile, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
 import { shortSocketPath } from '../host/socket-path.ts';
-import { messageOf } from '../errors.ts';
-import { outputRead } from '../host/pipes.ts';
+import { errorMessage } from '../errors.ts';
+import { waitForOutput } from '../host/pipes.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import type { LabNodeState, LabReply, LabRequest } from '../record/lab-control.ts';
-import type { Outer } from './outer.ts';
+import type { RunnerChannel } from './outer.ts';
 
-const run = promisify(execFile);
+const execFileAsync = promisify(execFile);
 
 /** Answer `chaos lab exec|shell|list|down` at a Unix socket; resolves when it listens. Gives what ends that. */
 export async function serveLab(
@@ -21,7 +21,7 @@ export async function serveLab(
 ): Promise<() => void> {
   rmSync(socketPath, { force: true });
   const server = createServer((connection) => {
-    serve(lab, connection, onDown);
+    handleConnection(lab, connection, onDown);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
@@ -38,24 +38,24 @@ export async function serveLab(
  */
 export function serveRelayed(
   lab: StartedLab,
-  outer: Pick<Outer, 'tell' | 'onTalk'>,
+  runner: Pick<RunnerChannel, 'tell' | 'onTalk'>,
   onDown: () => void,
 ): () => void {
   const connections = new Map<number, Duplex>();
   let isServing = true;
-  outer.onTalk(({ conversation, data }) => {
+  runner.onTalk(({ conversation, data }) => {
     if (!isServing) return;
-    outer.tell({ type: 'heard' });
-    const known = connections.get(conversation);
+    runner.tell({ type: 'heard' });
+    const existing = connections.get(conversation);
     if (data === null) {
-      known?.destroy();
+      existing?.destroy();
       return;
     }
-    const connection = known ?? relayedConnection(conversation, outer);
-    if (known === undefined) {
+    const connection = existing ?? createRelayedConnection(conversation, runner);
+    if (existing === undefined) {
       connections.set(conversation, connection);
       connection.once('close', () => connections.delete(conversation));
-      serve(lab, connection, onDown);
+      handleConnection(lab, connection, onDown);
     }
     connection.push(data);
   });
@@ -65,24 +65,27 @@ export function serveRelayed(
   };
 }
 
-function relayedConnection(conversation: number, outer: Pick<Outer, 'tell'>): Duplex {
-  const tell = (base64: string | null): void => {
-    outer.tell({ type: 'talk', conversation, base64 });
+function createRelayedConnection(
+  conversation: number,
+  runner: Pick<RunnerChannel, 'tell'>,
+): Duplex {
+  const send = (base64: string | null): void => {
+    runner.tell({ type: 'talk', conversation, base64 });
   };
   return new Duplex({
     read: () => undefined,
     write(chunk: Buffer, _encoding, done) {
-      tell(chunk.toString('base64'));
+      send(chunk.toString('base64'));
       done();
     },
     final(done) {
-      tell(null);
+      send(null);
       done();
     },
   });
 }
 
-function serve(lab: StartedLab, connection: Duplex, onDown: () => void): void {
+function handleConnection(lab: StartedLab, connection: Duplex, onDown: () => void): void {
   let child: ChildProcess | undefined;
   const reply = (message: LabReply): void => {
     connection.write(`${JSON.stringify(message)}\n`);
@@ -90,17 +93,17 @@ function serve(lab: StartedLab, connection: Duplex, onDown: () => void): void {
   connection.on('error', () => child?.kill('SIGKILL'));
   connection.on('close', () => child?.kill('SIGHUP'));
   // what one request comes to is its own affair: the lab goes on
-  const refuse = (error: unknown): void => {
-    reply({ type: 'error', message: messageOf(error) });
+  const replyWithError = (error: unknown): void => {
+    reply({ type: 'error', message: errorMessage(error) });
     connection.end();
   };
-  const obey = (request: LabRequest): void => {
+  const handleRequest = (request: LabRequest): void => {
     switch (request.type) {
       case 'list':
         listNodes(lab).then((nodes) => {
           reply({ type: 'nodes', nodes });
           connection.end();
-        }, refuse);
+        }, replyWithError);
         break;
       case 'exec':
         child = execute(lab, request, reply, connection);
@@ -121,9 +124,9 @@ function serve(lab: StartedLab, connection: Duplex, onDown: () => void): void {
   };
   createInterface({ input: connection }).on('line', (line) => {
     try {
-      obey(JSON.parse(line) as LabRequest);
+      handleRequest(JSON.parse(line) as LabRequest);
     } catch (error) {
-      refuse(error);
+      replyWithError(error);
     }
   });
 }
@@ -134,8 +137,8 @@ function execute(
   reply: (message: LabReply) => void,
   connection: Duplex,
 ): ChildProcess | undefined {
-  const known = lab.topology.nodes.some((n) => n.name === request.node);
-  if (!known) {
+  const hasNode = lab.topology.nodes.some((n) => n.name === request.node);
+  if (!hasNode) {
     const names = lab.topology.nodes.map((n) => n.name).join(', ');
     reply({
       type: 'error',
@@ -146,7 +149,7 @@ function execute(
   }
   // script(1) gives a terminal without a native module; -e hands the exit code on
   const argv = request.terminal
-    ? ['script', '-qefc', request.argv.map(shellWord).join(' '), '/dev/null']
+    ? ['script', '-qefc', request.argv.map(shellQuote).join(' '), '/dev/null']
     : request.argv;
   const child = lab.node(request.node).spawn(argv, { env: { TERM: 'xterm-256color' } });
   for (const stream of ['stdout', 'stderr'] as const) {
@@ -166,7 +169,7 @@ function execute(
     connection.end();
   });
   child.once('exit', (code, signal) => {
-    void outputRead(child).then(() => {
+    void waitForOutput(child).then(() => {
       // as `docker exec`: what it has left in the background goes on, and speaks to nobody
       for (const stream of [child.stdout, child.stderr])
         stream?.removeAllListeners('data').resume();
@@ -177,7 +180,7 @@ function execute(
   return child;
 }
 
-function shellWord(word: string): string {
+function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
@@ -186,7 +189,7 @@ async function listNodes(lab: StartedLab): Promise<readonly LabNodeState[]> {
     lab.topology.nodes.map(async (node) => {
       const started = lab.node(node.name);
       // by the machine's program: an image need not have one
-      const { stdout } = await started.inNet(() => run('ip', ['-br', 'address']));
+      const { stdout } = await started.inNet(() => execFileAsync('ip', ['-br', 'address']));
       const addresses = stdout
         .trim()
         .split('\n')

@@ -1,41 +1,41 @@
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
 import type { NodeChange } from './timeline/edges.ts';
-import type { HeededLook } from '../fault/inject.ts';
+import type { EffectCheck } from '../fault/inject.ts';
 import type { PlannedFault } from '../fault/planned-fault.ts';
 import { faultKinds } from '../fault/registry.ts';
 import { loadNodeFault, startNodeFault } from '../fault/start-run.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import type { UndoJournal } from '../undo/journal.ts';
-import { Turns } from '../undo/turns.ts';
-import type { Room } from '../wire/room.ts';
+import { KeyedMutex } from '../undo/turns.ts';
+import type { LinkNamespace } from '../wire/room.ts';
 import type { EventLog } from './event-log.ts';
-import { CarrierKeeper } from './carrier-keeper.ts';
-import { LAB } from './raise-lab.ts';
-import type { UndoInEngine } from './undo-in-engine.ts';
+import { CarrierLossRestorer } from './carrier-keeper.ts';
+import { LAB_JOURNAL_OWNER } from './raise-lab.ts';
+import type { EngineUndoContext } from './undo-in-engine.ts';
 
-export interface NodeFaultsContext {
-  readonly room: Room;
+export interface NodeFaultInjectorContext {
+  readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly journal: UndoJournal;
-  readonly undoing: Pick<UndoInEngine, 'endedAgain' | 'restartDifferences' | 'lab'>;
+  readonly undoContext: Pick<EngineUndoContext, 'endedAgain' | 'restartDifferences' | 'lab'>;
 }
 
 /**
  * Faults that act in nodes, brought into force and out of it: journaled, timed, read back. What is done to one node is
  * done in order, what is done to several at the same time.
  */
-export class NodeFaults {
-  readonly #context: NodeFaultsContext;
-  readonly #turns = new Turns();
+export class NodeFaultInjector {
+  readonly #context: NodeFaultInjectorContext;
+  readonly #nodeMutex = new KeyedMutex();
   /** whether what is in force has had an effect, by owner */
-  readonly #looks = new Map<string, HeededLook[]>();
+  readonly #effectChecks = new Map<string, EffectCheck[]>();
   /** what does not run again is said once */
-  readonly #notBack = new Set<string>();
-  #keeper: CarrierKeeper | undefined;
+  readonly #reportedNotRecovered = new Set<string>();
+  #carrierRestorer: CarrierLossRestorer | undefined;
 
-  constructor(context: NodeFaultsContext) {
+  constructor(context: NodeFaultInjectorContext) {
     this.#context = context;
   }
 
@@ -51,12 +51,12 @@ export class NodeFaults {
   ): Promise<void> {
     await Promise.all(
       changes.map(async (change) => {
-        const done = change.on
-          ? await this.#inject(partsOf(change), lab, signal)
-          : await this.#end(partsOf(change));
-        this.#log(change, scheduledNs, done);
-        for (const { node } of partsOf(change))
-          this.#keeper?.record(node, takesCarrier(change.fault));
+        const results = change.on
+          ? await this.#inject(splitByNode(change), lab, signal)
+          : await this.#verifyAndHeal(splitByNode(change));
+        this.#log(change, scheduledNs, results);
+        for (const { node } of splitByNode(change))
+          this.#carrierRestorer?.record(node, dropsCarrier(change.fault));
       }),
     );
   }
@@ -65,59 +65,59 @@ export class NodeFaults {
   async prepare(steps: readonly PlannedStep[]): Promise<void> {
     const kinds = new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
     for (const kind of kinds) await loadNodeFault(kind);
-    const { room, undoing } = this.#context;
-    if (undoing.lab === null || !steps.some(({ faults }) => faults.some(takesCarrier))) return;
-    const keeper = new CarrierKeeper(undoing.lab);
-    this.#keeper = keeper;
-    room.onReport((reports) => {
-      for (const report of reports) keeper.onReport(report);
+    const { linkNamespace, undoContext } = this.#context;
+    if (undoContext.lab === null || !steps.some(({ faults }) => faults.some(dropsCarrier))) return;
+    const restorer = new CarrierLossRestorer(undoContext.lab);
+    this.#carrierRestorer = restorer;
+    linkNamespace.onReport((reports) => {
+      for (const report of reports) restorer.onReport(report);
     });
   }
 
   /** An operator's command may have changed the node's configuration. */
   commandEnded(node: string): void {
-    this.#keeper?.record(node);
+    this.#carrierRestorer?.record(node);
   }
 
   /** The end of the run, whatever it was: undo all that is still in force but the lab itself, and say what could not be undone. */
   async undoAll(): Promise<void> {
-    const { room, log, journal, undoing } = this.#context;
-    const { failures, notBack, notReady } = await journal.undoAll(LAB);
-    const differences = await undoing.restartDifferences();
-    this.#sayNotBack([...notBack, ...(await undoing.endedAgain())]);
+    const { linkNamespace, log, journal, undoContext } = this.#context;
+    const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
+    const differences = await undoContext.restartDifferences();
+    this.#logNotRecovered([...notRecovered, ...(await undoContext.endedAgain())]);
     const what = [
       ...failures,
       ...notReady,
       ...differences,
-      ...((await this.#keeper?.failures()) ?? []),
+      ...((await this.#carrierRestorer?.failures()) ?? []),
     ];
-    if (what.length > 0) log.add(room.now(), { type: 'not-undone', what });
+    if (what.length > 0) log.add(linkNamespace.now(), { type: 'not-undone', what });
   }
 
-  #sayNotBack(texts: readonly string[]): void {
-    const { room, log } = this.#context;
-    const what = texts.filter((text) => !this.#notBack.has(text));
-    for (const text of what) this.#notBack.add(text);
-    if (what.length > 0) log.add(room.now(), { type: 'not-back', what });
+  #logNotRecovered(texts: readonly string[]): void {
+    const { linkNamespace, log } = this.#context;
+    const what = texts.filter((text) => !this.#reportedNotRecovered.has(text));
+    for (const text of what) this.#reportedNotRecovered.add(text);
+    if (what.length > 0) log.add(linkNamespace.now(), { type: 'not-back', what });
   }
 
   /** Done whole or not at all. */
   async #inject(
-    parts: readonly Part[],
+    parts: readonly NodeFaultPart[],
     lab: StartedLab,
     signal: AbortSignal,
-  ): Promise<readonly Done[]> {
-    const { journal, room } = this.#context;
-    const now = (): number => room.now();
-    const done = await this.#each(parts, async ({ owner, fault }) => {
+  ): Promise<readonly NodeFaultPartResult[]> {
+    const { journal, linkNamespace } = this.#context;
+    const now = (): number => linkNamespace.now();
+    const results = await this.#forEachPart(parts, async ({ owner, fault }) => {
       const undo = journal.scope(owner, signal);
-      const looks: HeededLook[] = [];
-      this.#looks.set(owner, looks);
-      const heeded = (look: HeededLook): void => void looks.push(look);
+      const checks: EffectCheck[] = [];
+      this.#effectChecks.set(owner, checks);
+      const verifyEffect = (check: EffectCheck): void => void checks.push(check);
       try {
         signal.throwIfAborted();
-        const notBack = (what: string): void => {
-          this.#sayNotBack([what]);
+        const reportNotRecovered = (message: string): void => {
+          this.#logNotRecovered([message]);
         };
         const notice = (node: string, message: string): void => {
           this.#context.log.add(now(), { type: 'notice', node, key: fault.kind, message });
@@ -128,83 +128,88 @@ export class NodeFaults {
           undo,
           signal,
           now,
-          heeded,
-          notBack,
+          heeded: verifyEffect,
+          notBack: reportNotRecovered,
           notice,
         });
         return { shown: [shown], problems: [] };
       } catch (error) {
-        return { shown: [], problems: [messageOf(error)] };
+        return { shown: [], problems: [errorMessage(error)] };
       }
     });
     signal.throwIfAborted();
-    if (done.every(({ problems }) => problems.length === 0)) return done;
-    for (const { owner } of parts) this.#looks.delete(owner);
+    if (results.every(({ problems }) => problems.length === 0)) return results;
+    for (const { owner } of parts) this.#effectChecks.delete(owner);
     const undone = await this.#heal(parts);
-    return [...done, ...undone].map((each) => ({ ...each, shown: [] }));
+    return [...results, ...undone].map((each) => ({ ...each, shown: [] }));
   }
 
-  #heal(parts: readonly Part[]): Promise<readonly Done[]> {
-    return this.#each(parts, async ({ owner }) => {
+  #heal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
+    return this.#forEachPart(parts, async ({ owner }) => {
       return this.#undo(owner);
     });
   }
 
   /** The same for what was in force until now: did anybody take notice? */
-  #end(parts: readonly Part[]): Promise<readonly Done[]> {
-    return this.#each(parts, async ({ owner }) => {
+  #verifyAndHeal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
+    return this.#forEachPart(parts, async ({ owner }) => {
       const unheeded: string[] = [];
-      for (const look of this.#looks.get(owner) ?? []) {
+      for (const check of this.#effectChecks.get(owner) ?? []) {
         try {
-          unheeded.push(...[(await look()) ?? []].flat());
+          unheeded.push(...[(await check()) ?? []].flat());
         } catch (error) {
-          unheeded.push(`its effect could not be verified: ${messageOf(error)}`);
+          unheeded.push(`its effect could not be verified: ${errorMessage(error)}`);
         }
       }
       return { ...(await this.#undo(owner)), unheeded };
     });
   }
 
-  async #undo(owner: string): Promise<Pick<Done, 'shown' | 'problems'>> {
-    const { shown, failures, notBack, notReady } = await this.#context.journal.undo(owner);
-    this.#sayNotBack(notBack);
+  async #undo(owner: string): Promise<Pick<NodeFaultPartResult, 'shown' | 'problems'>> {
+    const {
+      shown,
+      failures,
+      notRecovered: notBack,
+      notReady,
+    } = await this.#context.journal.undo(owner);
+    this.#logNotRecovered(notBack);
     // those may be ready yet: the end of the run tells
     return { shown: [...shown, ...notReady], problems: failures };
   }
 
-  #each(
-    parts: readonly Part[],
-    body: (part: Part) => Promise<Omit<Done, 'fromNs' | 'toNs'>>,
-  ): Promise<readonly Done[]> {
-    const { room } = this.#context;
+  #forEachPart(
+    parts: readonly NodeFaultPart[],
+    body: (part: NodeFaultPart) => Promise<Omit<NodeFaultPartResult, 'fromNs' | 'toNs'>>,
+  ): Promise<readonly NodeFaultPartResult[]> {
+    const { linkNamespace } = this.#context;
     return Promise.all(
       parts.map((part) =>
-        this.#turns.take([part.node], async () => {
-          const fromNs = room.now();
-          return { ...(await body(part)), fromNs, toNs: room.now() };
+        this.#nodeMutex.runExclusive([part.node], async () => {
+          const fromNs = linkNamespace.now();
+          return { ...(await body(part)), fromNs, toNs: linkNamespace.now() };
         }),
       ),
     );
   }
 
-  #log({ id, on }: NodeChange, scheduled: number, done: readonly Done[]): void {
-    const { room, log } = this.#context;
-    const nowNs = room.now();
+  #log({ id, on }: NodeChange, scheduled: number, results: readonly NodeFaultPartResult[]): void {
+    const { linkNamespace, log } = this.#context;
+    const nowNs = linkNamespace.now();
     const { step, index } = parseFaultName(id);
-    const unheeded = done.flatMap((each) => each.unheeded ?? []);
+    const unheeded = results.flatMap((each) => each.unheeded ?? []);
     log.add(nowNs, {
       ...{ type: 'node-fault', step, fault: index, edge: on ? 'on' : 'off', scheduled },
-      from: Math.min(nowNs, ...done.map(({ fromNs }) => fromNs)),
-      to: Math.max(...done.map(({ toNs }) => toNs), done.length === 0 ? nowNs : 0),
-      readBack: done.flatMap(({ shown }) => shown).join('; '),
-      problems: done.flatMap(({ problems }) => problems),
+      from: Math.min(nowNs, ...results.map(({ fromNs }) => fromNs)),
+      to: Math.max(...results.map(({ toNs }) => toNs), results.length === 0 ? nowNs : 0),
+      readBack: results.flatMap(({ shown }) => shown).join('; '),
+      problems: results.flatMap(({ problems }) => problems),
       ...(unheeded.length > 0 && { unheeded }),
     });
   }
 }
 
 /** What a fault does in one of its nodes. */
-interface Part {
+interface NodeFaultPart {
   readonly node: string;
   /** in the journal */
   readonly owner: string;
@@ -212,7 +217,7 @@ interface Part {
   readonly fault: PlannedFault;
 }
 
-interface Done {
+interface NodeFaultPartResult {
   readonly shown: readonly string[];
   readonly problems: readonly string[];
   readonly unheeded?: readonly string[];
@@ -220,20 +225,20 @@ interface Done {
   readonly toNs: number;
 }
 
-function takesCarrier({ kind: name }: PlannedFault): boolean {
+function dropsCarrier({ kind: name }: PlannedFault): boolean {
   const kind = faultKinds[name];
   return kind?.takesCarrier === true;
 }
 
-function partsOf({ id, fault }: NodeChange): readonly Part[] {
+function splitByNode({ id, fault }: NodeChange): readonly NodeFaultPart[] {
   const { nodes = [], endpoints } = fault.target;
-  const nodeOf = (endpoint: string): string => endpoint.slice(0, endpoint.indexOf(':'));
-  return [...new Set([...nodes, ...endpoints.map(nodeOf)])].map((node) => {
-    const own = {
+  const getNodeName = (endpoint: string): string => endpoint.slice(0, endpoint.indexOf(':'));
+  return [...new Set([...nodes, ...endpoints.map(getNodeName)])].map((node) => {
+    const nodeTarget = {
       ...(nodes.includes(node) && { nodes: [node] }),
-      endpoints: endpoints.filter((endpoint) => nodeOf(endpoint) === node),
+      endpoints: endpoints.filter((endpoint) => getNodeName(endpoint) === node),
     };
-    const target = { directions: fault.target.directions, ...own };
+    const target = { directions: fault.target.directions, ...nodeTarget };
     return { node, owner: `${id} ${node}`, fault: { ...fault, target } };
   });
 }

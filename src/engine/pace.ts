@@ -1,11 +1,11 @@
 import type { EngineMessage } from '../record/engine-message.ts';
-import type { RoomReport } from '../wire/room.ts';
+import type { LinkNamespaceReport } from '../wire/room.ts';
 
-const LOOK_EVERY_MS = 100;
+const SAMPLE_INTERVAL_MS = 100;
 /** Timers are late by less on a machine that has time for us. */
-const STILL_FROM_MS = 50;
+const MIN_STALL_MS = 50;
 
-export interface PaceContext {
+export interface PaceMonitorContext {
   /** lab ns */
   readonly now: () => number;
   /** ms of CPU time that this process has had */
@@ -18,15 +18,15 @@ export interface PaceContext {
  * stopped, or that shares its machine with too much, sends late and sees late; what it computed itself meanwhile is no
  * fault of the machine. In the warp clock nothing can be late.
  */
-export class Pace {
-  readonly #context: PaceContext;
+export class PaceMonitor {
+  readonly #context: PaceMonitorContext;
   #timer: NodeJS.Timeout | undefined;
   #originNs: number | null = null;
-  #seenNs = 0;
+  #lastSampleNs = 0;
   #busyMs = 0;
   #late = { count: 0, maxNs: 0 };
 
-  constructor(context: PaceContext) {
+  constructor(context: PaceMonitorContext) {
     this.#context = context;
   }
 
@@ -34,45 +34,45 @@ export class Pace {
   startAt(originNs: number): void {
     const { now, busyMs } = this.#context;
     this.#originNs = originNs;
-    this.#seenNs = now();
+    this.#lastSampleNs = now();
     this.#busyMs = busyMs();
     this.#timer = setInterval(() => {
-      this.look();
-    }, LOOK_EVERY_MS);
+      this.sample();
+    }, SAMPLE_INTERVAL_MS);
   }
 
-  report(report: RoomReport): void {
+  report(report: LinkNamespaceReport): void {
     if (this.#originNs === null || report.type !== 'stream' || report.lateSends === 0) return;
     this.#late.count += report.lateSends;
     this.#late.maxNs = Math.max(this.#late.maxNs, report.maxLateNs);
   }
 
   /** Say what was late since the last time. */
-  tell(): void {
-    if (this.#late.count > 0) this.#say();
+  flush(): void {
+    if (this.#late.count > 0) this.#sendLateCount();
   }
 
   /** Nothing matters any more. Says so even if nothing was late: who finds no word of it knows that nobody looked. */
   end(): void {
-    if (this.#originNs !== null) this.look();
+    if (this.#originNs !== null) this.sample();
     clearInterval(this.#timer);
     this.#originNs = null;
-    this.#say();
+    this.#sendLateCount();
   }
 
-  look(): void {
-    const { now, busyMs, tell } = this.#context;
+  sample(): void {
+    const { now, busyMs, tell: send } = this.#context;
     const [nowNs, busyNowMs] = [now(), busyMs()];
-    const lateMs = (nowNs - this.#seenNs) / 1e6 - LOOK_EVERY_MS;
+    const lateMs = (nowNs - this.#lastSampleNs) / 1e6 - SAMPLE_INTERVAL_MS;
     const ms = Math.round(lateMs - (busyNowMs - this.#busyMs));
-    this.#seenNs = nowNs;
+    this.#lastSampleNs = nowNs;
     this.#busyMs = busyNowMs;
-    if (ms < STILL_FROM_MS) return;
+    if (ms < MIN_STALL_MS) return;
     const labMs = Math.round((nowNs - (this.#originNs ?? 0)) / 1e6);
-    tell({ type: 'stood-still', labMs, ms });
+    send({ type: 'stood-still', labMs, ms });
   }
 
-  #say(): void {
+  #sendLateCount(): void {
     const { count, maxNs } = this.#late;
     this.#late = { count: 0, maxNs: 0 };
     this.#context.tell({ type: 'late', count, maxMs: Math.ceil(maxNs / 1e6) });

@@ -1,40 +1,40 @@
 import { basename, join } from 'node:path';
-import { ChaosError, messageOf } from '../errors.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
 import type { LabImages } from '../image/tree.ts';
 import type { LabContext, StartedLab } from '../lab/lab.ts';
 import { openPowerSwitches } from '../lab/power-switch.ts';
 import { drivers } from '../lab/registry.ts';
 import type { Topology } from '../lab/topology.ts';
-import { journalFile } from '../undo/journal-file.ts';
+import { createJournalFile } from '../undo/journal-file.ts';
 import { UndoJournal } from '../undo/journal.ts';
-import { startRoom } from '../wire/room/client.ts';
-import type { Room, RoomOptions } from '../wire/room.ts';
-import type { Outer } from './outer.ts';
-import { UndoInEngine } from './undo-in-engine.ts';
+import { startLinkNamespace } from '../wire/room/client.ts';
+import type { LinkNamespace, LinkNamespaceOptions } from '../wire/room.ts';
+import type { RunnerChannel } from './outer.ts';
+import { EngineUndoContext } from './undo-in-engine.ts';
 
 /** Whose steps in the journal are the lab's own: they are undone last, when everything in it has been. */
-export const LAB = 'lab';
+export const LAB_JOURNAL_OWNER = 'lab';
 
 /** What is there before a lab and after it: the room of its wires, and the journal of what is to be undone. */
-export interface LabSite {
+export interface LabResources {
   /** of the run; undo.ndjson is in it */
   readonly directory: string;
-  readonly room: Room;
+  readonly linkNamespace: LinkNamespace;
   readonly journal: UndoJournal;
   /** does what the journal says, in the lab that `raiseLab` has given it */
-  readonly undoing: UndoInEngine;
+  readonly undoContext: EngineUndoContext;
 }
 
-export function openLabSite(directory: string, options: RoomOptions): LabSite {
-  const room = startRoom(process.hrtime.bigint(), options);
-  const undoing = new UndoInEngine(directory);
-  const file = journalFile(join(directory, 'undo.ndjson'));
-  const journal = new UndoJournal(file, (act) => undoing.execute(act));
-  return { directory, room, journal, undoing };
+export function openLabResources(directory: string, options: LinkNamespaceOptions): LabResources {
+  const linkNamespace = startLinkNamespace(process.hrtime.bigint(), options);
+  const undoContext = new EngineUndoContext(directory);
+  const file = createJournalFile(join(directory, 'undo.ndjson'));
+  const journal = new UndoJournal(file, (action) => undoContext.execute(action));
+  return { directory, linkNamespace, journal, undoContext };
 }
 
 /** Where the layers are that this engine was started with (src/kernel/sandbox.ts). */
-export function imagesAtHand(
+export function locateImageLayers(
   images: LabImages | null | undefined,
   directories: string | undefined,
 ): Pick<LabContext, 'images'> {
@@ -43,7 +43,7 @@ export function imagesAtHand(
   return {
     images: {
       ...images,
-      directoryOf(layer) {
+      layerDirectory(layer) {
         const path = paths.get(layer);
         if (path === undefined) throw new ChaosError('bug', `the layer ${layer} is not available`);
         return path;
@@ -53,21 +53,21 @@ export function imagesAtHand(
 }
 
 /** Bring a lab up on its site, by the driver of that name. */
-export async function raiseLab(
-  { directory, room, journal, undoing }: LabSite,
+export async function startLabWithDriver(
+  { directory, linkNamespace, journal, undoContext }: LabResources,
   topology: Topology,
   driverName: string,
-  context: Omit<LabContext, 'room' | 'runDirectory' | 'journal'>,
+  context: Omit<LabContext, 'linkNamespace' | 'runDirectory' | 'journal'>,
 ): Promise<StartedLab> {
   const driver = drivers[driverName];
   if (driver === undefined) throw new ChaosError('bug', `no driver '${driverName}'`);
   const lab = await driver.start(topology, {
     ...context,
-    room,
+    linkNamespace,
     runDirectory: directory,
-    journal: journalOfLab(journal, context.signal),
+    journal: createLabJournal(journal, context.signal),
   });
-  undoing.lab = lab;
+  undoContext.lab = lab;
   const switches = openPowerSwitches(lab, context);
   return {
     topology: lab.topology,
@@ -81,11 +81,12 @@ export async function raiseLab(
 }
 
 /** What a lab makes is made by its driver: here it is only written down. */
-export function journalOfLab(
+export function createLabJournal(
   journal: UndoJournal,
   signal: AbortSignal,
 ): NonNullable<LabContext['journal']> {
-  return (about, undo) => journal.scope(LAB, signal).step({ about, undo, act: () => undefined });
+  return (about, undo) =>
+    journal.scope(LAB_JOURNAL_OWNER, signal).step({ about, undo, apply: () => undefined });
 }
 
 /**
@@ -94,24 +95,24 @@ export function journalOfLab(
  *
  * @param lab undefined: it did not come up
  */
-export async function endLab(
-  { room, journal }: Pick<LabSite, 'room' | 'journal'>,
+export async function tearDownLab(
+  { linkNamespace, journal }: Pick<LabResources, 'linkNamespace' | 'journal'>,
   lab: StartedLab | undefined,
-  outer: Outer,
+  runner: RunnerChannel,
 ): Promise<void> {
-  const say = (text: string): void => {
-    outer.tell({ type: 'progress', text });
+  const report = (text: string): void => {
+    runner.tell({ type: 'progress', text });
   };
-  for (const [what, end] of [
+  for (const [label, stop] of [
     ['the lab', () => lab?.stop()],
-    ['the link namespace', () => room.close()],
+    ['the link namespace', () => linkNamespace.close()],
   ] as const) {
     try {
-      await end();
+      await stop();
     } catch (error) {
-      say(`${what} did not shut down cleanly: ${messageOf(error)}`);
+      report(`${label} did not shut down cleanly: ${errorMessage(error)}`);
     }
   }
-  const { failures } = await journal.undo(LAB);
-  for (const failure of failures) say(`cleanup failed: ${failure}`);
+  const { failures } = await journal.undo(LAB_JOURNAL_OWNER);
+  for (const failure of failures) report(`cleanup failed: ${failure}`);
 }

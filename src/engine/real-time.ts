@@ -16,6 +16,6 @@ export function setRealTime(on: boolean): void {
  * switches then and sends SIGUSR2 to this process.
  * @param monotonicNs a time of `process.hrtime`
  */
-export function setOrigin(monotonicNs: number): void {
+export function setKernelTimeOrigin(monotonicNs: number): void {
   writeFileSync(`${SETTINGS}/origin_ns`, String(Math.round(monotonicNs)));
 }

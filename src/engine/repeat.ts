@@ -1,7 +1,7 @@
-import type { Room } from '../wire/room.ts';
+import type { LinkNamespace } from '../wire/room.ts';
 
-export interface Repetition {
-  readonly room: Pick<Room, 'now'>;
+export interface RepeatOptions {
+  readonly linkNamespace: Pick<LinkNamespace, 'now'>;
   readonly signal: AbortSignal;
   readonly periodNs: number;
   /** of the first call */
@@ -11,7 +11,14 @@ export interface Repetition {
 }
 
 /** Call `body` at multiples of the period after the first call, on the lab clock; a slow body makes calls drop out, not pile up. */
-export function repeat({ room, signal, periodNs, firstNs, body, onFailure }: Repetition): void {
+export function repeat({
+  linkNamespace,
+  signal,
+  periodNs,
+  firstNs,
+  body,
+  onFailure,
+}: RepeatOptions): void {
   let dueNs = firstNs;
   const next = (): void => {
     if (signal.aborted) return;
@@ -22,13 +29,13 @@ export function repeat({ room, signal, periodNs, firstNs, body, onFailure }: Rep
           .then(body)
           .then(() => {
             // timers may be a little early: what was due now is not due again
-            const missed = Math.max(0, Math.floor((room.now() - dueNs) / periodNs));
+            const missed = Math.max(0, Math.floor((linkNamespace.now() - dueNs) / periodNs));
             dueNs += (missed + 1) * periodNs;
             next();
           })
           .catch(onFailure);
       },
-      Math.max(1, Math.round((dueNs - room.now()) / 1e6)),
+      Math.max(1, Math.round((dueNs - linkNamespace.now()) / 1e6)),
     );
   };
   next();

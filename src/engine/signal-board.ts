@@ -1,6 +1,6 @@
 import type { SignalSpec } from '../observe/observer.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import { signalText } from '../scenario/signal-text.ts';
+import { formatSignalValue } from '../scenario/signal-text.ts';
 import type { EventLog } from './event-log.ts';
 
 /** The signals of a run: their last values, a declaration before the first one, an event per change. */
@@ -11,10 +11,10 @@ export class SignalBoard {
   readonly #fromNs = new Map<string, number>();
   readonly #values = new Map<string, SignalValue>();
   readonly #listeners: ((labNs: number) => void)[] = [];
-  readonly #settled: ((labNs: number) => void)[] = [];
+  readonly #settledListeners: ((labNs: number) => void)[] = [];
   /** since when the values are as they are, and whether that has been said */
   #lastNs = -Infinity;
-  #isSaid = true;
+  #isSettled = true;
 
   constructor(log: EventLog, specs: readonly SignalSpec[]) {
     this.#log = log;
@@ -40,7 +40,7 @@ export class SignalBoard {
     if (this.#values.get(path) === value && !isUnknownLonger) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);
     // what lasted no time at all (several changes at one instant) was not
-    if (atNs > this.#lastNs) this.#sayRest();
+    if (atNs > this.#lastNs) this.#notifySettled();
     this.#values.set(path, value);
     this.#fromNs.set(path, fromNs);
     this.#log.add(atNs, {
@@ -51,17 +51,17 @@ export class SignalBoard {
     });
     for (const listener of this.#listeners) listener(atNs);
     this.#lastNs = Math.max(this.#lastNs, atNs);
-    if (!this.#isSaid) return;
-    this.#isSaid = false;
+    if (!this.#isSettled) return;
+    this.#isSettled = false;
     queueMicrotask(() => {
-      this.#sayRest();
+      this.#notifySettled();
     });
   }
 
-  #sayRest(): void {
-    if (this.#isSaid) return;
-    this.#isSaid = true;
-    for (const listener of this.#settled) listener(this.#lastNs);
+  #notifySettled(): void {
+    if (this.#isSettled) return;
+    this.#isSettled = true;
+    for (const listener of this.#settledListeners) listener(this.#lastNs);
   }
 
   /** null while it is not known */
@@ -70,8 +70,8 @@ export class SignalBoard {
   }
 
   /** a value of this signal as people read it */
-  text(path: string, value: SignalValue): string {
-    return signalText(value, this.#specs.get(path)?.valueType);
+  formatValue(path: string, value: SignalValue): string {
+    return formatSignalValue(value, this.#specs.get(path)?.valueType);
   }
 
   onChange(listener: (labNs: number) => void): void {
@@ -80,7 +80,7 @@ export class SignalBoard {
 
   /** The values have been as they are now since the moment that is given. */
   onSettled(listener: (labNs: number) => void): void {
-    this.#settled.push(listener);
+    this.#settledListeners.push(listener);
   }
 
   #declare(spec: SignalSpec, atNs: number): void {

@@ -5,11 +5,11 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeSync } from 'node:fs';
 import { mountLayers } from '../lab/netns/mount-layers.ts';
-import { prepareSite } from '../lab/netns/node-root.ts';
+import { prepareStagingDirectory } from '../lab/netns/node-root.ts';
 
 const SITE = '/run/trial';
 
-prepareSite();
+prepareStagingDirectory();
 for (const name of ['root', 'upper', 'work']) mkdirSync(`${SITE}/${name}`, { recursive: true });
 mountLayers((process.env['CHAOS_LAYERS'] ?? '').split(':').reverse(), `${SITE}/root`, SITE);
 execFileSync('chroot', [`${SITE}/root`, 'ip', 'link', 'add', 'cw0', 'type', 'veth']);

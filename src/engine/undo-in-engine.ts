@@ -1,21 +1,21 @@
 import { closeSync, openSync } from 'node:fs';
 import { resizeTmpfs } from '../host/mount.ts';
-import { processesIn } from '../host/processes.ts';
-import { pidText, serviceOf } from '../fault/node/process-run.ts';
+import { processesInNetns } from '../host/processes.ts';
+import { formatServicePid, getNodeService } from '../fault/node/process-run.ts';
 import { execLogPath } from '../lab/exec-lines.ts';
 import { COMMAND_SERVICE } from '../lab/node-command.ts';
 import type { StartedLab, StartedNode } from '../lab/lab.ts';
 import { executeUndo } from '../undo/execute.ts';
-import { StartedAgain } from '../undo/started-again.ts';
-import type { NodeMark, UndoAct } from '../undo/undo-act.ts';
-import type { AbsentNode, EngineUndo, UndoNode, UndoPlace } from '../undo/undo-place.ts';
+import { RestartTracker } from '../undo/started-again.ts';
+import type { NodeRef, UndoAction } from '../undo/undo-act.ts';
+import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-place.ts';
 
 /** Undoing in the engine, which holds the nodes of its lab. */
-export class UndoInEngine implements UndoPlace, EngineUndo {
+export class EngineUndoContext implements UndoContext, EngineUndo {
   /** given when it is up */
   lab: StartedLab | null = null;
   readonly engine: EngineUndo = this;
-  readonly #startedAgain = new StartedAgain(this);
+  readonly #restarts = new RestartTracker(this);
   readonly #runDirectory: string | undefined;
 
   /** @param runDirectory without it, the output of restarted programs is not logged */
@@ -23,38 +23,38 @@ export class UndoInEngine implements UndoPlace, EngineUndo {
     this.#runDirectory = runDirectory;
   }
 
-  async execute(act: UndoAct): Promise<string> {
-    const said = await executeUndo(act, this);
-    await this.#startedAgain.note(act);
-    return said;
+  async execute(action: UndoAction): Promise<string> {
+    const message = await executeUndo(action, this);
+    await this.#restarts.track(action);
+    return message;
   }
 
   /** Describes the restarted programs that differ from the killed ones. Call it before `endedAgain`. */
   restartDifferences(): Promise<readonly string[]> {
-    return this.#startedAgain.differences();
+    return this.#restarts.findDifferences();
   }
 
   /** At the end of a run: what was started again, and has ended since. */
   endedAgain(): Promise<readonly string[]> {
-    return this.#startedAgain.ended();
+    return this.#restarts.findExited();
   }
 
   /** Without power there is nothing to undo: it boots with what it was given. */
-  node({ name }: NodeMark): Promise<UndoNode | AbsentNode> {
+  node({ name }: NodeRef): Promise<UndoNode | AbsentNode> {
     const node = this.#node(name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
     const keepsFiles = node.container !== undefined;
-    return Promise.resolve({ absent: true, why: 'is powered off', keepsFiles });
+    return Promise.resolve({ absent: true, reason: 'is powered off', keepsFiles });
   }
 
   async startService(name: string, service: string): Promise<string> {
     const node = this.#node(name);
-    const daemon = serviceOf(node, service);
-    if (daemon.pid !== null) return `${name}: ${service} is running ${pidText(daemon)}`;
+    const daemon = getNodeService(node, service);
+    if (daemon.pid !== null) return `${name}: ${service} is running ${formatServicePid(daemon)}`;
     // it starts with everything else then
     if (node.power?.isOn === false) return `${name}: is powered off`;
     await daemon.start();
-    return `${name}: ${service} restarted ${pidText(daemon)}`;
+    return `${name}: ${service} restarted ${formatServicePid(daemon)}`;
   }
 
   runWithLog(name: string, argv: readonly string[]): boolean {
@@ -74,11 +74,11 @@ export class UndoInEngine implements UndoPlace, EngineUndo {
   async turnOn(name: string): Promise<string> {
     const node = this.#node(name);
     await node.power?.turnOn();
-    return `${name}: powered on, ${processesIn(node.netnsFd).length} processes`;
+    return `${name}: powered on, ${processesInNetns(node.netnsFd).length} processes`;
   }
 
   servicePid(name: string, service: string): number | null {
-    return serviceOf(this.#node(name), service).pid;
+    return getNodeService(this.#node(name), service).pid;
   }
 
   /** The command of a lab file may be over soon. */
@@ -87,8 +87,8 @@ export class UndoInEngine implements UndoPlace, EngineUndo {
     return names.filter((service) => service !== COMMAND_SERVICE);
   }
 
-  resize(at: string, bytes: number): void {
-    resizeTmpfs(at, bytes);
+  resize(mountPoint: string, bytes: number): void {
+    resizeTmpfs(mountPoint, bytes);
   }
 
   #node(name: string): StartedNode {

@@ -1,27 +1,27 @@
 import { ChaosError } from '../errors.ts';
 import { decodeFrame } from '../observe/decode/decode.ts';
-import type { Frame } from '../observe/decode/frame.ts';
+import type { ControlFrame } from '../observe/decode/frame.ts';
 import type { Watch, WatchContext } from '../observe/watch.ts';
 import { observerKind } from '../observe/registry.ts';
-import { probeKind } from '../probe/registry.ts';
+import { findProbeKind } from '../probe/registry.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import type { Room, RoomReport } from '../wire/room.ts';
+import type { LinkNamespace, LinkNamespaceReport } from '../wire/room.ts';
 import type { UndoJournal } from '../undo/journal.ts';
 import type { EventLog } from './event-log.ts';
 import { FrameLog } from './frame-log.ts';
 import { repeat } from './repeat.ts';
 import type { SignalBoard } from './signal-board.ts';
 
-export interface WatchesContext {
+export interface WatchManagerContext {
   readonly plan: Plan;
-  readonly room: Room;
+  readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly board: SignalBoard;
   readonly signal: AbortSignal;
   readonly journal: UndoJournal;
   /** who else wants every control frame */
-  readonly onFrame: (frame: Frame) => void;
+  readonly onFrame: (frame: ControlFrame) => void;
   /** what went wrong in a watch: it ends the run */
   readonly onFailure: (error: unknown) => void;
 }
@@ -30,23 +30,23 @@ export interface WatchesContext {
  * Every observer and probe of the run. Reports of the room that come before they are started are kept and given to
  * them then: the state that the lab came up with is part of what they must know.
  */
-export class Watches {
-  readonly #context: WatchesContext;
+export class WatchManager {
+  readonly #context: WatchManagerContext;
   readonly #frames: FrameLog;
   #watches: Watch[] = [];
   readonly #byId = new Map<string, Watch>();
   readonly #preparations: (() => void | Promise<void>)[] = [];
   readonly #labListeners: ((event: LabEvent) => void)[] = [];
-  #early: RoomReport[] | null = [];
+  #bufferedReports: LinkNamespaceReport[] | null = [];
 
-  constructor(context: WatchesContext) {
+  constructor(context: WatchManagerContext) {
     this.#context = context;
     this.#frames = new FrameLog(context.log);
   }
 
-  report(report: RoomReport): void {
-    if (this.#early !== null) {
-      this.#early.push(report);
+  report(report: LinkNamespaceReport): void {
+    if (this.#bufferedReports !== null) {
+      this.#bufferedReports.push(report);
       return;
     }
     this.#deliver(report);
@@ -56,15 +56,15 @@ export class Watches {
     const { plan } = this.#context;
     for (const { id, kind, params } of plan.observers) {
       const start = await observerKind(kind)?.load();
-      this.#add(id, await start?.(params, this.#contextOf(id, lab)));
+      this.#add(id, await start?.(params, this.#createContext(id, lab)));
     }
     for (const { id, kind, params, ok } of plan.probes) {
-      const start = await probeKind(kind)?.load();
-      this.#add(id, await start?.(params, ok, this.#contextOf(id, lab)));
+      const start = await findProbeKind(kind)?.load();
+      this.#add(id, await start?.(params, ok, this.#createContext(id, lab)));
     }
-    const early = this.#early ?? [];
-    this.#early = null;
-    for (const report of early) this.#deliver(report);
+    const buffered = this.#bufferedReports ?? [];
+    this.#bufferedReports = null;
+    for (const report of buffered) this.#deliver(report);
   }
 
   onLabEvent(event: LabEvent): void {
@@ -75,7 +75,7 @@ export class Watches {
   async prepare(readyNs: number): Promise<number> {
     if (this.#preparations.length === 0) return readyNs;
     await Promise.all(this.#preparations.map(async (body) => body()));
-    return this.#context.room.now();
+    return this.#context.linkNamespace.now();
   }
 
   #add(id: string, watch: Watch | undefined): void {
@@ -92,12 +92,12 @@ export class Watches {
   };
 
   /** Until what is watched is known up to a moment: an outage that began just before it is one. */
-  async known(toNs: number): Promise<void> {
+  async waitUntilKnown(toNs: number): Promise<void> {
     await Promise.all(this.#watches.flatMap((watch) => watch.known?.(toNs) ?? []));
   }
 
   /** Like `known`, but only for the probes that provide these signals. */
-  async probesKnown(paths: readonly string[], toNs: number): Promise<void> {
+  async waitUntilProbesKnown(paths: readonly string[], toNs: number): Promise<void> {
     const probes = this.#context.plan.probes.filter(({ id }) =>
       paths.some((path) => path.startsWith(`${id}.`)),
     );
@@ -108,12 +108,12 @@ export class Watches {
     const watches = this.#watches;
     await Promise.all(watches.map((watch) => watch.stop()));
     this.#watches = [];
-    this.#frames.close(this.#context.room.now());
+    this.#frames.close(this.#context.linkNamespace.now());
   }
 
-  #deliver(report: RoomReport): void {
+  #deliver(report: LinkNamespaceReport): void {
     for (const watch of this.#watches) watch.onReport?.(report);
-    if (report.type === 'frames-left-out') this.#frames.leftOut(report);
+    if (report.type === 'frames-left-out') this.#frames.addOmitted(report);
     if (report.type !== 'frame') return;
     const frame = decodeFrame(report);
     if (frame === undefined) return;
@@ -122,12 +122,12 @@ export class Watches {
     for (const watch of this.#watches) watch.onFrame?.(frame);
   }
 
-  #contextOf(id: string, lab: StartedLab): WatchContext {
-    const { room, board, log, signal, journal, onFailure } = this.#context;
+  #createContext(id: string, lab: StartedLab): WatchContext {
+    const { linkNamespace, board, log, signal, journal, onFailure } = this.#context;
     return {
       id,
       lab,
-      room,
+      linkNamespace,
       signal,
       set: (path, value, atNs, sinceNs) => {
         board.set(path, value, atNs, sinceNs);
@@ -137,10 +137,11 @@ export class Watches {
       },
       beforeTimeline: (body) => this.#preparations.push(body),
       onLabEvent: (listener) => this.#labListeners.push(listener),
-      limitResolution: (resolutionNs) => board.limitResolution(id, resolutionNs, room.now()),
+      limitResolution: (resolutionNs) =>
+        board.limitResolution(id, resolutionNs, linkNamespace.now()),
       journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
-      every: (periodNs, body, firstNs = room.now() + periodNs) => {
-        repeat({ room, signal, periodNs, firstNs, body, onFailure });
+      every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) => {
+        repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure });
       },
     };
   }

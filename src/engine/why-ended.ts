@@ -1,13 +1,13 @@
 import { ChaosError } from '../errors.ts';
-import { isShortage } from '../host/absent.ts';
-import { fileError } from '../host/file-error.ts';
+import { isResourceExhausted } from '../host/absent.ts';
+import { toFileError } from '../host/file-error.ts';
 import type { EngineFile } from '../record/engine-file.ts';
 import type { RunEndReason } from '../record/events.ts';
-import type { RoomReport } from '../wire/room.ts';
+import type { LinkNamespaceReport } from '../wire/room.ts';
 
 /** In a lab that runs already somebody else may have changed what faults need: no fault of ours. */
-export function roomFailure(
-  { message, isLimit = false }: Extract<RoomReport, { type: 'error' }>,
+export function toLinkNamespaceError(
+  { message, isLimit = false }: Extract<LinkNamespaceReport, { type: 'error' }>,
   { plan }: EngineFile,
 ): Error {
   if (isLimit) return new ChaosError('lab-failed', message);
@@ -16,17 +16,19 @@ export function roomFailure(
 }
 
 /** How a run ends that could not go on, and what people are told. */
-export function whyEnded(
+export function getEndReason(
   error: unknown,
   signal: AbortSignal,
 ): { reason: RunEndReason; message: string } {
-  const first: unknown = signal.aborted ? signal.reason : error;
+  const original: unknown = signal.aborted ? signal.reason : error;
   // limits of this user, and of the machine
-  const shortage = isShortage(first) ? fileError(first, { does: 'read' }) : undefined;
+  const shortage = isResourceExhausted(original)
+    ? toFileError(original, { operation: 'read' })
+    : undefined;
   const cause =
     shortage === undefined
-      ? first
-      : new ChaosError('lab-failed', shortage.message, { hint: shortage.hint, cause: first });
+      ? original
+      : new ChaosError('lab-failed', shortage.message, { hint: shortage.hint, cause: original });
   if (cause instanceof ChaosError) {
     const hint = cause.hint === undefined ? '' : `\n${cause.hint}`;
     if (cause.code === 'interrupted') return { reason: 'interrupted', message: cause.message };

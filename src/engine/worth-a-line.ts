@@ -1,21 +1,23 @@
 import type { Plan } from '../plan/plan.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RunEvent } from '../record/events.ts';
 
 /** A person who watches wants transitions: of signals that the scenario asks about, of steps, of services. */
-export function isWorthALine(plan: Plan): (event: RunEvent) => boolean {
-  const live = plan.steps.flatMap(({ starts, ends, guard }) => [
+export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean {
+  const triggers = plan.steps.flatMap(({ starts, ends, guard }) => [
     ...(guard?.conditions ?? []),
     ...(starts?.type === 'when' ? starts.conditions : []),
     ...(ends?.type === 'condition' ? ends.conditions : []),
   ]);
   const { ready, settled, measures, checks } = plan;
-  const conditions = [...ready.that, ...settled, ...measures, ...checks, ...live];
-  const asked = new Set(conditions.flatMap((c) => signalsOf(c.expression)));
+  const conditions = [...ready.that, ...settled, ...measures, ...checks, ...triggers];
+  const usedSignals = new Set(
+    conditions.flatMap((condition) => getSignalPaths(condition.expression)),
+  );
   return (event) => {
     switch (event.type) {
       case 'signal':
-        return asked.has(event.signal);
+        return usedSignals.has(event.signal);
       case 'edge':
         // a trace has thousands
         return event.edge !== 'row';

@@ -1,12 +1,12 @@
 import { load } from 'js-yaml';
-import { markdownTable, parameterTable } from '../scenario/parameter-table.ts';
-import type { AskedDose } from '../want/want.ts';
+import { formatMarkdownRows, formatParameterTable } from '../scenario/parameter-table.ts';
+import type { ExpectedEffect } from '../want/want.ts';
 import type { FaultKind } from './fault.ts';
 import { faultKinds } from './registry.ts';
 import { FRAME_CLASSES } from './wire/frame-class.ts';
 
 /** What docs/reference/faults.md says: every kind with its parameters, from the schemas themselves. Markdown. */
-export function faultDocs(): string {
+export function renderFaultDocs(): string {
   const kinds = Object.values(faultKinds);
   return [
     '# Faults',
@@ -15,14 +15,14 @@ export function faultDocs(): string {
     '',
     ...INTRODUCTION,
     '',
-    ...markdownTable(
+    ...formatMarkdownRows(
       ['fault', 'effect'],
       kinds.map(({ name, about }) => [`[\`${name}\`](#${name})`, firstSentence(about)]),
     ),
     '',
     ...USAGE,
     '',
-    ...kinds.flatMap((kind) => [...sectionOf(kind), '']),
+    ...kinds.flatMap((kind) => [...renderSection(kind), '']),
     ...COMBINED,
     '',
     '## Traffic classes',
@@ -30,7 +30,7 @@ export function faultDocs(): string {
     'Use these names in `match:` of `impair`, and in `protocol:` of `drop` and `refuse`. If a daemon uses a non-standard port,',
     'select its traffic with a flow instead: `flow: { protocol: udp, destination-port: 5500 }`.',
     '',
-    ...markdownTable(
+    ...formatMarkdownRows(
       ['class', 'matches'],
       Object.entries(FRAME_CLASSES).map(([name, { about }]) => [`\`${name}\``, about]),
     ),
@@ -89,7 +89,7 @@ const COMBINED = [
   '| `match:` | A packet that matches several classes gets the impairments of all of them. The limit is four classes per direction. |',
 ];
 
-function sectionOf(kind: FaultKind<unknown>): readonly string[] {
+function renderSection(kind: FaultKind<unknown>): readonly string[] {
   return [
     `## \`${kind.name}\``,
     '',
@@ -99,29 +99,29 @@ function sectionOf(kind: FaultKind<unknown>): readonly string[] {
     kind.example,
     '```',
     '',
-    ...parameterTable(kind.schema),
+    ...formatParameterTable(kind.schema),
     '',
     `- **Applied:** ${kind.acts === 'wire' ? 'on the link, outside the nodes.' : 'inside the node.'}`,
     `- **Verification:** ${kind.knownBy}.`,
-    ...measuredBy(kind),
+    ...renderMeasurements(kind),
   ];
 }
 
 /** What the counters of its example are compared with. */
-function measuredBy(kind: FaultKind<unknown>): readonly string[] {
+function renderMeasurements(kind: FaultKind<unknown>): readonly string[] {
   const example = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-  const own = Object.entries(example[kind.name] ?? {}).filter(
+  const params = Object.entries(example[kind.name] ?? {}).filter(
     ([key]) => kind.saysWhere === true || !TARGET_KEYS.includes(key),
   );
-  const doses = kind.asks?.(kind.schema.parse(Object.fromEntries(own))) ?? [];
-  if (doses.length === 0) return [];
-  const texts = doses.map(({ quantity }) => DOSE_TEXT[quantity]);
+  const expectedEffects = kind.asks?.(kind.schema.parse(Object.fromEntries(params))) ?? [];
+  if (expectedEffects.length === 0) return [];
+  const texts = expectedEffects.map(({ quantity }) => MEASUREMENT_DESCRIPTIONS[quantity]);
   return [`- **Measured for this example:** ${texts.join('; ')}.`];
 }
 
 const TARGET_KEYS: readonly string[] = ['link', 'end', 'node', 'toward', 'direction'];
 
-const DOSE_TEXT: Readonly<Record<AskedDose['quantity'], string>> = {
+const MEASUREMENT_DESCRIPTIONS: Readonly<Record<ExpectedEffect['quantity'], string>> = {
   cut: 'the number of packets that reached the fault, all of which are dropped',
   carrier: 'the state of the link end, and the number of packets flushed from the link',
   loss: 'the number of matching packets, and how many of them were dropped',

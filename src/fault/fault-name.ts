@@ -1,5 +1,5 @@
 /** `<step>` for the only fault of a step, else `<step>#<index>`. */
-export function faultName(
+export function formatFaultName(
   step: { readonly id: string; readonly faults: readonly unknown[] },
   index: number,
 ): string {
@@ -8,7 +8,7 @@ export function faultName(
 
 /** The step and the index of the fault in it. */
 export function parseFaultName(fault: string): { readonly step: string; readonly index: number } {
-  const found = /^(.*)#(\d+)$/su.exec(fault);
-  if (found === null) return { step: fault, index: 0 };
-  return { step: found[1] ?? '', index: Number(found[2]) };
+  const match = /^(.*)#(\d+)$/su.exec(fault);
+  if (match === null) return { step: fault, index: 0 };
+  return { step: match[1] ?? '', index: Number(match[2]) };
 }

@@ -3,7 +3,7 @@ import type { UndoScope } from '../undo/journal.ts';
 import type { PlannedFault } from './planned-fault.ts';
 
 /** Why nobody took notice of a fault; undefined: somebody did, or that cannot be seen. */
-export type HeededLook = () => string | undefined | Promise<string | undefined>;
+export type EffectCheck = () => string | undefined | Promise<string | undefined>;
 
 /** What a fault that acts in nodes gets from the engine. */
 export interface NodeFaultContext {
@@ -15,9 +15,9 @@ export interface NodeFaultContext {
    * Look, just before the fault is undone, whether anybody took notice of it: the reason why nobody did, or undefined.
    * For what can be done without having an effect; the same words each time.
    */
-  readonly heeded: (look: HeededLook) => void;
+  readonly heeded: (check: EffectCheck) => void;
   /** What the fault itself has started again ended at once: that is no failure of the fault, but what came of it. */
-  readonly notBack: (what: string) => void;
+  readonly notBack: (message: string) => void;
   /** Reports a side effect of the fault in a node. The report shows it as a note. */
   readonly notice?: (node: string, message: string) => void;
   /** the run is over: no more acts, no more waiting */

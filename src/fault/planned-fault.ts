@@ -34,7 +34,7 @@ export interface LiveTarget {
 }
 
 /** Where it may act: a target that a signal names is any of its choices. */
-export function targetsOf({
+export function getPossibleTargets({
   target,
   live,
 }: Pick<PlannedFault, 'target' | 'live'>): readonly FaultTarget[] {

@@ -6,7 +6,7 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
  * A stream of random numbers of its own for each name: a fault more or less in the scenario leaves all the others as
  * they were. Same seed and name, same stream, on every machine.
  */
-export function randomStream(seed: number, ...name: readonly string[]): RandomGenerator {
+export function createRandomStream(seed: number, ...name: readonly string[]): RandomGenerator {
   const digest = createHash('sha256')
     .update(JSON.stringify([seed, ...name]))
     .digest();

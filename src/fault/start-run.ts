@@ -8,11 +8,12 @@ export async function loadNodeFault(name: string): Promise<InjectNodeFault | und
 }
 
 /** What a caller may leave out that undoes a fault without asking what came of it. */
-type Told = 'heeded' | 'notBack';
-type Started = Omit<NodeFaultContext, Told> & Partial<Pick<NodeFaultContext, Told>>;
+type FaultOutcomeCallbacks = 'heeded' | 'notBack';
+type StartNodeFaultOptions = Omit<NodeFaultContext, FaultOutcomeCallbacks> &
+  Partial<Pick<NodeFaultContext, FaultOutcomeCallbacks>>;
 
 /** Inject a fault that acts in nodes: see InjectNodeFault. */
-export async function startNodeFault(context: Started): Promise<string> {
+export async function startNodeFault(context: StartNodeFaultOptions): Promise<string> {
   const inject = await loadNodeFault(context.fault.kind);
   if (inject === undefined) throw new Error(`${context.fault.kind} is not a node fault`);
   context.signal.throwIfAborted();

@@ -1,7 +1,7 @@
 import { max, mean, min } from 'simple-statistics';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { chernoffBound, fisherPValue, smallestPValue } from './p-value.ts';
-import { sameRandom } from './shuffle.ts';
+import { createFixedRandom } from './shuffle.ts';
 
 /** The difference between the means of two samples. */
 export interface MeanDifference {
@@ -35,14 +35,14 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
   }
   const smallest = smallestPValue(from.length, to.length);
   const exact = gapBetween(from, to) > 0 ? smallest : fisherPValue(from, to);
-  const deal = dealer(from, to);
+  const permute = createPermuter(from, to);
   const shifts: number[] = [];
   let [below, above, unchanged] = [0, 0, 0];
   const extreme = (): number => Math.min(below, above) + unchanged;
   for (const { draws, enough } of STAGES) {
     if (shifts.length > 0 && draws * to.length > MAX_DRAWN_VALUES) break;
     while (shifts.length + unchanged < draws) {
-      const shift = deal();
+      const shift = permute();
       if (shift === undefined) unchanged++;
       else {
         shifts.push(shift);
@@ -52,10 +52,10 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
     }
     if (exact !== undefined || extreme() >= enough) break;
   }
-  const all = shifts.length + unchanged + 1;
-  const outside = Math.floor(((1 - CONFIDENCE) / 2) * all) - unchanged;
+  const permutations = shifts.length + unchanged + 1;
+  const outside = Math.floor(((1 - CONFIDENCE) / 2) * permutations) - unchanged;
   const sorted = Float64Array.from(shifts).sort();
-  const drawn = Math.min(1, (2 * (extreme() + 1)) / all);
+  const drawn = Math.min(1, (2 * (extreme() + 1)) / permutations);
   const bound = exact === undefined && extreme() === 0 ? chernoffBound(from, to) : 1;
   return {
     difference: mean([...to]) - mean([...from]),
@@ -71,26 +71,26 @@ export function gapBetween(a: readonly number[], b: readonly number[]): number {
 }
 
 /** Deals the values out anew, `to` being the smaller part; undefined: as they were. */
-function dealer(from: readonly number[], to: readonly number[]): () => number | undefined {
-  const random = sameRandom();
+function createPermuter(from: readonly number[], to: readonly number[]): () => number | undefined {
+  const random = createFixedRandom();
   const values = Float64Array.from([...to, ...from]);
   const order = Int32Array.from(values, (_, i) => i);
   const size = to.length;
-  const dust = 1e-12 * values.reduce((most, value) => Math.max(most, Math.abs(value)), 0);
+  const epsilon = 1e-12 * values.reduce((largest, value) => Math.max(largest, Math.abs(value)), 0);
   const total = to.reduce((sum, value) => sum + value, 0);
   return () => {
-    let [dealt, swapped] = [0, 0];
+    let [permutedSum, swapped] = [0, 0];
     for (let i = 0; i < size; i++) {
       const other = uniformInt(random, i, order.length - 1);
       const index = order[other] ?? NaN;
       order[other] = order[i] ?? NaN;
       order[i] = index;
-      dealt += values[index] ?? NaN;
+      permutedSum += values[index] ?? NaN;
       if (index >= size) swapped++;
     }
     if (swapped === 0) return undefined;
     // were it the true difference, taken off each value of `to`, both ways to deal would be as far apart
-    const shift = (total - dealt) / swapped;
-    return Math.abs(shift) <= dust ? 0 : shift;
+    const shift = (total - permutedSum) / swapped;
+    return Math.abs(shift) <= epsilon ? 0 : shift;
   };
 }

@@ -1,10 +1,10 @@
-import type { BetterWay } from '../scenario/schema-check.ts';
+import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { MeanDifference } from './compare-means.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
-import type { ChangedInputs, WhatChanged } from './what-changed.ts';
+import type { ChangedInputs, InputChanges } from './what-changed.ts';
 
 /** Two sets of runs side by side: the output of `chaos compare --json`. */
-export interface Comparison {
+export interface RunComparison {
   readonly schema: 'chaos.compare/1';
   /** a measure that changes by less than this share of its earlier mean is unchanged */
   readonly tolerance: number;
@@ -36,7 +36,7 @@ export interface ComparedScenario extends ScenarioName {
   /** how many later runs have the same event log and results as an earlier run */
   readonly repeated: number;
   /** how the inputs of the last later run differ from those of the last earlier run */
-  readonly changed: WhatChanged;
+  readonly changed: InputChanges;
   /** the same in detail; absent if the directory of one of these runs is gone or cannot be read */
   readonly inputs?: ChangedInputs;
   /** directories of runs that differ despite the same plan, seed and build in the warp clock: a bug in chaos */
@@ -64,19 +64,19 @@ export interface ComparedRuns {
  * moved: a significant change. steady: the confidence interval lies within the tolerance. open: neither of these.
  * too-few: no change could be significant with so few runs. unknown: one side has no value.
  */
-export type Judged = 'moved' | 'steady' | 'open' | 'too-few' | 'unknown';
+export type SignificanceResult = 'moved' | 'steady' | 'open' | 'too-few' | 'unknown';
 
-export interface Figure {
+export interface ComparedItem {
   readonly name: string;
   /** null: one side has no result */
   readonly difference: MeanDifference | null;
-  readonly judged: Judged;
+  readonly judged: SignificanceResult;
   /** an estimate of the seeds on each side that would decide a figure which is 'open' or 'too-few' */
   readonly seedsNeeded?: number;
 }
 
 /** Its difference is that of the failure rates. */
-export interface ComparedCheck extends Figure {
+export interface ComparedCheck extends ComparedItem {
   readonly before: CheckCount;
   readonly after: CheckCount;
 }
@@ -89,13 +89,13 @@ export interface CheckCount {
 }
 
 /** Its difference is that of the means. For text values it is that of the share of runs with the most common earlier value. */
-export interface ComparedMeasure extends Figure {
+export interface ComparedMeasure extends ComparedItem {
   readonly unit: string;
   /** null: not known */
-  readonly better: BetterWay | null;
+  readonly better: BetterDirection | null;
   /** the exact values; identical runs count once */
-  readonly before: readonly Value[];
-  readonly after: readonly Value[];
+  readonly before: readonly ComparedValue[];
+  readonly after: readonly ComparedValue[];
 }
 
-export type Value = number | boolean | string;
+export type ComparedValue = number | boolean | string;

@@ -1,14 +1,14 @@
-import { visibleText } from '../errors.ts';
+import { replaceControlCharacters } from '../errors.ts';
 import { groupBy } from '../group-by.ts';
-import { cellOf, type Cell } from './board.ts';
+import { createBoardCell, type BoardCell } from './board.ts';
 import type { LatestResults } from './latest-results.ts';
-import { nightsOf } from './nights.ts';
+import { groupIntoBatches } from './nights.ts';
 import {
-  MOST_RUNS,
+  MAX_DASHBOARD_RUNS,
   packHistory,
   type PackedHistory,
   type PackedNotRun,
-  type PageRun,
+  type DashboardRun,
 } from './packed.ts';
 import type { HistoryData } from './page-data.ts';
 import type { RunEntry } from './run-entry.ts';
@@ -23,56 +23,58 @@ export interface DashboardData extends PackedHistory {
   };
 }
 
-export function dashboardData(data: HistoryData, latest: LatestResults): DashboardData {
-  const runs = runsThatFit(data.runs, new Set([...latest.runs, ...latest.running]));
+export function buildDashboardData(data: HistoryData, latest: LatestResults): DashboardData {
+  const runs = limitRuns(data.runs, new Set([...latest.runs, ...latest.running]));
   const packed = packHistory({ ...data, runs });
   const indexes = new Map(runs.map((run, i) => [run, i]));
-  const indexesOf = (some: readonly RunEntry[]): number[] =>
-    some.flatMap((run) => indexes.get(run) ?? []);
+  const toIndexes = (selected: readonly RunEntry[]): number[] =>
+    selected.flatMap((run) => indexes.get(run) ?? []);
 
   const rows = new Map(packed.rows.map((row, i) => [JSON.stringify([row.scenario, row.variant]), i])); // prettier-ignore
-  const nights = nightsOf(runs, data.notRun);
+  const batches = groupIntoBatches(runs, data.notRun);
   const notRun = latest.notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
-    const row = rows.get(JSON.stringify([visibleText(scenario), variant.map(visibleText)]));
-    const night = nights.find(({ commands }) => commands.includes(invokedAt));
+    const row = rows.get(
+      JSON.stringify([replaceControlCharacters(scenario), variant.map(replaceControlCharacters)]),
+    );
+    const batch = batches.find(({ commands }) => commands.includes(invokedAt));
     return [
       row ?? -1,
-      packed.nights.indexOf(night?.at ?? ''),
-      packed.texts.indexOf(visibleText(reason)),
+      packed.nights.indexOf(batch?.at ?? ''),
+      packed.texts.indexOf(replaceControlCharacters(reason)),
     ];
   });
   return {
     ...packed,
     leftOut: data.runs.length - runs.length,
-    latest: { runs: indexesOf(latest.runs), notRun, running: indexesOf(latest.running) },
+    latest: { runs: toIndexes(latest.runs), notRun, running: toIndexes(latest.running) },
   };
 }
 
 /** Drops the oldest runs when there are too many for the page, but keeps the latest results. */
-function runsThatFit(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): RunEntry[] {
-  let excess = runs.length - MOST_RUNS;
+function limitRuns(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): RunEntry[] {
+  let excess = runs.length - MAX_DASHBOARD_RUNS;
   const kept = runs.filter((run) => latest.has(run) || excess-- <= 0);
   // If the latest results alone are too many, passes go before failures.
-  excess = kept.length - MOST_RUNS;
-  return kept.filter((run) => run.outcome !== 'pass' || excess-- <= 0).slice(-MOST_RUNS);
+  excess = kept.length - MAX_DASHBOARD_RUNS;
+  return kept.filter((run) => run.outcome !== 'pass' || excess-- <= 0).slice(-MAX_DASHBOARD_RUNS);
 }
 
 /** Maps each row to one cell that holds its latest results, dated by the newest of them. */
 export function latestCells(
   { latest, texts }: DashboardData,
-  runs: readonly PageRun[],
-): ReadonlyMap<number, Cell> {
-  const ran = groupBy(
+  runs: readonly DashboardRun[],
+): ReadonlyMap<number, BoardCell> {
+  const runsByRow = groupBy(
     latest.runs.flatMap((index) => runs[index] ?? []),
     ({ row }) => row,
   );
   const notRun = groupBy(latest.notRun, ([row]) => row);
   return new Map(
-    [...new Set([...ran.keys(), ...notRun.keys()])].map((row) => {
-      const [ownRuns, ownNotRun] = [ran.get(row) ?? [], notRun.get(row) ?? []];
-      const night = Math.max(...ownRuns.map((run) => run.night), ...ownNotRun.map(([, at]) => at));
-      const reasons = ownNotRun.map(([, , reason]) => texts[reason] ?? '');
-      return [row, cellOf(row, night, ownRuns, reasons)];
+    [...new Set([...runsByRow.keys(), ...notRun.keys()])].map((row) => {
+      const [rowRuns, rowNotRun] = [runsByRow.get(row) ?? [], notRun.get(row) ?? []];
+      const batch = Math.max(...rowRuns.map((run) => run.night), ...rowNotRun.map(([, at]) => at));
+      const reasons = rowNotRun.map(([, , reason]) => texts[reason] ?? '');
+      return [row, createBoardCell(row, batch, rowRuns, reasons)];
     }),
   );
 }

@@ -2,10 +2,13 @@
  * Which of many tests found something (Benjamini and Hochberg): where nothing is to be found, all of them together find
  * something with this probability; else no larger share of what they find is mere chance.
  */
-export function fewFalse(chances: readonly number[], share: number): ReadonlySet<number> {
-  const order = chances.map((_, i) => i).sort((a, b) => (chances[a] ?? 1) - (chances[b] ?? 1));
+export function benjaminiHochberg(
+  pValues: readonly number[],
+  falseDiscoveryRate: number,
+): ReadonlySet<number> {
+  const order = pValues.map((_, i) => i).sort((a, b) => (pValues[a] ?? 1) - (pValues[b] ?? 1));
   const last = order.findLastIndex((index, rank) => {
-    return (chances[index] ?? 1) <= (share * (rank + 1)) / chances.length;
+    return (pValues[index] ?? 1) <= (falseDiscoveryRate * (rank + 1)) / pValues.length;
   });
   return new Set(order.slice(0, last + 1));
 }

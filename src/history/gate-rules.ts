@@ -1,35 +1,39 @@
-import { countText, listText, percentText } from '../check/words.ts';
-import { differenceText, rangeText, seedsText } from './compare-words.ts';
-import { totalOf } from './compared-checks.ts';
-import { isOrdered, toleratedOf } from './compared-measures.ts';
+import { formatCount, formatList, formatPercent } from '../check/words.ts';
+import {
+  formatDifferenceWithInterval,
+  formatBeforeAfter,
+  formatSeedsNeeded,
+} from './compare-words.ts';
+import { totalCheckRuns } from './compared-checks.ts';
+import { isOrdered, absoluteTolerance } from './compared-measures.ts';
 import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
 
 /** The reason why one check or measure does not pass the gate. */
-export interface Objection {
+export interface GateObjection {
   /** worse: a regression. suspect: it looks worse, or it changed in an unknown direction. imprecise: it only needs more runs */
   readonly kind: 'worse' | 'suspect' | 'imprecise';
   readonly why: string;
 }
 
-export function checkObjection(check: ComparedCheck): Objection | undefined {
+export function findCheckObjection(check: ComparedCheck): GateObjection | undefined {
   const { before, after, judged, difference } = check;
   // Expected failures do not fail the gate.
   if (after.failed === 0) return undefined;
-  const failed = `failed in ${String(after.failed)} of ${countText(totalOf(after), 'run')}`;
+  const failed = `failed in ${String(after.failed)} of ${formatCount(totalCheckRuns(after), 'run')}`;
   if (difference === null) {
     return { kind: 'suspect', why: `${failed}, and the baseline has no result for it` };
   }
-  const total = totalOf(before);
+  const total = totalCheckRuns(before);
   if (before.held === total) {
     return {
       kind: 'worse',
-      why: `${failed}, but never in the baseline (${countText(total, 'run')})`,
+      why: `${failed}, but never in the baseline (${formatCount(total, 'run')})`,
     };
   }
   const both = `${failed}, and in ${String(total - before.held)} of ${String(total)} in the baseline`;
-  const isMoreFrequent = after.held * total < before.held * totalOf(after);
+  const isMoreFrequent = after.held * total < before.held * totalCheckRuns(after);
   if (isMoreFrequent && judged === 'moved') return { kind: 'worse', why: both };
-  const why = `${both}: too few runs to rule out chance; ${seedsText(check)}`;
+  const why = `${both}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
   if (isMoreFrequent) return { kind: 'suspect', why };
   return judged === 'too-few' && before.held > 0 ? { kind: 'imprecise', why } : undefined;
 }
@@ -37,45 +41,50 @@ export function checkObjection(check: ComparedCheck): Objection | undefined {
 /** A measure passes only if its confidence interval excludes a regression of this many tolerances. */
 const MARGIN_IN_TOLERANCES = 2;
 
-export function measureObjection(
+export function findMeasureObjection(
   measure: ComparedMeasure,
   tolerance: number,
-): Objection | undefined {
+): GateObjection | undefined {
   const { better, before, after, difference, judged } = measure;
   // The comparison lists a measure without values as missing evidence.
   if (better === 'neither' || difference === null) return undefined;
-  const unseen = new Set(after.filter((one) => typeof one === 'string' && !before.includes(one)));
+  const unseen = new Set(
+    after.filter((value) => typeof value === 'string' && !before.includes(value)),
+  );
   if (unseen.size > 0) {
-    const values = listText([...unseen].map((value) => `'${String(value)}'`));
-    return { kind: 'suspect', why: `the baseline never had the value ${values}. ${DECLARE_TEXT}` };
+    const values = formatList([...unseen].map((value) => `'${String(value)}'`));
+    return {
+      kind: 'suspect',
+      why: `the baseline never had the value ${values}. ${TEXT_VALUE_HINT}`,
+    };
   }
   if (judged === 'steady') return undefined;
   const hasDirection = better !== null && isOrdered(measure);
-  const harmOf = (change: number): number => {
+  const toRegression = (change: number): number => {
     if (!hasDirection) return Math.abs(change);
     return better === 'lower' ? change : -change;
   };
-  const tolerated = toleratedOf(measure, tolerance);
-  const change = `${rangeText(measure)} (${differenceText(measure)})`;
-  if (harmOf(difference.difference) > tolerated) {
+  const tolerated = absoluteTolerance(measure, tolerance);
+  const change = `${formatBeforeAfter(measure)} (${formatDifferenceWithInterval(measure)})`;
+  if (toRegression(difference.difference) > tolerated) {
     if (!hasDirection) {
-      const hint = isOrdered(measure) ? DECLARE_DIRECTION : DECLARE_TEXT;
+      const hint = isOrdered(measure) ? DIRECTION_HINT : TEXT_VALUE_HINT;
       return {
         kind: 'suspect',
         why: `${change}, and chaos cannot tell whether this is better or worse. ${hint}`,
       };
     }
     if (judged === 'moved') return { kind: 'worse', why: change };
-    const why = `${change}: too few runs to rule out chance; ${seedsText(measure)}`;
+    const why = `${change}: too few runs to rule out chance; ${formatSeedsNeeded(measure)}`;
     return { kind: 'suspect', why };
   }
-  const worst = Math.max(harmOf(difference.low), harmOf(difference.high));
+  const worst = Math.max(toRegression(difference.low), toRegression(difference.high));
   if (judged === 'moved' || worst <= MARGIN_IN_TOLERANCES * tolerated) return undefined;
   const runs = `${String(before.length)} before, ${String(after.length)} now`;
-  const margin = percentText(MARGIN_IN_TOLERANCES * tolerance);
-  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${seedsText(measure)}`;
+  const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
+  const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${formatSeedsNeeded(measure)}`;
   return { kind: 'imprecise', why };
 }
 
-const DECLARE_DIRECTION = "Add 'better: lower', 'higher' or 'neither' to the measure.";
-const DECLARE_TEXT = "Add 'better: neither' to the measure if any value is acceptable.";
+const DIRECTION_HINT = "Add 'better: lower', 'higher' or 'neither' to the measure.";
+const TEXT_VALUE_HINT = "Add 'better: neither' to the measure if any value is acceptable.";

@@ -1,51 +1,57 @@
-import { countText } from '../check/words.ts';
-import { visibleTexts } from '../report/visible-texts.ts';
-import { renameLines } from './compare-words.ts';
-import { sharedRunCount, withoutCandidate, type Finding, type Gate, type RunSet } from './gate.ts';
+import { formatCount } from '../check/words.ts';
+import { sanitizeStrings } from '../report/visible-texts.ts';
+import { formatRenameLines } from './compare-words.ts';
+import {
+  sharedRunCount,
+  withoutCandidate,
+  type GateFinding,
+  type GateResult,
+  type RunSet,
+} from './gate.ts';
 
-const HEADLINES: Readonly<Record<Gate['outcome'], string>> = {
+const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
   'nothing-worse': 'PASS   nothing is worse than the baseline',
   worse: 'WORSE  at least one result is worse than the baseline',
   unknown: 'UNKNOWN  there is not enough evidence to rule out a regression',
 };
 
 /** Names the runs that were compared, so that a result for old nights is recognized as such. */
-export function comparedText(baseline: RunSet, candidate: RunSet): string {
+export function formatComparedSets(baseline: RunSet, candidate: RunSet): string {
   const describe = ({ runs }: RunSet): string => {
     const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
-    return `${countText(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${newest} UTC`}`;
+    return `${formatCount(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${newest} UTC`}`;
   };
   const used = withoutCandidate(baseline, candidate);
   const leftOut = baseline.runs.length - used.runs.length;
   const shared = sharedRunCount(used, candidate);
   const notes = [
-    ...(leftOut > 0 ? [`${countText(leftOut, 'run')} from the tested commands left out`] : []),
-    ...(shared > 0 ? [`includes ${countText(shared, 'tested run')} with no other baseline`] : []),
+    ...(leftOut > 0 ? [`${formatCount(leftOut, 'run')} from the tested commands left out`] : []),
+    ...(shared > 0 ? [`includes ${formatCount(shared, 'tested run')} with no other baseline`] : []),
   ];
   const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
   return `tested    ${describe(candidate)}\nbaseline  ${describe(used)}${note}\n`;
 }
 
 /** For a terminal: the outcome, its reasons, and the failures and renames that the gate accepted. */
-export function gateText(written: Gate): string {
-  const gate = visibleTexts(written);
+export function renderGateText(rawGate: GateResult): string {
+  const gate = sanitizeStrings(rawGate);
   const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
-  const lines = (mark: string, finds: readonly Finding[]): string[] =>
-    finds.flatMap((finding) => [`${mark} ${subjectText(finding)}`, `    ${finding.why}`]);
-  const accepted = (title: string, finds: readonly Finding[]): string[] =>
-    finds.length === 0 ? [] : [title, ...lines('~', finds)];
+  const lines = (mark: string, findings: readonly GateFinding[]): string[] =>
+    findings.flatMap((finding) => [`${mark} ${formatSubject(finding)}`, `    ${finding.why}`]);
+  const accepted = (title: string, findings: readonly GateFinding[]): string[] =>
+    findings.length === 0 ? [] : [title, ...lines('~', findings)];
   const blocks = [
-    [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? acceptedText(gate) : ''}`],
+    [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? formatAcceptedFailures(gate) : ''}`],
     lines('✗', worse),
     outcome === 'worse' && unknown.length > 0
       ? [
-          `${countText(unknown.length, 'more result')} ${unknown.length === 1 ? 'is' : 'are'} unknown:`,
+          `${formatCount(unknown.length, 'more result')} ${unknown.length === 1 ? 'is' : 'are'} unknown:`,
           ...lines('?', unknown),
         ]
       : lines('?', unknown),
     accepted('still failing, as in the baseline:', stillFailing),
     accepted('expected failures, which never fail the gate:', expectedFailures),
-    renameLines(renamed),
+    formatRenameLines(renamed),
   ];
   return `${blocks
     .filter((block) => block.length > 0)
@@ -54,19 +60,19 @@ export function gateText(written: Gate): string {
 }
 
 /** ' (1 check still fails, as in the baseline; 2 expected failures)' */
-function acceptedText({ stillFailing, expectedFailures }: Gate): string {
-  const failing = countText(stillFailing.length, 'check still fails', 'checks still fail');
+function formatAcceptedFailures({ stillFailing, expectedFailures }: GateResult): string {
+  const failing = formatCount(stillFailing.length, 'check still fails', 'checks still fail');
   const parts = [
     ...(stillFailing.length > 0 ? [`${failing}, as in the baseline`] : []),
     ...(expectedFailures.length > 0
-      ? [countText(expectedFailures.length, 'expected failure')]
+      ? [formatCount(expectedFailures.length, 'expected failure')]
       : []),
   ];
   return parts.length === 0 ? '' : ` (${parts.join('; ')})`;
 }
 
 /** Findings about a whole scenario must not look like findings about a check named "scenario" or "runs". */
-function subjectText({ scenario, what }: Finding): string {
+function formatSubject({ scenario, what }: GateFinding): string {
   if (scenario === '') return what;
   if (what === 'scenario') return `scenario ${scenario}`;
   return what === 'runs' || what === 'baseline' ? `${what} of ${scenario}` : `${scenario}: ${what}`;

@@ -1,32 +1,32 @@
-import { countText } from '../check/words.ts';
+import { formatCount } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
 import { compareRuns, runsByScenario, type CompareOptions } from './compare.ts';
-import { checkChangeText, scenarioText } from './compare-words.ts';
-import type { CheckCount, Comparison, RenamedCheck } from './comparison.ts';
-import { checkObjection, measureObjection, type Objection } from './gate-rules.ts';
-import { lastingRegressions } from './lasting-regressions.ts';
+import { formatCheckChange, formatScenarioName } from './compare-words.ts';
+import type { CheckCount, RunComparison, RenamedCheck } from './comparison.ts';
+import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
+import { findLastingRegressions } from './lasting-regressions.ts';
 import { variantKey } from './latest-results.ts';
-import { inconclusiveRuns } from './missing-evidence.ts';
-import { newestNight, runsByNight } from './nights.ts';
+import { findInconclusiveRuns } from './missing-evidence.ts';
+import { newestBatchRuns, runsByBatch } from './nights.ts';
 import type { NotRun } from './page-data.ts';
-import { checkRenamer, renamedChecks } from './renamed-checks.ts';
+import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 
 /** One regression is enough for 'worse', even if other results are unknown. */
-export interface Gate {
+export interface GateResult {
   readonly outcome: 'nothing-worse' | 'worse' | 'unknown';
-  readonly worse: readonly Finding[];
+  readonly worse: readonly GateFinding[];
   /** the results for which there is no evidence that they are as good as the baseline */
-  readonly unknown: readonly Finding[];
+  readonly unknown: readonly GateFinding[];
   /** Checks that fail, but not more often than in the baseline. They do not affect the outcome. */
-  readonly stillFailing: readonly Finding[];
+  readonly stillFailing: readonly GateFinding[];
   /** Checks that fail and are marked with `known`. They do not affect the outcome. */
-  readonly expectedFailures: readonly Finding[];
+  readonly expectedFailures: readonly GateFinding[];
   /** Checks that were matched through `formerly`. */
   readonly renamed: readonly RenamedCheck[];
 }
 
-export interface Finding {
+export interface GateFinding {
   /** with its variant */
   readonly scenario: string;
   /** the name of a check or a measure, or 'scenario', 'runs', 'baseline' or 'history' */
@@ -43,51 +43,51 @@ export interface RunSet {
   readonly unreadable: readonly string[];
 }
 
-type Objected = Finding & Pick<Objection, 'kind'>;
+type ClassifiedFinding = GateFinding & Pick<GateObjection, 'kind'>;
 
 /** Passes only if there is evidence that every scenario, check and measure of the baseline is no worse in the candidate. */
-export function gateOf(
+export function evaluateGate(
   givenBaseline: RunSet,
   givenCandidate: RunSet,
   options: CompareOptions,
-): Gate {
+): GateResult {
   const earlier = withoutCandidate(givenBaseline, givenCandidate);
   // Renames are resolved over all runs, because the rules below also compare single batches.
   const allRuns = [...earlier.runs, ...givenCandidate.runs];
-  const renamed = checkRenamer(allRuns);
+  const renamed = createCheckRenamer(allRuns);
   const baseline = { ...earlier, runs: earlier.runs.map(renamed) };
   const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(renamed) };
   const comparison = compareRuns(baseline.runs, candidate.runs, options);
   const all = [
-    ...objections(comparison),
-    ...recentObjections(baseline.runs, candidate.runs, options),
-    ...lastingObjections(baseline.runs, candidate.runs, options),
+    ...findObjections(comparison),
+    ...findRecentObjections(baseline.runs, candidate.runs, options),
+    ...findLastingObjections(baseline.runs, candidate.runs, options),
   ];
   // Each check or measure is listed once, with its most severe finding.
-  const objected = [...groupBy(all, placeOf).values()].flatMap(
-    (own) => own.find(({ kind }) => kind === 'worse') ?? own.slice(0, 1),
+  const objected = [...groupBy(all, findingKey).values()].flatMap(
+    (group) => group.find(({ kind }) => kind === 'worse') ?? group.slice(0, 1),
   );
-  const findings = (isWorse: boolean): Finding[] =>
+  const findings = (isWorse: boolean): GateFinding[] =>
     objected
       .filter(({ kind }) => (kind === 'worse') === isWorse)
       .map(({ scenario, what, why }) => ({ scenario, what, why }));
   const worse = findings(true);
   const unknown = [
-    ...absentRuns(baseline, candidate),
-    ...unmatchedScenarios(comparison, baseline, candidate),
-    ...comparedWithThemselves(earlier, givenCandidate),
-    ...incompleteScenarios(comparison),
+    ...findAbsentRuns(baseline, candidate),
+    ...findUnmatchedScenarios(comparison, baseline, candidate),
+    ...findSelfComparisons(earlier, givenCandidate),
+    ...findIncompleteScenarios(comparison),
     ...findings(false),
   ];
-  const reported = new Set(objected.map(placeOf));
-  const accepted = (isWanted: (after: CheckCount) => boolean): readonly Finding[] =>
-    checksWhere(comparison, isWanted).filter((finding) => !reported.has(placeOf(finding)));
+  const reported = new Set(objected.map(findingKey));
+  const accepted = (predicate: (after: CheckCount) => boolean): readonly GateFinding[] =>
+    checksWhere(comparison, predicate).filter((finding) => !reported.has(findingKey(finding)));
   const details = {
     worse,
     unknown,
     stillFailing: accepted(({ failed }) => failed > 0),
     expectedFailures: accepted(({ failed, known }) => failed === 0 && known > 0),
-    renamed: renamedChecks(allRuns),
+    renamed: findRenamedChecks(allRuns),
   };
   if (worse.length > 0) return { outcome: 'worse', ...details };
   return { outcome: unknown.length > 0 ? 'unknown' : 'nothing-worse', ...details };
@@ -95,68 +95,74 @@ export function gateOf(
 
 /** Selects checks by their results in the tested runs. */
 function checksWhere(
-  { scenarios }: Comparison,
-  isWanted: (after: CheckCount) => boolean,
-): readonly Finding[] {
-  return scenarios.flatMap((one) =>
-    one.checks
-      .filter(({ after }) => isWanted(after))
+  { scenarios }: RunComparison,
+  predicate: (after: CheckCount) => boolean,
+): readonly GateFinding[] {
+  return scenarios.flatMap((compared) =>
+    compared.checks
+      .filter(({ after }) => predicate(after))
       .map((check) => ({
-        scenario: scenarioText(one),
+        scenario: formatScenarioName(compared),
         what: check.name,
-        why: checkChangeText(check),
+        why: formatCheckChange(check),
       })),
   );
 }
 
 /** A run is no evidence for itself. Only a scenario whose runs all pass may be its own baseline. */
 export function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
-  const isTested = isRunOf(candidate);
-  const runs = [...groupBy(baseline.runs, variantKey).values()].flatMap((own) => {
-    const shared = own.filter(isTested);
+  const isTested = createMembershipTest(candidate);
+  const runs = [...groupBy(baseline.runs, variantKey).values()].flatMap((group) => {
+    const shared = group.filter(isTested);
     const commands = new Set(shared.map(({ invokedAt }) => invokedAt));
-    const others = own.filter(({ invokedAt }) => !commands.has(invokedAt));
-    return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass') ? own : others;
+    const others = group.filter(({ invokedAt }) => !commands.has(invokedAt));
+    return others.length === 0 && shared.every(({ outcome }) => outcome === 'pass')
+      ? group
+      : others;
   });
   return { ...baseline, runs };
 }
 
-function isRunOf({ runs }: RunSet): (run: RunEntry) => boolean {
-  const identities = new Set(runs.map(identityOf));
-  return (run) => identities.has(identityOf(run));
+function createMembershipTest({ runs }: RunSet): (run: RunEntry) => boolean {
+  const identities = new Set(runs.map(runIdentity));
+  return (run) => identities.has(runIdentity(run));
 }
 
-function identityOf(run: RunEntry): string {
+function runIdentity(run: RunEntry): string {
   return JSON.stringify([run.id, run.startedAt, run.digest]);
 }
 
 /** Several batches that are their own baseline would hide a regression from one of them to the next. */
-function comparedWithThemselves(baseline: RunSet, candidate: RunSet): readonly Finding[] {
-  const isInBaseline = isRunOf(baseline);
+function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
+  const isInBaseline = createMembershipTest(baseline);
   const why =
     'the baseline contains only the tested runs. To compare the last batch with earlier ones, use DIR@last --baseline DIR@earlier';
   return [...groupBy(candidate.runs, variantKey).values()]
-    .filter((runs) => runsByNight(runs).length > 1)
-    .filter((runs) => newestNight(runs).some(isInBaseline))
-    .map((runs) => ({ scenario: scenarioText(runs[0]!), what: 'baseline', why }));
+    .filter((runs) => runsByBatch(runs).length > 1)
+    .filter((runs) => newestBatchRuns(runs).some(isInBaseline))
+    .map((runs) => ({ scenario: formatScenarioName(runs[0]!), what: 'baseline', why }));
 }
 
 /** The number of baseline runs that are also tested runs. */
 export function sharedRunCount(baseline: RunSet, candidate: RunSet): number {
-  return baseline.runs.filter(isRunOf(candidate)).length;
+  return baseline.runs.filter(createMembershipTest(candidate)).length;
 }
 
-function placeOf({ scenario, what }: Finding): string {
+function findingKey({ scenario, what }: GateFinding): string {
   return JSON.stringify([scenario, what]);
 }
 
-function objections({ scenarios, tolerance }: Comparison): readonly Objected[] {
-  return scenarios.flatMap((one) =>
+function findObjections({ scenarios, tolerance }: RunComparison): readonly ClassifiedFinding[] {
+  return scenarios.flatMap((compared) =>
     [
-      ...one.checks.map((check) => [check.name, checkObjection(check)] as const),
-      ...one.measures.map((it) => [it.name, measureObjection(it, tolerance)] as const),
+      ...compared.checks.map((check) => [check.name, findCheckObjection(check)] as const),
+      ...compared.measures.map(
+        (measure) => [measure.name, findMeasureObjection(measure, tolerance)] as const,
+      ),
     ].flatMap(([what, objection]) =>
-      objection === undefined ? [] : [{ scenario: scenarioText(one), what, ...objection }],
+      objection === undefined
+        ? []
+        : [{ scenario: formatScenarioName(compared), what, ...objection }],
     ),
   );
 }
@@ -165,61 +171,64 @@ function objections({ scenarios, tolerance }: Comparison): readonly Objected[] {
  * Compares the newest night of each side as well. Otherwise old failures in the baseline would excuse a failure that was
  * fixed and has come back, and old successes in the candidate would dilute a new regression.
  */
-function recentObjections(
+function findRecentObjections(
   baseline: readonly RunEntry[],
   candidate: readonly RunEntry[],
   options: CompareOptions,
-): readonly Objected[] {
+): readonly ClassifiedFinding[] {
   const [before = [], after = []] = [baseline, candidate].map((runs) =>
-    [...runsByScenario(runs.filter(isConclusive)).values()].flatMap(newestNight),
+    [...runsByScenario(runs.filter(isConclusive)).values()].flatMap(newestBatchRuns),
   );
   const all = [...baseline, ...candidate].filter(isConclusive);
   if (before.length + after.length === all.length) return [];
-  return objections(compareRuns(before, after, options))
+  return findObjections(compareRuns(before, after, options))
     .filter(({ kind }) => kind !== 'imprecise')
-    .map((one) => ({ ...one, why: `compared with the newest batch of the baseline: ${one.why}` }));
+    .map((finding) => ({
+      ...finding,
+      why: `compared with the newest batch of the baseline: ${finding.why}`,
+    }));
 }
 
-function lastingObjections(
+function findLastingObjections(
   baseline: readonly RunEntry[],
   candidate: readonly RunEntry[],
   { tolerance }: CompareOptions,
-): readonly Objected[] {
+): readonly ClassifiedFinding[] {
   const before = runsByScenario(baseline.filter(isConclusive));
   return [...runsByScenario(candidate.filter(isConclusive))].flatMap(([key, runs]) =>
-    lastingRegressions(before.get(key) ?? [], runs, tolerance).map((regression) => ({
-      ...{ scenario: scenarioText(runs[0]!), kind: 'worse' as const },
+    findLastingRegressions(before.get(key) ?? [], runs, tolerance).map((regression) => ({
+      ...{ scenario: formatScenarioName(runs[0]!), kind: 'worse' as const },
       ...regression,
     })),
   );
 }
 
 /** The runs that were requested but left no result to compare. */
-export function absentRuns(baseline: RunSet, candidate: RunSet): readonly Finding[] {
+export function findAbsentRuns(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
   const unreadable = new Set([...candidate.unreadable, ...baseline.unreadable]);
   return [
     ...[...unreadable].map((why) => ({ scenario: '', what: 'history', why })),
-    ...[...groupBy(candidate.notRun, scenarioText)].map(([scenario, own]) => {
-      const count = own.length > 1 ? countText(own.length, 'run') : 'the scenario';
+    ...[...groupBy(candidate.notRun, formatScenarioName)].map(([scenario, group]) => {
+      const count = group.length > 1 ? formatCount(group.length, 'run') : 'the scenario';
       return {
         scenario,
         what: 'scenario',
-        why: `${count} could not ${own.length > 1 ? 'start' : 'run'}: ${own[0]?.reason ?? ''}`,
+        why: `${count} could not ${group.length > 1 ? 'start' : 'run'}: ${group[0]?.reason ?? ''}`,
       };
     }),
   ];
 }
 
-function unmatchedScenarios(
-  { scenarios, onlyBefore, onlyAfter }: Comparison,
+function findUnmatchedScenarios(
+  { scenarios, onlyBefore, onlyAfter }: RunComparison,
   baseline: RunSet,
   candidate: RunSet,
-): readonly Finding[] {
+): readonly GateFinding[] {
   const explained = new Set(candidate.notRun.map(variantKey));
-  const findings: Finding[] = onlyBefore
+  const findings: GateFinding[] = onlyBefore
     .filter((name) => !explained.has(variantKey(name)))
     .map((name) => ({
-      scenario: scenarioText(name),
+      scenario: formatScenarioName(name),
       what: 'scenario',
       why: 'the scenario is in the baseline, but did not run',
     }));
@@ -232,10 +241,10 @@ function unmatchedScenarios(
   }
   const runs = runsByScenario(candidate.runs);
   for (const name of onlyAfter) {
-    const own = runs.get(variantKey(name)) ?? [];
+    const group = runs.get(variantKey(name)) ?? [];
     findings.push(
-      ...newScenarioProblems(own, baseline.notRun).map((problem) => ({
-        scenario: scenarioText(name),
+      ...newScenarioProblems(group, baseline.notRun).map((problem) => ({
+        scenario: formatScenarioName(name),
         ...problem,
       })),
     );
@@ -247,32 +256,32 @@ function unmatchedScenarios(
 function newScenarioProblems(
   runs: readonly RunEntry[],
   notRunBefore: readonly NotRun[],
-): readonly Omit<Finding, 'scenario'>[] {
-  const problems = [...inconclusiveRuns(runs)];
+): readonly Omit<GateFinding, 'scenario'>[] {
+  const problems = [...findInconclusiveRuns(runs)];
   const failed = runs.filter((run) => isConclusive(run) && run.outcome !== 'pass').length;
   if (failed > 0) {
-    const why = `failed in ${String(failed)} of ${countText(runs.length, 'run')}, and the baseline has no runs of this scenario`;
+    const why = `failed in ${String(failed)} of ${formatCount(runs.length, 'run')}, and the baseline has no runs of this scenario`;
     problems.push({ what: 'scenario', why });
   }
-  const refused = notRunBefore.find(({ scenario, file }) =>
+  const notRunEntry = notRunBefore.find(({ scenario, file }) =>
     runs.some((run) => run.scenario === scenario || (file !== undefined && run.file === file)),
   );
-  if (refused !== undefined) {
-    const isSameVariant = runs.some(({ variant }) => variant.join() === refused.variant.join());
-    const which = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
+  if (notRunEntry !== undefined) {
+    const isSameVariant = runs.some(({ variant }) => variant.join() === notRunEntry.variant.join());
+    const subject = isSameVariant ? 'this scenario' : 'with other parameters, this scenario';
     problems.push({
       what: 'baseline',
-      why: `${which} could not run in the baseline: ${refused.reason}`,
+      why: `${subject} could not run in the baseline: ${notRunEntry.reason}`,
     });
   }
   return problems;
 }
 
-function incompleteScenarios({ scenarios }: Comparison): readonly Finding[] {
+function findIncompleteScenarios({ scenarios }: RunComparison): readonly GateFinding[] {
   const why = 'the same scenario, seed and build gave a different run: this is a bug in chaos';
-  return scenarios.flatMap((one) =>
-    [...one.missing, ...(one.unrepeatable.length > 0 ? [{ what: 'runs', why }] : [])].map(
-      (missing) => ({ scenario: scenarioText(one), ...missing }),
+  return scenarios.flatMap((compared) =>
+    [...compared.missing, ...(compared.unrepeatable.length > 0 ? [{ what: 'runs', why }] : [])].map(
+      (missing) => ({ scenario: formatScenarioName(compared), ...missing }),
     ),
   );
 }

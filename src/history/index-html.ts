@@ -1,45 +1,45 @@
-import { countText } from '../check/words.ts';
-import { visibleText } from '../errors.ts';
-import { OUTCOME_WORDS } from '../report/figures.ts';
-import { htmlPage, type PageAssets } from '../report/html/html-page.ts';
-import { quotedMarkup } from '../report/markup.ts';
-import { dashboardData } from './dashboard-data.ts';
-import { headlineOf } from './headline.ts';
-import { latestResults, type LatestResults, type LiveHistory } from './latest-results.ts';
-import { linkTo } from './packed.ts';
+import { formatCount } from '../check/words.ts';
+import { replaceControlCharacters } from '../errors.ts';
+import { OUTCOME_LABELS } from '../report/figures.ts';
+import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
+import { escapeMarkupAndQuotes } from '../report/markup.ts';
+import { buildDashboardData } from './dashboard-data.ts';
+import { buildDashboardHeadline } from './headline.ts';
+import { selectLatestResults, type LatestResults, type LiveHistory } from './latest-results.ts';
+import { encodePathAsUrl } from './packed.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** index.html: every run of a directory. */
-export function indexHtml(data: LiveHistory, assets: PageAssets): string {
-  const title = `chaos: ${countText(data.runs.length, 'run')}`;
-  const latest = latestResults(data);
-  const plain = plainList(data, latest, title);
-  return htmlPage({ title, data: dashboardData(data, latest), plain }, assets);
+export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): string {
+  const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
+  const latest = selectLatestResults(data);
+  const plain = renderNoscriptList(data, latest, title);
+  return renderHtmlPage({ title, data: buildDashboardData(data, latest), plain }, assets);
 }
 
 /** Without scripts (some CI systems let none run in what they keep) there are the newest runs, failures first. */
-const MOST_PLAIN = 200;
+const MAX_NOSCRIPT_RUNS = 200;
 const WORST_FIRST = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'];
 
-function plainList({ runs }: LiveHistory, latest: LatestResults, title: string): string {
-  const headline = headlineOf(
+function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title: string): string {
+  const headline = buildDashboardHeadline(
     [
       ...latest.runs.map(({ scenario, outcome }) => ({ scenario, state: outcome })),
       ...latest.notRun.map(({ scenario }) => ({ scenario, state: 'not-run' as const })),
     ],
     latest.running.map(({ scenario }) => scenario),
   );
-  const newest = runs.slice(-MOST_PLAIN).reverse();
+  const newest = runs.slice(-MAX_NOSCRIPT_RUNS).reverse();
   const items = WORST_FIRST.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));
-  return `<h1>${quotedMarkup(title)}</h1>
-<p>${quotedMarkup(headline.text)}</p>
+  return `<h1>${escapeMarkupAndQuotes(title)}</h1>
+<p>${escapeMarkupAndQuotes(headline.text)}</p>
 <p>Most recent runs, with failures first:</p>
 <ul>
-${items.map((run) => `<li>${plainItem(run)}</li>`).join('\n')}
+${items.map((run) => `<li>${renderNoscriptItem(run)}</li>`).join('\n')}
 </ul>`;
 }
 
-function plainItem({
+function renderNoscriptItem({
   directory,
   report,
   scenario,
@@ -48,10 +48,12 @@ function plainItem({
   outcome,
   reason,
 }: RunEntry): string {
-  const shown = (text: string): string => quotedMarkup(visibleText(text));
-  const name = shown([scenario, ...variant, `seed ${String(seed)}`].join(' '));
+  const escape = (text: string): string => escapeMarkupAndQuotes(replaceControlCharacters(text));
+  const name = escape([scenario, ...variant, `seed ${String(seed)}`].join(' '));
   const link =
-    report === null ? name : `<a href="${quotedMarkup(linkTo(directory, report))}">${name}</a>`;
-  const word = outcome === 'unfinished' ? 'Unfinished' : OUTCOME_WORDS[outcome];
-  return `${word}: ${link}: ${shown(reason)}`;
+    report === null
+      ? name
+      : `<a href="${escapeMarkupAndQuotes(encodePathAsUrl(directory, report))}">${name}</a>`;
+  const label = outcome === 'unfinished' ? 'Unfinished' : OUTCOME_LABELS[outcome];
+  return `${label}: ${link}: ${escape(reason)}`;
 }

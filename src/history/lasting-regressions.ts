@@ -1,16 +1,16 @@
 import { mean } from 'simple-statistics';
-import { rangeText } from './compare-words.ts';
-import { outcomesOf } from './compared-checks.ts';
+import { formatBeforeAfter } from './compare-words.ts';
+import { getDecidedOutcomes } from './compared-checks.ts';
 import {
   comparableValue,
   isOrdered,
   measuresByName,
-  samplesOf,
-  toleratedOf,
+  toNumericSamples,
+  absoluteTolerance,
 } from './compared-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
 import { withoutRedefined } from './missing-evidence.ts';
-import { newestNight, runsByNight } from './nights.ts';
+import { newestBatchRuns, runsByBatch } from './nights.ts';
 import type { RunEntry } from './run-entry.ts';
 import { isDeterministicChange } from './significance.ts';
 
@@ -22,44 +22,49 @@ type Runs = readonly RunEntry[];
  * significance test for each night would raise false alarms.
  * @param baseline conclusive runs, like `candidate`
  */
-export function lastingRegressions(
+export function findLastingRegressions(
   baseline: Runs,
   candidate: Runs,
   tolerance: number,
 ): readonly MissingEvidence[] {
-  const now = newestNight(candidate);
-  return runsByNight(withoutRedefined(baseline, now))
+  const newest = newestBatchRuns(candidate);
+  return runsByBatch(withoutRedefined(baseline, newest))
     .toReversed()
-    .flatMap((night) => {
-      const since = `compared with the batch of ${night[0]?.invokedAt.slice(0, 16) ?? ''}`;
-      return [...brokenChecks(night, now), ...worseMeasures(night, now, tolerance)].map(
-        ({ what, why }) => ({ what, why: `${since}: ${why}` }),
-      );
+    .flatMap((batch) => {
+      const since = `compared with the batch of ${batch[0]?.invokedAt.slice(0, 16) ?? ''}`;
+      return [
+        ...findBrokenChecks(batch, newest),
+        ...findWorseMeasures(batch, newest, tolerance),
+      ].map(({ what, why }) => ({ what, why: `${since}: ${why}` }));
     });
 }
 
-function brokenChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
-  const [old, young] = [before.map(outcomesOf), after.map(outcomesOf)];
-  return [...(young[0]?.keys() ?? [])]
-    .filter((name) => young.every((outcomes) => outcomes.get(name) === 'fail'))
-    .filter((name) => old.every((outcomes) => outcomes.get(name) === 'pass'))
+function findBrokenChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
+  const [earlier, later] = [before.map(getDecidedOutcomes), after.map(getDecidedOutcomes)];
+  return [...(later[0]?.keys() ?? [])]
+    .filter((name) => later.every((outcomes) => outcomes.get(name) === 'fail'))
+    .filter((name) => earlier.every((outcomes) => outcomes.get(name) === 'pass'))
     .map((what) => ({ what, why: 'passed in every run then, and fails in every run now' }));
 }
 
-function worseMeasures(before: Runs, after: Runs, tolerance: number): readonly MissingEvidence[] {
-  const old = measuresByName(before);
+function findWorseMeasures(
+  before: Runs,
+  after: Runs,
+  tolerance: number,
+): readonly MissingEvidence[] {
+  const earlier = measuresByName(before);
   return [...measuresByName(after)].flatMap(([what, measures]) => {
     const { better, unit = '' } = measures.at(-1) ?? {};
-    const [from = [], to = []] = [old.get(what) ?? [], measures].map((side) =>
+    const [from = [], to = []] = [earlier.get(what) ?? [], measures].map((side) =>
       side.flatMap((measure) => comparableValue(measure) ?? []),
     );
     const sides = { before: from, after: to };
     if ((better !== 'lower' && better !== 'higher') || !isOrdered(sides)) return [];
-    const [was, is] = samplesOf(sides);
-    if (!isDeterministicChange(was, is)) return [];
-    const harm = (mean(is) - mean(was)) * (better === 'lower' ? 1 : -1);
-    return harm > toleratedOf(sides, tolerance)
-      ? [{ what, why: rangeText({ ...sides, unit }) }]
+    const [earlierSamples, laterSamples] = toNumericSamples(sides);
+    if (!isDeterministicChange(earlierSamples, laterSamples)) return [];
+    const regression = (mean(laterSamples) - mean(earlierSamples)) * (better === 'lower' ? 1 : -1);
+    return regression > absoluteTolerance(sides, tolerance)
+      ? [{ what, why: formatBeforeAfter({ ...sides, unit }) }]
       : [];
   });
 }

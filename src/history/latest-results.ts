@@ -1,5 +1,5 @@
 import { groupBy } from '../group-by.ts';
-import { nightsOf } from './nights.ts';
+import { groupIntoBatches } from './nights.ts';
 import type { HistoryData, NotRun } from './page-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
@@ -16,7 +16,7 @@ export interface LatestResults {
   readonly running: readonly RunEntry[];
 }
 
-type Attempt = RunEntry | NotRun;
+type RunAttempt = RunEntry | NotRun;
 
 /**
  * Selects the latest result of each scenario and parameter combination:
@@ -25,22 +25,22 @@ type Attempt = RunEntry | NotRun;
  * - every older run that did not pass, until the same seed runs again;
  * - "could not run", until a later attempt. This replaces older passes, but never a failure.
  */
-export function latestResults(history: LiveHistory): LatestResults {
-  const running = runningOf(history);
+export function selectLatestResults(history: LiveHistory): LatestResults {
+  const running = findRunningEntries(history);
   const runs = withoutReplays(history.runs.filter((run) => !running.includes(run)));
   const { notRun = [] } = history;
   const unstarted = notRun.filter(({ seed }) => seed !== null);
   const attempts = [...runs, ...unstarted];
 
-  const isInNewestBatch = newestBatchTest(runs, unstarted);
+  const isInNewestBatch = createNewestBatchTest(runs, unstarted);
   const lastRuns = lastBy(runs, seedKey);
   // A rejected scenario has no seed or parameters, so the rejection applies to all of them.
   const rejected = [
     ...lastBy(
       notRun.filter(({ seed }) => seed === null),
-      (one) => fileOf(one) ?? one.scenario,
+      (entry) => normalizedFile(entry) ?? entry.scenario,
     ).values(),
-  ].filter((rejection) => !attempts.some((attempt) => clears(attempt, rejection)));
+  ].filter((rejection) => !attempts.some((attempt) => supersedesRejection(attempt, rejection)));
 
   const isCurrent = (run: RunEntry): boolean => {
     if (lastRuns.get(seedKey(run)) !== run) return false;
@@ -49,21 +49,21 @@ export function latestResults(history: LiveHistory): LatestResults {
       isSameScenario(run, rejection) && run.startedAt < rejection.invokedAt;
     return isInNewestBatch(run) && !rejected.some(isRejectedSince);
   };
-  const open = new Set([
+  const unresolved = new Set([
     ...rejected,
-    ...[...lastBy(unstarted, seedKey).values()].filter((one) => {
-      const run = lastRuns.get(seedKey(one));
-      return isInNewestBatch(one) && (run === undefined || run.startedAt < one.invokedAt);
+    ...[...lastBy(unstarted, seedKey).values()].filter((entry) => {
+      const run = lastRuns.get(seedKey(entry));
+      return isInNewestBatch(entry) && (run === undefined || run.startedAt < entry.invokedAt);
     }),
   ]);
   return {
     runs: runs.filter(isCurrent),
-    notRun: notRun.filter((one) => open.has(one)),
+    notRun: notRun.filter((entry) => unresolved.has(entry)),
     running,
   };
 }
 
-export function runningOf({ runs, running = [] }: LiveHistory): readonly RunEntry[] {
+export function findRunningEntries({ runs, running = [] }: LiveHistory): readonly RunEntry[] {
   return runs.filter(
     ({ directory, outcome, isGone }) =>
       outcome === 'unfinished' && isGone !== true && running.includes(directory),
@@ -71,12 +71,15 @@ export function runningOf({ runs, running = [] }: LiveHistory): readonly RunEntr
 }
 
 /** Identifies a scenario with its parameters. The order of `--set` options does not matter. */
-export function variantKey({ scenario, variant }: Pick<Attempt, 'scenario' | 'variant'>): string {
+export function variantKey({
+  scenario,
+  variant,
+}: Pick<RunAttempt, 'scenario' | 'variant'>): string {
   return JSON.stringify([scenario, variant.toSorted()]);
 }
 
 /** Identifies a scenario with its parameters and seed. */
-export function seedKey(attempt: Attempt): string {
+export function seedKey(attempt: RunAttempt): string {
   return `${variantKey(attempt)} ${String(attempt.seed)}`;
 }
 
@@ -86,43 +89,43 @@ export function withoutReplays(runs: readonly RunEntry[]): readonly RunEntry[] {
   return runs.filter((run) => run.isReplay !== true || !originals.has(variantKey(run)));
 }
 
-function newestBatchTest(
+function createNewestBatchTest(
   runs: readonly RunEntry[],
   unstarted: readonly NotRun[],
-): (attempt: Attempt) => boolean {
+): (attempt: RunAttempt) => boolean {
   const batches = new Map(
-    nightsOf(runs, unstarted).flatMap(({ commands }, i) => commands.map((at) => [at, i])),
+    groupIntoBatches(runs, unstarted).flatMap(({ commands }, i) => commands.map((at) => [at, i])),
   );
-  const batchOf = ({ invokedAt }: Attempt): number => batches.get(invokedAt) ?? -1;
+  const getBatchIndex = ({ invokedAt }: RunAttempt): number => batches.get(invokedAt) ?? -1;
   const newest = new Map(
     [...groupBy([...runs, ...unstarted], variantKey)].map(([key, attempts]) => [
       key,
-      attempts.reduce((most, attempt) => Math.max(most, batchOf(attempt)), -1),
+      attempts.reduce((max, attempt) => Math.max(max, getBatchIndex(attempt)), -1),
     ]),
   );
-  return (attempt) => batchOf(attempt) === newest.get(variantKey(attempt));
+  return (attempt) => getBatchIndex(attempt) === newest.get(variantKey(attempt));
 }
 
-function lastBy<T extends Attempt>(
+function lastBy<T extends RunAttempt>(
   attempts: readonly T[],
-  keyOf: (attempt: T) => string,
+  getKey: (attempt: T) => string,
 ): ReadonlyMap<string, T> {
   const last = new Map<string, T>();
   for (const attempt of attempts) {
-    const key = keyOf(attempt);
+    const key = getKey(attempt);
     const before = last.get(key);
-    if (before === undefined || timeOf(before) <= timeOf(attempt)) last.set(key, attempt);
+    if (before === undefined || attemptTime(before) <= attemptTime(attempt)) last.set(key, attempt);
   }
   return last;
 }
 
-function timeOf(attempt: Attempt): string {
+function attemptTime(attempt: RunAttempt): string {
   return 'startedAt' in attempt ? attempt.startedAt : attempt.invokedAt;
 }
 
 /** Whether the attempt shows that the rejected scenario has been accepted since. */
-function clears(attempt: Attempt, rejection: NotRun): boolean {
-  if (timeOf(attempt) < rejection.invokedAt) return false;
+function supersedesRejection(attempt: RunAttempt, rejection: NotRun): boolean {
+  if (attemptTime(attempt) < rejection.invokedAt) return false;
   // Within one command, another file may have the same scenario name.
   return attempt.invokedAt === rejection.invokedAt
     ? isSameFile(attempt, rejection)
@@ -130,14 +133,14 @@ function clears(attempt: Attempt, rejection: NotRun): boolean {
 }
 
 /** A file that could not be parsed is recorded under its base name, which may differ from the scenario name. */
-function isSameScenario(a: Attempt, b: Attempt): boolean {
+function isSameScenario(a: RunAttempt, b: RunAttempt): boolean {
   return a.scenario === b.scenario || isSameFile(a, b);
 }
 
-function isSameFile(a: Attempt, b: Attempt): boolean {
-  return a.file !== undefined && fileOf(a) === fileOf(b);
+function isSameFile(a: RunAttempt, b: RunAttempt): boolean {
+  return a.file !== undefined && normalizedFile(a) === normalizedFile(b);
 }
 
-function fileOf({ file }: Attempt): string | undefined {
+function normalizedFile({ file }: RunAttempt): string | undefined {
   return file?.replace(/^(?:\.\/)+/u, '');
 }

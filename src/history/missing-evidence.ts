@@ -1,10 +1,10 @@
 import { mean } from 'simple-statistics';
-import { countText, listText, percentText } from '../check/words.ts';
-import { outcomesOf } from './compared-checks.ts';
+import { formatCount, formatList, formatPercent } from '../check/words.ts';
+import { getDecidedOutcomes } from './compared-checks.ts';
 import { comparableValue, measuresByName } from './compared-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
-import { newestNight } from './nights.ts';
-import { ambiguousRenames } from './renamed-checks.ts';
+import { newestBatchRuns } from './nights.ts';
+import { findAmbiguousRenames } from './renamed-checks.ts';
 import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
 type Runs = readonly RunEntry[];
@@ -13,33 +13,33 @@ type Runs = readonly RunEntry[];
  * Lists the runs, checks and measures of one scenario that cannot be compared. Statistics see only the results that exist,
  * and the missing results are often the worst ones.
  */
-export function missingEvidence(
+export function findMissingEvidence(
   before: Runs,
   after: Runs,
   tolerance: number,
 ): readonly MissingEvidence[] {
-  const [old, young] = [before.filter(isConclusive), after.filter(isConclusive)];
-  const missing = [...inconclusiveRuns(after), ...fewerSeeds(before, after)];
-  if (old.length === 0) {
+  const [earlier, later] = [before.filter(isConclusive), after.filter(isConclusive)];
+  const missing = [...findInconclusiveRuns(after), ...findSeedShortfall(before, after)];
+  if (earlier.length === 0) {
     missing.push({
       what: 'baseline',
-      why: `no conclusive result in ${countText(before.length, 'run')}`,
+      why: `no conclusive result in ${formatCount(before.length, 'run')}`,
     });
   }
-  if (old.length === 0 || young.length === 0) return missing;
+  if (earlier.length === 0 || later.length === 0) return missing;
   return [
     ...missing,
-    ...ambiguousRenames([...before, ...after]),
-    ...missingChecks(old, young),
-    ...redefinedMeasures(old, young),
-    ...missingMeasures(withoutRedefined(old, young), young, tolerance),
+    ...findAmbiguousRenames([...before, ...after]),
+    ...findMissingChecks(earlier, later),
+    ...findRedefinedMeasures(earlier, later),
+    ...findMissingMeasures(withoutRedefined(earlier, later), later, tolerance),
   ];
 }
 
 /** Removes the earlier measures that have the name of a later measure but another expression or window. */
 export function withoutRedefined(before: Runs, after: Runs): Runs {
   const current = new Map(
-    after.flatMap(({ measures }) => measures.map((one) => [one.name, one.definition])),
+    after.flatMap(({ measures }) => measures.map((item) => [item.name, item.definition])),
   );
   const isCurrent = ({ name, definition }: EntryMeasure): boolean =>
     definition === undefined || (current.get(name) ?? definition) === definition;
@@ -48,51 +48,51 @@ export function withoutRedefined(before: Runs, after: Runs): Runs {
   );
 }
 
-function redefinedMeasures(before: Runs, after: Runs): readonly MissingEvidence[] {
-  const [comparable, young] = [
+function findRedefinedMeasures(before: Runs, after: Runs): readonly MissingEvidence[] {
+  const [comparable, later] = [
     measuresByName(withoutRedefined(before, after)),
     measuresByName(after),
   ];
   return [...measuresByName(before)].flatMap(([what, measures]) => {
-    const [was, is] = [measures.at(-1), young.get(what)?.at(-1)];
-    if (comparable.has(what) || is?.better === 'neither') return [];
+    const [previous, current] = [measures.at(-1), later.get(what)?.at(-1)];
+    if (comparable.has(what) || current?.better === 'neither') return [];
     return [
       {
         what,
-        why: `its definition changed from '${was?.definition ?? ''}' to '${is?.definition ?? ''}'`,
+        why: `its definition changed from '${previous?.definition ?? ''}' to '${current?.definition ?? ''}'`,
       },
     ];
   });
 }
 
-export function inconclusiveRuns(runs: Runs): readonly MissingEvidence[] {
+export function findInconclusiveRuns(runs: Runs): readonly MissingEvidence[] {
   const inconclusive = runs.filter((run) => !isConclusive(run));
   const [first] = inconclusive;
   if (first === undefined) return [];
-  const count = `${String(inconclusive.length)} of ${countText(runs.length, 'run')}`;
+  const count = `${String(inconclusive.length)} of ${formatCount(runs.length, 'run')}`;
   const why = `no conclusive result in ${count} (seed ${String(first.seed)}: ${first.reason})`;
   return [{ what: 'runs', why }];
 }
 
-function fewerSeeds(before: Runs, after: Runs): readonly MissingEvidence[] {
+function findSeedShortfall(before: Runs, after: Runs): readonly MissingEvidence[] {
   const seedCount = (runs: Runs): number => new Set(runs.map(({ seed }) => seed)).size;
-  const [expected, found] = [seedCount(newestNight(before)), seedCount(after)];
+  const [expected, found] = [seedCount(newestBatchRuns(before)), seedCount(after)];
   if (found >= expected) return [];
-  const why = `only ${countText(found, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
+  const why = `only ${formatCount(found, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
   return [{ what: 'runs', why }];
 }
 
-function missingChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
-  const has = (name: string) => (run: RunEntry) => run.checks.some((one) => one.name === name);
+function findMissingChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
+  const has = (name: string) => (run: RunEntry) => run.checks.some((item) => item.name === name);
   const names = new Set([...before, ...after].flatMap(({ checks }) => checks.map((c) => c.name)));
-  const decided = new Map(after.map((run) => [run, outcomesOf(run)]));
+  const decided = new Map(after.map((run) => [run, getDecidedOutcomes(run)]));
   return [...names].flatMap((what) => {
     const undecided = after.filter(has(what)).filter((run) => decided.get(run)?.has(what) !== true);
     if (undecided.length > 0) {
-      const why = `inconclusive in ${String(undecided.length)} of ${countText(after.length, 'run')}`;
+      const why = `inconclusive in ${String(undecided.length)} of ${formatCount(after.length, 'run')}`;
       return [{ what, why }];
     }
-    const why = whyAbsent(before, after, has(what));
+    const why = explainAbsence(before, after, has(what));
     if (why === undefined) return [];
     return [{ what, why: mayBeRenamed(what, before, after) ? `${why}. ${RENAME_HINT}` : why }];
   });
@@ -111,27 +111,35 @@ function mayBeRenamed(name: string, before: Runs, after: Runs): boolean {
 }
 
 /** A check or a measure may exist for some seeds only, so the shares of runs that have it are compared. */
-function whyAbsent(before: Runs, after: Runs, has: (run: RunEntry) => boolean): string | undefined {
+function explainAbsence(
+  before: Runs,
+  after: Runs,
+  has: (run: RunEntry) => boolean,
+): string | undefined {
   const [had, have] = [before.filter(has).length, after.filter(has).length];
   if (have * before.length >= had * after.length) return undefined;
-  return `missing in ${String(after.length - have)} of ${countText(after.length, 'run')}, although the baseline has it`;
+  return `missing in ${String(after.length - have)} of ${formatCount(after.length, 'run')}, although the baseline has it`;
 }
 
-function missingMeasures(before: Runs, after: Runs, tolerance: number): readonly MissingEvidence[] {
-  const [old, young] = [measuresByName(before), measuresByName(after)];
-  return [...new Set([...old.keys(), ...young.keys()])].flatMap((what) => {
-    const [from, to] = [old.get(what) ?? [], young.get(what) ?? []];
+function findMissingMeasures(
+  before: Runs,
+  after: Runs,
+  tolerance: number,
+): readonly MissingEvidence[] {
+  const [earlier, later] = [measuresByName(before), measuresByName(after)];
+  return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((what) => {
+    const [from, to] = [earlier.get(what) ?? [], later.get(what) ?? []];
     if ((to.at(-1) ?? from.at(-1))?.better === 'neither') return [];
     const why =
-      whyAbsent(before, after, ({ measures }) => measures.some(({ name }) => name === what)) ??
-      whyNotExact(from, to) ??
-      whyRerouteChanged(from, to) ??
-      whyNotComparable(from, to, tolerance);
+      explainAbsence(before, after, ({ measures }) => measures.some(({ name }) => name === what)) ??
+      explainInexact(from, to) ??
+      explainRerouteChange(from, to) ??
+      explainIncomparable(from, to, tolerance);
     return why === undefined ? [] : [{ what, why }];
   });
 }
 
-type Measures = readonly EntryMeasure[];
+type EntryMeasureList = readonly EntryMeasure[];
 
 /** "Not converged" and "no reroute" are results too, although they have no value. */
 function hasResult(measure: EntryMeasure): boolean {
@@ -141,37 +149,42 @@ function hasResult(measure: EntryMeasure): boolean {
   );
 }
 
-function whyNotExact(before: Measures, after: Measures): string | undefined {
+function explainInexact(before: EntryMeasureList, after: EntryMeasureList): string | undefined {
   const [had, have] = [before.filter(hasResult).length, after.filter(hasResult).length];
   if (have === after.length && (had > 0 || before.length === 0)) return undefined;
   const partial = after.filter(({ status }) => status === 'partial').length;
   return [
-    `has a value in ${String(had)} of ${countText(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`,
-    ...(partial > 0 ? [`part of its window was not observed in ${countText(partial, 'run')}`] : []),
+    `has a value in ${String(had)} of ${formatCount(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`,
+    ...(partial > 0
+      ? [`part of its window was not observed in ${formatCount(partial, 'run')}`]
+      : []),
   ].join('; ');
 }
 
 /** Staying on a lossy link is neither faster nor slower than leaving it. */
-function whyRerouteChanged(before: Measures, after: Measures): string | undefined {
+function explainRerouteChange(
+  before: EntryMeasureList,
+  after: EntryMeasureList,
+): string | undefined {
   const [had = 0, have = 0] = [before, after].map(
     (side) => side.filter(({ status }) => status === 'no-reroute').length,
   );
   if (had * after.length === have * before.length) return undefined;
-  return `traffic was lost without a reroute in ${String(had)} of ${countText(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`;
+  return `traffic was lost without a reroute in ${String(had)} of ${formatCount(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`;
 }
 
-function whyNotComparable(
-  before: Measures,
-  after: Measures,
+function explainIncomparable(
+  before: EntryMeasureList,
+  after: EntryMeasureList,
   tolerance: number,
 ): string | undefined {
   const numeric = [...before, ...after].filter(({ value }) => typeof value === 'number');
   const units = [...new Set(numeric.map(({ unit }) => `'${unit}'`))];
-  if (units.length > 1) return `its values have different units: ${listText(units)}`;
+  if (units.length > 1) return `its values have different units: ${formatList(units)}`;
   const [had, have] = [before, after].map((side) => {
-    const shares = side.flatMap(({ answered }) => answered ?? []);
-    return shares.length === 0 ? undefined : mean(shares);
+    const ratios = side.flatMap(({ answered }) => answered ?? []);
+    return ratios.length === 0 ? undefined : mean(ratios);
   });
   if (had === undefined || have === undefined || have >= had * (1 - tolerance)) return undefined;
-  return `latency counts only answered requests, and fewer were answered: ${percentText(had)} before, ${percentText(have)} now`;
+  return `latency counts only answered requests, and fewer were answered: ${formatPercent(had)} before, ${formatPercent(have)} now`;
 }

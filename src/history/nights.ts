@@ -3,7 +3,7 @@ import type { NotRun } from './page-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** What went through the scenarios once: a command, or several that shared them out. */
-export interface Night {
+export interface RunBatch {
   /** when its first command began, ISO 8601 */
   readonly at: string;
   /** `invokedAt` of all its commands */
@@ -11,68 +11,70 @@ export interface Night {
 }
 
 /** CI systems start a command for each scenario, one after the other or on several machines. */
-const PAUSE_MS = 3600_000;
+const MAX_GAP_MS = 3600_000;
 
-type Asked = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invokedAt'>;
+type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invokedAt'>;
 
 /**
  * The oldest first. A command belongs to the night before it when that went on within the last hour, and asked for nothing
  * that this command asks for again.
  */
-export function nightsOf(
+export function groupIntoBatches(
   runs: readonly RunEntry[],
   notRun: readonly NotRun[] = [],
-): readonly Night[] {
+): readonly RunBatch[] {
   const commands = new Map<string, { readonly cells: Set<string>; endMs: number }>();
-  const add = (asked: Asked, endMs: number): void => {
-    const { invokedAt } = asked;
+  const add = (member: BatchMember, endMs: number): void => {
+    const { invokedAt } = member;
     const command = commands.get(invokedAt) ?? { cells: new Set(), endMs };
     commands.set(invokedAt, command);
-    for (const cell of cellsOf(asked)) command.cells.add(cell);
+    for (const key of overlapKeys(member)) command.cells.add(key);
     command.endMs = Math.max(command.endMs, endMs);
   };
   for (const run of runs) add(run, Date.parse(run.startedAt) + (run.wallMs ?? 0));
-  for (const one of notRun) add(one, Date.parse(one.invokedAt));
-  const nights: { at: string; commands: string[] }[] = [];
+  for (const entry of notRun) add(entry, Date.parse(entry.invokedAt));
+  const batches: { at: string; commands: string[] }[] = [];
   let cells = new Set<string>();
   let endMs = -Infinity;
   for (const [invokedAt, command] of [...commands].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const night = nights.at(-1);
-    const isNear = Date.parse(invokedAt) - endMs < PAUSE_MS;
-    const isRepeated = [...command.cells].some((cell) => cells.has(overlapOf(cell)));
-    if (night !== undefined && isNear && !isRepeated) {
-      night.commands.push(invokedAt);
-      for (const cell of command.cells) cells.add(cell);
+    const batch = batches.at(-1);
+    const isNear = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
+    const isRepeated = [...command.cells].some((key) => cells.has(conflictingKey(key)));
+    if (batch !== undefined && isNear && !isRepeated) {
+      batch.commands.push(invokedAt);
+      for (const key of command.cells) cells.add(key);
     } else {
-      nights.push({ at: invokedAt, commands: [invokedAt] });
+      batches.push({ at: invokedAt, commands: [invokedAt] });
       ({ cells } = command);
       endMs = -Infinity;
     }
     endMs = Math.max(endMs, command.endMs);
   }
-  return nights;
+  return batches;
 }
 
 const [REJECTED, REQUESTED] = ['!', '?'];
 
 /** A rejected scenario has no seed, and perhaps no name. It overlaps every run that has the same name or file. */
-function cellsOf({ scenario, file, variant, seed }: Asked): readonly string[] {
+function overlapKeys({ scenario, file, variant, seed }: BatchMember): readonly string[] {
   const mark = seed === null ? REJECTED : REQUESTED;
   const names = file === undefined ? [scenario] : [scenario, file];
   return [JSON.stringify([scenario, variant, seed]), ...names.map((name) => mark + name)];
 }
 
-function overlapOf(cell: string): string {
-  if (cell.startsWith(REJECTED)) return REQUESTED + cell.slice(1);
-  return cell.startsWith(REQUESTED) ? REJECTED + cell.slice(1) : cell;
+function conflictingKey(key: string): string {
+  if (key.startsWith(REJECTED)) return REQUESTED + key.slice(1);
+  return key.startsWith(REQUESTED) ? REJECTED + key.slice(1) : key;
 }
 
 /** The runs of each night, oldest first. */
-export function runsByNight(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
+export function runsByBatch(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
   const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
-  return nightsOf(runs).map(({ commands }) => commands.flatMap((at) => byCommand.get(at) ?? []));
+  return groupIntoBatches(runs).map(({ commands }) =>
+    commands.flatMap((at) => byCommand.get(at) ?? []),
+  );
 }
 
-export function newestNight(runs: readonly RunEntry[]): readonly RunEntry[] {
-  return runsByNight(runs).at(-1) ?? [];
+export function newestBatchRuns(runs: readonly RunEntry[]): readonly RunEntry[] {
+  return runsByBatch(runs).at(-1) ?? [];
 }

@@ -16,7 +16,7 @@ export function fisherPValue(from: readonly number[], to: readonly number[]): nu
   if (new Set(all).size > 2) return undefined;
   const count = (values: readonly number[]): number =>
     values.filter((value) => value === all[0]).length;
-  const [marked, seen] = [count(all), count(to)];
+  const [marked, observed] = [count(all), count(to)];
   const others = all.length - marked;
   const first = Math.max(0, to.length - others);
   let logProbability =
@@ -25,8 +25,8 @@ export function fisherPValue(from: readonly number[], to: readonly number[]): nu
     logBinomial(all.length, to.length);
   let [lower, upper] = [0, 0];
   for (let k = first; k <= Math.min(marked, to.length); k++) {
-    if (k <= seen) lower += Math.exp(logProbability);
-    if (k >= seen) upper += Math.exp(logProbability);
+    if (k <= observed) lower += Math.exp(logProbability);
+    if (k >= observed) upper += Math.exp(logProbability);
     logProbability += Math.log(
       ((marked - k) * (to.length - k)) / ((k + 1) * (others - to.length + k + 1)),
     );

@@ -1,11 +1,11 @@
-import { visibleText } from '../errors.ts';
-import { nightsOf } from './nights.ts';
+import { replaceControlCharacters } from '../errors.ts';
+import { groupIntoBatches } from './nights.ts';
 import type { HistoryData, NotRun } from './page-data.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
-import { unrepeatable } from './unrepeatable.ts';
+import { findUnrepeatableRuns } from './unrepeatable.ts';
 
 /** What is compared from night to night: a scenario with its parameters, over all of its seeds. */
-export interface Row {
+export interface DashboardRow {
   readonly scenario: string;
   readonly about: string;
   readonly variant: readonly string[];
@@ -14,7 +14,7 @@ export interface Row {
 
 /** What index.html embeds: every text once, a run as a list, so that thousands of them are read at once. */
 export interface PackedHistory {
-  readonly rows: readonly Row[];
+  readonly rows: readonly DashboardRow[];
   /** when each night began, ISO 8601; the oldest first */
   readonly nights: readonly string[];
   readonly texts: readonly string[];
@@ -45,88 +45,101 @@ export type PackedRun = readonly [
   madeOf: number,
   /** the run that it should have repeated */
   differsFromRun: number,
-  ...values: Value[],
+  ...values: PackedMeasureValue[],
 ];
 
-type Value = RunEntry['measures'][number]['value'];
+type PackedMeasureValue = RunEntry['measures'][number]['value'];
 
 export type PackedNotRun = readonly [row: number, night: number, reasonText: number];
 
-export const OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
+export const PACKED_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
 
 /** More of them make a page that nobody waits for. */
-export const MOST_RUNS = 20_000;
+export const MAX_DASHBOARD_RUNS = 20_000;
 
 /** Each item once, and where it is. */
-class Table<T> {
+class InternTable<T> {
   readonly items: T[] = [];
-  private readonly places = new Map<string, number>();
+  private readonly indexes = new Map<string, number>();
 
   add(item: T, key = String(item)): number {
-    const known = this.places.get(key);
+    const known = this.indexes.get(key);
     if (known !== undefined) return known;
-    this.places.set(key, this.items.length);
+    this.indexes.set(key, this.items.length);
     return this.items.push(item) - 1;
   }
 }
 
-interface GrowingRow extends Row {
+interface MutableDashboardRow extends DashboardRow {
   readonly measures: { name: string; unit: string }[];
-  readonly places: Map<string, number>;
+  readonly measureIndexes: Map<string, number>;
 }
 
 export function packHistory(data: HistoryData): PackedHistory {
   const { runs: all, tables = [] } = data;
-  const runs = all.slice(-MOST_RUNS);
+  const runs = all.slice(-MAX_DASHBOARD_RUNS);
   const notRun = stillNotRun(data);
-  const texts = new Table<string>();
-  const madeOf = new Table<RunEntry['madeOf']>();
-  const rows = new Table<GrowingRow>();
-  const textAt = (text: string): number => (text === '' ? -1 : texts.add(visibleText(text)));
-  const rowAt = (scenario: string, variant: readonly string[], about: string): number => {
-    const shown = variant.map(visibleText);
-    const places = new Map<string, number>();
-    const row = { scenario: visibleText(scenario), variant: shown, about, measures: [], places };
+  const texts = new InternTable<string>();
+  const madeOf = new InternTable<RunEntry['madeOf']>();
+  const rows = new InternTable<MutableDashboardRow>();
+  const internText = (text: string): number =>
+    text === '' ? -1 : texts.add(replaceControlCharacters(text));
+  const internRow = (scenario: string, variant: readonly string[], about: string): number => {
+    const shown = variant.map(replaceControlCharacters);
+    const indexes = new Map<string, number>();
+    const row = {
+      scenario: replaceControlCharacters(scenario),
+      variant: shown,
+      about,
+      measures: [],
+      measureIndexes: indexes,
+    };
     return rows.add(row, JSON.stringify([scenario, variant]));
   };
-  const nights = nightsOf(runs, notRun);
-  const nightOf = new Map(nights.flatMap(({ commands }, i) => commands.map((at) => [at, i])));
-  const places = new Map(runs.map((run, i) => [run, i]));
-  const differing = unrepeatable(runs);
+  const batches = groupIntoBatches(runs, notRun);
+  const batchIndexes = new Map(batches.flatMap(({ commands }, i) => commands.map((at) => [at, i])));
+  const indexes = new Map(runs.map((run, i) => [run, i]));
+  const differing = findUnrepeatableRuns(runs);
   const packed = runs.map((run): PackedRun => {
-    const at = rowAt(run.scenario, run.variant, '');
+    const at = internRow(run.scenario, run.variant, '');
     const row = rows.items[at];
     const failed = run.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => name);
     const original = differing.get(run);
     const { answer = '' } = run;
     return [
       at,
-      nightOf.get(run.invokedAt) ?? -1,
+      batchIndexes.get(run.invokedAt) ?? -1,
       run.seed,
-      OUTCOMES.indexOf(run.outcome),
+      PACKED_OUTCOMES.indexOf(run.outcome),
       Math.round(Date.parse(run.startedAt) / 1e3),
       Math.round(run.durationMs),
       run.wallMs,
       run.directory,
       run.report,
-      textAt(answer),
-      textAt(judgementOf(run)),
-      textAt(failed.join('; ')),
+      internText(answer),
+      internText(reasonWithoutAnswer(run)),
+      internText(failed.join('; ')),
       madeOf.add(run.madeOf, JSON.stringify(run.madeOf)),
-      original === undefined ? -1 : (places.get(original) ?? -1),
-      ...(row === undefined ? [] : valuesOf(run, row)),
+      original === undefined ? -1 : (indexes.get(original) ?? -1),
+      ...(row === undefined ? [] : packMeasureValues(run, row)),
     ];
   });
   // people change what a scenario asks: the newest is what it asks
-  const abouts = new Map(runs.map(({ scenario, about }) => [visibleText(scenario), about]));
+  const abouts = new Map(
+    runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]),
+  );
   const packedNotRun = notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
-    return [rowAt(scenario, variant, ''), nightOf.get(invokedAt) ?? -1, textAt(reason)];
+    return [
+      internRow(scenario, variant, ''),
+      batchIndexes.get(invokedAt) ?? -1,
+      internText(reason),
+    ];
   });
   return {
-    rows: rows.items.map(({ places: _, ...row }) => {
-      return { ...row, about: visibleText(abouts.get(row.scenario) ?? '').trim() };
+    rows: rows.items.map(({ measureIndexes: _, ...row }) => {
+      return { ...row, about: replaceControlCharacters(abouts.get(row.scenario) ?? '').trim() };
     }),
-    nights: nights.map(({ at }) => at),
+    nights: batches.map(({ at }) => at),
     texts: texts.items,
     madeOf: madeOf.items,
     runs: packed,
@@ -140,44 +153,48 @@ export function packHistory(data: HistoryData): PackedHistory {
 /** An interrupted loop that went on has run in the end what it had not begun. */
 function stillNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
   if (notRun.length === 0) return [];
-  const keyOf = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
+  const getKey = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
     JSON.stringify([scenario, variant, seed, invokedAt]);
-  const last = new Map(notRun.map((one) => [keyOf(one), one]));
-  for (const run of runs) last.delete(keyOf(run));
+  const last = new Map(notRun.map((entry) => [getKey(entry), entry]));
+  for (const run of runs) last.delete(getKey(run));
   return [...last.values()];
 }
 
 /** The reason without the answer that it begins with. */
-function judgementOf({ answer, reason }: RunEntry): string {
+function reasonWithoutAnswer({ answer, reason }: RunEntry): string {
   const start = answer?.replace(/[.]$/u, '');
   if (start === undefined || !reason.startsWith(start)) return reason;
   return reason.slice(start.length).replace(/^[.]\s*/u, '');
 }
 
 /** In the order of the row's measures, to which new ones are added; nothing after the last that is known. */
-function valuesOf({ measures }: RunEntry, row: GrowingRow): Value[] {
-  const values: Value[] = [];
+function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): PackedMeasureValue[] {
+  const values: PackedMeasureValue[] = [];
   for (const { name, unit, value } of measures) {
-    let place = row.places.get(name);
-    if (place === undefined) {
-      place = row.measures.push({ name: visibleText(name), unit: visibleText(unit) }) - 1;
-      row.places.set(name, place);
+    let index = row.measureIndexes.get(name);
+    if (index === undefined) {
+      index =
+        row.measures.push({
+          name: replaceControlCharacters(name),
+          unit: replaceControlCharacters(unit),
+        }) - 1;
+      row.measureIndexes.set(name, index);
     }
-    values[place] = rounded(value);
+    values[index] = roundValue(value);
   }
-  const all = Array.from(values, (value: Value | undefined) => value ?? null);
+  const all = Array.from(values, (value: PackedMeasureValue | undefined) => value ?? null);
   return all.slice(0, all.findLastIndex((value) => value !== null) + 1);
 }
 
 /** As exact as anybody sees it on a screen. */
-function rounded(value: Value): Value {
-  if (typeof value === 'string') return visibleText(value);
+function roundValue(value: PackedMeasureValue): PackedMeasureValue {
+  if (typeof value === 'string') return replaceControlCharacters(value);
   if (typeof value !== 'number' || Number.isInteger(value)) return value;
   return Number(value.toPrecision(7));
 }
 
 /** A run as the page shows it. */
-export interface PageRun {
+export interface DashboardRun {
   /** its place among all */
   readonly index: number;
   readonly row: number;
@@ -195,10 +212,10 @@ export interface PageRun {
   readonly madeOf: RunEntry['madeOf'];
   /** the run that it should have repeated; -1: it did, or there is none */
   readonly differsFrom: number;
-  readonly values: readonly Value[];
+  readonly values: readonly PackedMeasureValue[];
 }
 
-export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly PageRun[] {
+export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly DashboardRun[] {
   // no spread objects: there are thousands, and somebody waits
   return runs.map((run, index) => {
     const [row, night, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
@@ -209,29 +226,30 @@ export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly Pag
       seed,
       durationMs,
       wallMs,
-      outcome: OUTCOMES[outcome] ?? 'unfinished',
+      outcome: PACKED_OUTCOMES[outcome] ?? 'unfinished',
       startedMs: startedS * 1e3,
-      href: report === null ? null : linkTo(directory, report),
+      href: report === null ? null : encodePathAsUrl(directory, report),
       answer: texts[run[9]] ?? '',
       judgement: texts[run[10]] ?? '',
       failedChecks: texts[run[11]] ?? '',
       madeOf: madeOf[run[12]] ?? {},
       differsFrom: run[13],
-      values: run.slice(FIRST_VALUE),
+      values: run.slice(FIRST_VALUE_INDEX),
     };
   });
 }
 
 /** In a packed run. */
-const FIRST_VALUE = 14;
+const FIRST_VALUE_INDEX = 14;
 
 /** Nearly all are like that. */
-const PLAIN = /^[\w.=+/-]*$/u;
+const URL_SAFE_PATH = /^[\w.=+/-]*$/u;
 const LONE_SURROGATE = /\p{Surrogate}/gu;
 
 /** Directories have any name: '#', '?' and '%' in it are parts of the path. */
-export function linkTo(...path: readonly string[]): string {
-  if (path.every((part) => PLAIN.test(part))) return path.filter((part) => part !== '').join('/');
+export function encodePathAsUrl(...path: readonly string[]): string {
+  if (path.every((part) => URL_SAFE_PATH.test(part)))
+    return path.filter((part) => part !== '').join('/');
   const names = path.flatMap((part) => part.split('/')).filter((name) => name !== '');
   return names.map((name) => encodeURIComponent(name.replace(LONE_SURROGATE, '\ufffd'))).join('/');
 }

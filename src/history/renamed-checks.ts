@@ -1,4 +1,4 @@
-import { listText } from '../check/words.ts';
+import { formatList } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
 import type { MissingEvidence, RenamedCheck } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
@@ -7,7 +7,7 @@ import type { EntryCheck, RunEntry } from './run-entry.ts';
 type Runs = readonly RunEntry[];
 
 /** All names that `formerly:` connects, directly or through several renames. */
-interface Rename {
+interface CheckRenameGroup {
   readonly names: ReadonlySet<string>;
   /** the name in the newest run that has the check */
   readonly current: string;
@@ -19,10 +19,10 @@ interface Rename {
  * Returns a function that gives each check of a run the name that it has in the last of `runs`. It does not matter which
  * run declares the rename. Ambiguous names stay as they are, and `ambiguousRenames` reports them.
  */
-export function checkRenamer(runs: Runs): (run: RunEntry) => RunEntry {
+export function createCheckRenamer(runs: Runs): (run: RunEntry) => RunEntry {
   const currentNames = new Map(
-    [...groupBy(runs, variantKey)].map(([key, own]) => {
-      const pairs = renamesOf(own)
+    [...groupBy(runs, variantKey)].map(([key, group]) => {
+      const pairs = groupRenames(group)
         .filter(({ ambiguous }) => ambiguous.length === 0)
         .flatMap(({ names, current }) => [...names].map((name) => [name, current] as const));
       return [key, new Map(pairs)];
@@ -40,11 +40,11 @@ export function checkRenamer(runs: Runs): (run: RunEntry) => RunEntry {
 }
 
 /** Lists the checks to which `checkRenamer` gives the results of another name, so that a wrong `formerly` is visible. */
-export function renamedChecks(runs: Runs): readonly RenamedCheck[] {
-  return [...groupBy(runs, variantKey).values()].flatMap((own) => {
-    const { scenario, variant } = own[0]!;
-    const used = new Set(own.flatMap(({ checks }) => checks.map(({ name }) => name)));
-    return renamesOf(own).flatMap(({ names, current, ambiguous }) => {
+export function findRenamedChecks(runs: Runs): readonly RenamedCheck[] {
+  return [...groupBy(runs, variantKey).values()].flatMap((group) => {
+    const { scenario, variant } = group[0]!;
+    const used = new Set(group.flatMap(({ checks }) => checks.map(({ name }) => name)));
+    return groupRenames(group).flatMap(({ names, current, ambiguous }) => {
       const matched = [...used].filter((name) => name !== current && names.has(name));
       const isMatched = ambiguous.length === 0 && matched.length > 0;
       return isMatched ? [{ scenario, variant, name: current, matched }] : [];
@@ -56,22 +56,24 @@ export function renamedChecks(runs: Runs): readonly RenamedCheck[] {
  * Lists the renames that would merge two different checks, so that the gate does not pass on the results of the wrong one.
  * @param runs of one scenario and variant
  */
-export function ambiguousRenames(runs: Runs): readonly MissingEvidence[] {
-  return renamesOf(runs)
+export function findAmbiguousRenames(runs: Runs): readonly MissingEvidence[] {
+  return groupRenames(runs)
     .filter(({ ambiguous }) => ambiguous.length > 0)
     .map(({ current, ambiguous }) => {
-      const names = listText(ambiguous.map((name) => `'${name}'`));
+      const names = formatList(ambiguous.map((name) => `'${name}'`));
       const why = `'formerly' makes ${names} one check, but some runs have them as separate checks`;
       return { what: current, why };
     });
 }
 
-function renamesOf(runs: Runs): readonly Rename[] {
+function groupRenames(runs: Runs): readonly CheckRenameGroup[] {
   const groups = new Map<string, ReadonlySet<string>>();
   for (const { name, formerly = [] } of runs.flatMap(({ checks }) => checks)) {
     if (formerly.every((former) => groups.get(name)?.has(former) === true)) continue;
-    const merged = new Set([name, ...formerly].flatMap((one) => [...(groups.get(one) ?? [one])]));
-    for (const one of merged) groups.set(one, merged);
+    const merged = new Set(
+      [name, ...formerly].flatMap((alias) => [...(groups.get(alias) ?? [alias])]),
+    );
+    for (const alias of merged) groups.set(alias, merged);
   }
   return [...new Set(groups.values())].map((names) => {
     const used = runs.map(({ checks }) =>
@@ -80,7 +82,7 @@ function renamesOf(runs: Runs): readonly Rename[] {
     return {
       names,
       current: used.flat().at(-1) ?? '',
-      ambiguous: used.find((own) => own.length > 1) ?? [],
+      ambiguous: used.find((group) => group.length > 1) ?? [],
     };
   });
 }

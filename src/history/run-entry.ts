@@ -1,9 +1,9 @@
 import type { RunFile, RunSources } from '../record/run-file.ts';
 import type { MeasureStatus } from '../check/result.ts';
-import { variantOfRun } from '../report/report-json.ts';
+import { getRunVariant } from '../report/report-json.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
-import { isAsAsked } from '../report/table.ts';
-import type { BetterWay } from '../scenario/schema-check.ts';
+import { ranAsConfigured } from '../report/table.ts';
+import type { BetterDirection } from '../scenario/schema-check.ts';
 
 /** 'unfinished': it was killed, goes on still, or its reports were never written: nobody knows what it would have said */
 export type RunOutcome = Report['verdict']['outcome'] | 'unfinished';
@@ -55,7 +55,7 @@ export interface EntryCheck extends Pick<ReportCheck, 'name' | 'outcome'> {
 
 export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'value'> {
   /** null: not known */
-  readonly better: BetterWay | null;
+  readonly better: BetterDirection | null;
   /** the form, the expression and the window; absent in older history files */
   readonly definition?: string;
   /** absent: the value is exact */
@@ -70,13 +70,13 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
 }
 
 /** @param report of this version, or of an older one */
-export function runEntry(report: Report, directory: string, page: string | null): RunEntry {
+export function toRunEntry(report: Report, directory: string, page: string | null): RunEntry {
   const { run, verdict } = report;
-  const isMeasured = isAsAsked(report);
+  const isMeasured = ranAsConfigured(report);
   return {
     ...{ id: run.id, directory, report: page, scenario: run.scenario, about: run.about },
     ...{
-      variant: variantOf(run),
+      variant: variantWithNoFaults(run),
       seed: run.seed,
       clock: run.clock,
       digest: report.digest,
@@ -104,35 +104,43 @@ export function runEntry(report: Report, directory: string, page: string | null)
       };
     }),
     ...(run.sources !== undefined && { plan: run.sources.plan }),
-    madeOf: madeOf(run),
+    madeOf: collectInputs(run),
   };
 }
 
 /** Reports of older versions have no status. They state the same facts in fixed words in the notes. */
 function statusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
-  const says = (words: string): boolean => notes.some((note) => note.includes(words));
+  const hasNote = (phrase: string): boolean => notes.some((note) => note.includes(phrase));
   if (value !== null) {
-    return says('which is left out') || says('before the end of the window') ? 'partial' : 'exact';
+    return hasNote('which is left out') || hasNote('before the end of the window')
+      ? 'partial'
+      : 'exact';
   }
-  if (says(' saw no change in ')) return 'no-change';
-  return says(' did not converge ') ? 'not-converged' : 'unknown';
+  if (hasNote(' saw no change in ')) return 'no-change';
+  return hasNote(' did not converge ') ? 'not-converged' : 'unknown';
 }
 
-function variantOf({
+function variantWithNoFaults({
   variant,
   noFaults,
 }: Pick<Report['run'], 'variant' | 'noFaults'>): readonly string[] {
   return noFaults ? [...variant, '--no-faults'] : variant;
 }
 
-interface Made extends Pick<Report['run'], 'driver' | 'clock'> {
+interface RunInputSources extends Pick<Report['run'], 'driver' | 'clock'> {
   readonly build: Readonly<Record<string, string>>;
   readonly versions: Readonly<Record<string, string>>;
   readonly sources?: RunSources | Report['run']['sources'];
 }
 
 /** Names that people read: they are said where a figure changes. */
-function madeOf({ build, versions, driver, clock, sources }: Made): RunEntry['madeOf'] {
+function collectInputs({
+  build,
+  versions,
+  driver,
+  clock,
+  sources,
+}: RunInputSources): RunEntry['madeOf'] {
   const { kernel, ...others } = versions;
   const parts = {
     ...{ scenario: sources?.scenario, lab: sources?.lab, 'files of the lab': sources?.files },
@@ -146,14 +154,14 @@ function madeOf({ build, versions, driver, clock, sources }: Made): RunEntry['ma
 }
 
 /** A run that has no report, or none that can be read. @param reason why nothing is known of it */
-export function unjudgedEntry(run: RunFile, directory: string, reason: string): RunEntry {
+export function toUnfinishedEntry(run: RunFile, directory: string, reason: string): RunEntry {
   const { plan } = run;
   return {
     ...{ id: run.id, directory, report: null, scenario: plan.name, about: plan.about },
-    variant: variantOf({ variant: variantOfRun(run), noFaults: run.noFaults }),
+    variant: variantWithNoFaults({ variant: getRunVariant(run), noFaults: run.noFaults }),
     ...{ file: plan.file, seed: plan.seed, clock: run.clock, digest: '' },
     ...{ startedAt: run.startedAt, invokedAt: run.invokedAt ?? run.startedAt },
     ...{ durationMs: 0, wallMs: null, outcome: 'unfinished', reason, isAsAsked: false },
-    ...{ checks: [], measures: [], madeOf: madeOf(run) },
+    ...{ checks: [], measures: [], madeOf: collectInputs(run) },
   };
 }

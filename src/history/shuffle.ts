@@ -3,16 +3,16 @@ import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus'
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 
 /** Digits of pi: from a state with few bits in it the first numbers are hardly random. */
-const STATE = [0x243f6a88, 0x85a308d3, 0x13198a2e, 0x03707344];
+const SEED_STATE = [0x243f6a88, 0x85a308d3, 0x13198a2e, 0x03707344];
 
 /** Always the same numbers: who asks twice for a chance gets the same answer. */
-export function sameRandom(): RandomGenerator {
-  return xoroshiro128plusFromState(STATE.map((word) => word | 0));
+export function createFixedRandom(): RandomGenerator {
+  return xoroshiro128plusFromState(SEED_STATE.map((word) => word | 0));
 }
 
 /** Shuffles in place. */
-export function sameShuffle(): (values: Float64Array) => void {
-  const random = sameRandom();
+export function createFixedShuffle(): (values: Float64Array) => void {
+  const random = createFixedRandom();
   return (values) => {
     for (let last = values.length - 1; last > 0; last--) {
       const other = uniformInt(random, 0, last);

@@ -1,57 +1,63 @@
 import { max, mean, min, variance } from 'simple-statistics';
 import { gapBetween } from './compare-means.ts';
-import { totalOf } from './compared-checks.ts';
-import { isOrdered, samplesOf, toleratedOf } from './compared-measures.ts';
+import { totalCheckRuns } from './compared-checks.ts';
+import { isOrdered, toNumericSamples, absoluteTolerance } from './compared-measures.ts';
 import type { CheckCount, ComparedCheck, ComparedMeasure } from './comparison.ts';
-import type { ComparedScenario, Judged } from './comparison.ts';
-import { fewFalse } from './few-false.ts';
+import type { ComparedScenario, SignificanceResult } from './comparison.ts';
+import { benjaminiHochberg } from './few-false.ts';
 import { smallestPValue } from './p-value.ts';
 
 /** The false discovery rate of one comparison. */
-const FALSE_ALARMS = 0.01;
+const FALSE_DISCOVERY_RATE = 0.01;
 
-type Figure = ComparedCheck | ComparedMeasure;
+type TestedItem = ComparedCheck | ComparedMeasure;
 
 /** Decides which figures changed significantly. The figures of all scenarios form one family of tests. */
-export function withSignificance(
+export function testSignificance(
   scenarios: readonly ComparedScenario[],
   tolerance: number,
 ): readonly ComparedScenario[] {
   const varying = scenarios
-    .flatMap((one): readonly Figure[] => [...one.checks, ...one.measures])
-    .filter((figure) => figure.difference !== null && new Set(numbersOf(figure).flat()).size > 1);
+    .flatMap((scenario): readonly TestedItem[] => [...scenario.checks, ...scenario.measures])
+    .filter((item) => item.difference !== null && new Set(toSamples(item).flat()).size > 1);
   // A figure with too few runs to ever be significant would only raise the bar for the others.
-  const tested = varying.filter((figure) => smallestOf(figure) <= FALSE_ALARMS);
-  const found = fewFalse(
+  const tested = varying.filter((item) => minPValue(item) <= FALSE_DISCOVERY_RATE);
+  const found = benjaminiHochberg(
     tested.map(({ difference }) => difference?.chance ?? 1),
-    FALSE_ALARMS,
+    FALSE_DISCOVERY_RATE,
   );
   const significant = new Set(tested.filter((_, i) => found.has(i)));
 
-  const judge = (figure: Figure, tolerated: number, isRepeated: boolean): Judged => {
-    const { difference } = figure;
+  const classify = (
+    item: TestedItem,
+    tolerated: number,
+    isRepeated: boolean,
+  ): SignificanceResult => {
+    const { difference } = item;
     if (difference === null) return 'unknown';
     if (isRepeated && Math.abs(difference.difference) <= tolerated) return 'steady';
-    if (significant.has(figure)) return 'moved';
-    if ('unit' in figure && isOrdered(figure) && isDeterministicChange(...samplesOf(figure)))
+    if (significant.has(item)) return 'moved';
+    if ('unit' in item && isOrdered(item) && isDeterministicChange(...toNumericSamples(item)))
       return 'moved';
     if (Math.max(-difference.low, difference.high) <= tolerated) return 'steady';
-    return smallestOf(figure) * Math.max(1, tested.length) > FALSE_ALARMS ? 'too-few' : 'open';
+    return minPValue(item) * Math.max(1, tested.length) > FALSE_DISCOVERY_RATE ? 'too-few' : 'open';
   };
-  return scenarios.map((one) => {
-    const judged = <F extends Figure>(figure: F, tolerated: number): F => {
-      const result = judge(figure, tolerated, one.repeated === one.after.runs.length);
+  return scenarios.map((scenario) => {
+    const withResult = <F extends TestedItem>(item: F, tolerated: number): F => {
+      const result = classify(item, tolerated, scenario.repeated === scenario.after.runs.length);
       const isUndecided = result === 'open' || result === 'too-few';
       return {
-        ...figure,
+        ...item,
         judged: result,
-        ...(isUndecided && { seedsNeeded: seedsNeeded(figure, tolerated, varying.length) }),
+        ...(isUndecided && { seedsNeeded: estimateSeedsNeeded(item, tolerated, varying.length) }),
       };
     };
     return {
-      ...one,
-      checks: one.checks.map((check) => judged(check, 0)),
-      measures: one.measures.map((measure) => judged(measure, toleratedOf(measure, tolerance))),
+      ...scenario,
+      checks: scenario.checks.map((check) => withResult(check, 0)),
+      measures: scenario.measures.map((measure) =>
+        withResult(measure, absoluteTolerance(measure, tolerance)),
+      ),
     };
   });
 }
@@ -72,27 +78,27 @@ const MIN_RUNS_FOR_INTERVAL = 4;
 const [ERRORS_TO_DETECT, ERRORS_TO_BOUND] = [3.4, 2];
 
 /** Estimates the runs on each side that would confirm the observed change, or show that it is within the tolerance. */
-function seedsNeeded(figure: Figure, tolerated: number, figures: number): number {
-  const [from, to] = numbersOf(figure);
+function estimateSeedsNeeded(item: TestedItem, tolerated: number, itemCount: number): number {
+  const [from, to] = toSamples(item);
   const change = Math.abs(mean(to) - mean(from));
   const runsFor = (errors: number, distance: number): number =>
     distance === 0 ? 0 : Math.ceil((variance(from) + variance(to)) * (errors / distance) ** 2);
-  const more = Math.min(from.length, to.length) + 1;
+  const oneMore = Math.min(from.length, to.length) + 1;
   if (change <= tolerated) {
-    return Math.max(more, MIN_RUNS_FOR_INTERVAL, runsFor(ERRORS_TO_BOUND, tolerated));
+    return Math.max(oneMore, MIN_RUNS_FOR_INTERVAL, runsFor(ERRORS_TO_BOUND, tolerated));
   }
-  let fewest = MIN_RUNS_FOR_INTERVAL;
-  while (smallestPValue(fewest, fewest) * figures > FALSE_ALARMS) fewest++;
-  return Math.max(more, fewest, runsFor(ERRORS_TO_DETECT, change));
+  let minRuns = MIN_RUNS_FOR_INTERVAL;
+  while (smallestPValue(minRuns, minRuns) * itemCount > FALSE_DISCOVERY_RATE) minRuns++;
+  return Math.max(oneMore, minRuns, runsFor(ERRORS_TO_DETECT, change));
 }
 
-function numbersOf(figure: Figure): [number[], number[]] {
+function toSamples(item: TestedItem): [number[], number[]] {
   const failures = (count: CheckCount): number[] =>
-    Array.from({ length: totalOf(count) }, (_, i) => Number(i >= count.held));
-  return 'unit' in figure ? samplesOf(figure) : [failures(figure.before), failures(figure.after)];
+    Array.from({ length: totalCheckRuns(count) }, (_, i) => Number(i >= count.held));
+  return 'unit' in item ? toNumericSamples(item) : [failures(item.before), failures(item.after)];
 }
 
-function smallestOf(figure: Figure): number {
-  const [from, to] = numbersOf(figure);
+function minPValue(item: TestedItem): number {
+  const [from, to] = toSamples(item);
   return smallestPValue(from.length, to.length);
 }

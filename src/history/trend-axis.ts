@@ -8,7 +8,7 @@ export function axisTicks(min: number, max: number): readonly number[] {
   if (min === max || !Number.isFinite(span)) return [min];
   const power = 10 ** Math.floor(Math.log10(span / 2));
   const steps = [1, 2, 5, 10, 20].map((factor) => factor * power);
-  const countOf = (step: number): number => Math.ceil(max / step) - Math.floor(min / step) + 1;
-  const step = steps.find((one) => countOf(one) <= MAX_TICKS) ?? span;
-  return Array.from({ length: countOf(step) }, (_, i) => (Math.floor(min / step) + i) * step);
+  const countTicks = (step: number): number => Math.ceil(max / step) - Math.floor(min / step) + 1;
+  const step = steps.find((candidate) => countTicks(candidate) <= MAX_TICKS) ?? span;
+  return Array.from({ length: countTicks(step) }, (_, i) => (Math.floor(min / step) + i) * step);
 }

@@ -5,10 +5,12 @@ import type { RunEntry } from './run-entry.ts';
  * Runs with another digest than an earlier one of the same plan, files and build in the warp clock, each with that earlier
  * run. Nothing that users did can be the reason: it is a fault of chaos. Where anything of it is not known, so is this.
  */
-export function unrepeatable(runs: readonly RunEntry[]): ReadonlyMap<RunEntry, RunEntry> {
-  const comparable = runs.filter((run) => run.clock === 'warp' && run.isAsAsked && isKnown(run));
+export function findUnrepeatableRuns(runs: readonly RunEntry[]): ReadonlyMap<RunEntry, RunEntry> {
+  const comparable = runs.filter(
+    (run) => run.clock === 'warp' && run.isAsAsked && hasKnownInputs(run),
+  );
   const found = new Map<RunEntry, RunEntry>();
-  for (const [first, ...later] of groupBy(comparable, identityOf).values()) {
+  for (const [first, ...later] of groupBy(comparable, inputIdentity).values()) {
     for (const run of later) {
       if (first !== undefined && run.digest !== first.digest) found.set(run, first);
     }
@@ -16,12 +18,16 @@ export function unrepeatable(runs: readonly RunEntry[]): ReadonlyMap<RunEntry, R
   return found;
 }
 
-const PARTS = ['files of the lab', 'engine', 'images', 'kernel build'];
+const REQUIRED_INPUTS = ['files of the lab', 'engine', 'images', 'kernel build'];
 
-function isKnown({ digest, plan, madeOf }: RunEntry): boolean {
-  return digest !== '' && plan !== undefined && PARTS.every((part) => madeOf[part] !== undefined);
+function hasKnownInputs({ digest, plan, madeOf }: RunEntry): boolean {
+  return (
+    digest !== '' &&
+    plan !== undefined &&
+    REQUIRED_INPUTS.every((part) => madeOf[part] !== undefined)
+  );
 }
 
-function identityOf({ plan = '', madeOf }: RunEntry): string {
-  return JSON.stringify([plan, ...PARTS.map((part) => madeOf[part])]);
+function inputIdentity({ plan = '', madeOf }: RunEntry): string {
+  return JSON.stringify([plan, ...REQUIRED_INPUTS.map((part) => madeOf[part])]);
 }

@@ -1,23 +1,23 @@
 import { statSync } from 'node:fs';
 
 /** What says that something is not there (a process: any more), or is not for us to see. */
-const ABSENT: readonly string[] = ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM'];
+const UNAVAILABLE_CODES: readonly string[] = ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM'];
 
 /**
  * What `read` gives; `otherwise` where there is nothing to read. Too many open files, no memory or a damaged disk say
  * nothing of what is there: such errors are thrown.
  */
-export function ifThere<T, O>(otherwise: O, read: () => T): T | O {
+export function readOrDefault<T, O>(fallback: O, read: () => T): T | O {
   try {
     return read();
   } catch (error) {
-    if (ABSENT.includes((error as NodeJS.ErrnoException).code ?? '')) return otherwise;
+    if (UNAVAILABLE_CODES.includes((error as NodeJS.ErrnoException).code ?? '')) return fallback;
     throw error;
   }
 }
 
 /** Says it that the machine, or its limits for us, have no more to give? */
-export function isShortage(error: unknown): boolean {
+export function isResourceExhausted(error: unknown): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 

@@ -19,20 +19,20 @@ export function followBackgroundOutput(
   const fd = (stream as { _handle?: { fd?: number } | null })._handle?.fd;
   if (fd === undefined || fd < 0) return;
   const name = `pipe:[${fstatSync(fd).ino}]`;
-  const keep = (chunk: Buffer): void => {
+  const append = (chunk: Buffer): void => {
     tails.set(
       name,
       Buffer.concat([tails.get(name) ?? Buffer.alloc(0), chunk]).subarray(-TAIL_BYTES),
     );
   };
-  keep(Buffer.from(earlier.slice(-TAIL_BYTES)));
+  append(Buffer.from(earlier.slice(-TAIL_BYTES)));
   stream.on('data', (chunk: Buffer) => {
-    keep(chunk);
+    append(chunk);
     onOutput?.(chunk);
   });
 }
 
 /** @param pipe for example 'pipe:[4711]'. Returns undefined if chaos does not read that pipe. */
-export function backgroundOutput(pipe: string): string | undefined {
+export function getBackgroundOutput(pipe: string): string | undefined {
   return tails.get(pipe)?.toString('utf8');
 }

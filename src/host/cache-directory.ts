@@ -1,50 +1,56 @@
 import { chmodSync, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { ifThere } from './absent.ts';
+import { readOrDefault } from './absent.ts';
 import { archiveCache } from './archive-cache.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The directory of every cache that is ours: /var/cache/chaos, ~/.cache/chaos */
-const OURS = 'chaos';
+const DIRECTORY_NAME = 'chaos';
 
 /** What root makes is for everybody: the set-up is done once, then any user runs labs. */
 export const SHARED_CACHE = archiveCache ?? '/var/cache/chaos';
 
 /** Where this user makes what is kept: ${XDG_CACHE_HOME:-~/.cache}/chaos, for root SHARED_CACHE. */
-export function cacheOf(environment: Environment): string {
-  if (isRoot() && given(environment['XDG_CACHE_HOME']) === undefined) return SHARED_CACHE;
-  return ownCache(environment);
+export function cacheDirectory(environment: Environment): string {
+  if (isRoot() && usablePath(environment['XDG_CACHE_HOME']) === undefined) return SHARED_CACHE;
+  return userCacheDirectory(environment);
 }
 
 /** The same without what is for everybody. */
-export function ownCache(environment: Environment): string {
+export function userCacheDirectory(environment: Environment): string {
   if (archiveCache !== undefined) return archiveCache;
-  return join(given(environment['XDG_CACHE_HOME']) ?? join(ownHome(), '.cache'), OURS);
+  return join(
+    usablePath(environment['XDG_CACHE_HOME']) ?? join(homeDirectory(), '.cache'),
+    DIRECTORY_NAME,
+  );
 }
 
 /** For what cannot be made again: ${XDG_STATE_HOME:-~/.local/state}/chaos */
 export function stateDirectory(environment: Environment): string {
-  return join(given(environment['XDG_STATE_HOME']) ?? join(ownHome(), '.local', 'state'), OURS);
+  return join(
+    usablePath(environment['XDG_STATE_HOME']) ?? join(homeDirectory(), '.local', 'state'),
+    DIRECTORY_NAME,
+  );
 }
 
-function ownHome(): string {
-  return isOfAnother(homedir()) ? userInfo().homedir : homedir();
+function homeDirectory(): string {
+  return belongsToOtherUser(homedir()) ? userInfo().homedir : homedir();
 }
 
-function given(path: string | undefined): string | undefined {
-  return path?.startsWith('/') === true && !isOfAnother(path) ? path : undefined;
+function usablePath(path: string | undefined): string | undefined {
+  return path?.startsWith('/') === true && !belongsToOtherUser(path) ? path : undefined;
 }
 
 /**
  * `su` and `sudo -E` leave root with the directories of somebody else, who could change what root then runs, and in whose way
  * root's files would be.
  */
-export function isOfAnother(path: string): boolean {
+export function belongsToOtherUser(path: string): boolean {
   if (!isRoot()) return false;
-  for (let at = path; ; at = dirname(at)) {
-    const owner = ifThere(undefined, () => statSync(at).uid);
+  for (let current = path; ; current = dirname(current)) {
+    const owner = readOrDefault(undefined, () => statSync(current).uid);
     if (owner !== undefined) return owner !== 0;
   }
 }
@@ -68,18 +74,18 @@ export function makeCacheDirectory(path: string): void {
   } finally {
     process.umask(umask);
   }
-  for (const at of ourParts(path)) {
+  for (const current of cacheDirectoryLevels(path)) {
     // one that was made before
-    if ((lstatSync(at).mode & 0o555) !== 0o555) chmodSync(at, 0o755);
+    if ((lstatSync(current).mode & 0o555) !== 0o555) chmodSync(current, 0o755);
   }
 }
 
 /** The directory, and those above it that are ours as well. */
-function ourParts(path: string): readonly string[] {
-  const parts = [path];
-  for (let at = path; basename(at) !== OURS; parts.push(at)) {
-    at = dirname(at);
-    if (at === dirname(at)) return [path];
+function cacheDirectoryLevels(path: string): readonly string[] {
+  const levels = [path];
+  for (let current = path; basename(current) !== DIRECTORY_NAME; levels.push(current)) {
+    current = dirname(current);
+    if (current === dirname(current)) return [path];
   }
-  return parts;
+  return levels;
 }

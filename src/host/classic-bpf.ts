@@ -1,9 +1,9 @@
-import { addressOf, libc } from './libc.ts';
+import { bufferAddress, libc } from './libc.ts';
 import { SO, SOL } from './socket.ts';
 
 /** Classic BPF, Documentation/networking/filter.rst: the socket filters that every packet socket understands. */
 
-const PROGRAM_AT = 16;
+const PROGRAM_OFFSET = 16;
 
 /** Opcodes. A is the accumulator, X the index register. */
 export const BPF = {
@@ -32,7 +32,7 @@ export const BPF = {
 } as const;
 
 /** What LOAD_WORD finds of the packet instead of in it (linux/filter.h, SKF_AD_*). */
-export const BPF_ABOUT = {
+export const BPF_ANCILLARY = {
   /** PACKET_OUTGOING and the like */
   PACKET_TYPE: 0xfffff004,
   INTERFACE: 0xfffff008,
@@ -44,7 +44,7 @@ export type BpfStep =
   | { readonly code: number; readonly k: number; readonly yes?: string; readonly no?: string };
 
 /** struct sock_filter for each step. @throws on a label that is unknown, behind, or more than 255 steps ahead */
-export function assemble(steps: readonly BpfStep[]): Buffer {
+export function assembleBpf(steps: readonly BpfStep[]): Buffer {
   const labels = new Map<string, number>();
   let count = 0;
   for (const step of steps) {
@@ -53,9 +53,9 @@ export function assemble(steps: readonly BpfStep[]): Buffer {
   }
   const distance = (from: number, label: string | undefined): number => {
     if (label === undefined || label === '') return 0;
-    const away = (labels.get(label) ?? -1) - from - 1;
-    if (away < 0 || away > 255) throw new RangeError(`bpf: cannot jump to '${label}'`);
-    return away;
+    const offset = (labels.get(label) ?? -1) - from - 1;
+    if (offset < 0 || offset > 255) throw new RangeError(`bpf: cannot jump to '${label}'`);
+    return offset;
   };
   const out = Buffer.alloc(8 * count);
   let at = 0;
@@ -73,8 +73,8 @@ export function assemble(steps: readonly BpfStep[]): Buffer {
 /** From now on the socket receives only what the program returns non-zero for. */
 export function attachFilter(fd: number, program: Buffer): void {
   // struct sock_fprog with the program behind it: what is reachable is all of it, until the call returns
-  const all = Buffer.concat([Buffer.alloc(PROGRAM_AT), program]);
-  all.writeUInt16LE(program.length / 8, 0);
-  all.writeBigUInt64LE(addressOf(all) + BigInt(PROGRAM_AT), 8);
-  libc.setsockopt(fd, SOL.SOCKET, SO.ATTACH_FILTER, all, PROGRAM_AT);
+  const buffer = Buffer.concat([Buffer.alloc(PROGRAM_OFFSET), program]);
+  buffer.writeUInt16LE(program.length / 8, 0);
+  buffer.writeBigUInt64LE(bufferAddress(buffer) + BigInt(PROGRAM_OFFSET), 8);
+  libc.setsockopt(fd, SOL.SOCKET, SO.ATTACH_FILTER, buffer, PROGRAM_OFFSET);
 }

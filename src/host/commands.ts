@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { followBackgroundOutput } from './background-output.ts';
 import { killTree } from './kill-tree.ts';
-import { makePipes, outputRead } from './pipes.ts';
+import { createStdioPipes, waitForOutput } from './pipes.ts';
 import { inNamespaces, inNetns, type NamespaceFds } from './namespaces.ts';
 import { SYSTEM_PATH } from './system-path.ts';
 
@@ -50,7 +50,7 @@ const BASE_ENVIRONMENT = {
 const OUTPUT_LIMIT_BYTES = 1 << 20;
 
 /** Whose a process is; absent: ours. */
-export interface Owner {
+export interface ProcessOwner {
   readonly uid?: number;
   readonly gid?: number;
 }
@@ -59,32 +59,35 @@ export interface Owner {
  * 'www-data', '33', 'www-data:adm' as the node's own files have it (passwd(5), group(5)).
  * @throws Error for a name that is not there
  */
-export function ownerOf(initPid: number | null, user: string): Owner {
+export function resolveProcessOwner(initPid: number | null, user: string): ProcessOwner {
   const [name = '', group] = user.split(':');
   const read = (file: string): string[][] =>
     readFileSync(`/proc/${initPid ?? 'self'}/root/etc/${file}`, 'utf8')
       .split('\n')
       .map((line) => line.split(':'));
-  const known = read('passwd').find(([login, , id]) => login === name || id === name);
-  const uid = /^\d+$/.test(name) ? name : known?.[2];
-  const named = group === undefined ? undefined : read('group').find(([one]) => one === group)?.[2];
-  const gid = group !== undefined && /^\d+$/.test(group) ? group : (named ?? known?.[3] ?? '0');
-  if (uid === undefined || (group !== undefined && !/^\d+$/.test(group) && named === undefined)) {
+  const passwdEntry = read('passwd').find(([login, , id]) => login === name || id === name);
+  const uid = /^\d+$/.test(name) ? name : passwdEntry?.[2];
+  const groupId =
+    group === undefined ? undefined : read('group').find(([groupName]) => groupName === group)?.[2];
+  const gid =
+    group !== undefined && /^\d+$/.test(group) ? group : (groupId ?? passwdEntry?.[3] ?? '0');
+  if (uid === undefined || (group !== undefined && !/^\d+$/.test(group) && groupId === undefined)) {
     throw new Error(`user '${user}' does not exist in the node`);
   }
   return { uid: Number(uid), gid: Number(gid) };
 }
 
 /** Start a process in the namespaces that the calling thread is in: libuv forks on the calling thread. */
-export function spawnHere(
+export function spawnInCurrentNamespaces(
   environment: Readonly<Record<string, string>>,
   argv: readonly string[],
   options: NodeSpawnOptions = {},
-  owner: Owner = {},
+  owner: ProcessOwner = {},
 ): ChildProcess {
   const [program, ...args] = argv;
   if (program === undefined) throw new RangeError('the command is empty');
-  const pipes = options.stdio === undefined || options.stdio === 'pipe' ? makePipes() : undefined;
+  const pipes =
+    options.stdio === undefined || options.stdio === 'pipe' ? createStdioPipes() : undefined;
   const child = spawn(program, args, {
     ...owner,
     detached: options.ownSession === true,
@@ -97,21 +100,21 @@ export function spawnHere(
 }
 
 /** Start a process with all namespaces of a node. */
-export function spawnInside(
+export function spawnInNamespaces(
   fds: NamespaceFds,
   environment: Readonly<Record<string, string>>,
   argv: readonly string[],
   options: NodeSpawnOptions = {},
-  owner: Owner = {},
+  owner: ProcessOwner = {},
 ): ChildProcess {
-  const start = (): ChildProcess => spawnHere(environment, argv, options, owner);
+  const start = (): ChildProcess => spawnInCurrentNamespaces(environment, argv, options, owner);
   return fds.mnt === undefined && fds.pid === undefined
     ? inNetns(fds.net, start)
     : inNamespaces(fds, start);
 }
 
 /** A command ends by `kill` when its time is over or nobody wants it any more. Gives what ends that. */
-export function killWhen(
+export function killOnTimeoutOrAbort(
   kill: () => void,
   { timeoutMs, signal }: Pick<NodeExecOptions, 'timeoutMs' | 'signal'>,
 ): () => void {
@@ -125,7 +128,7 @@ export function killWhen(
 }
 
 /** Nodes have files of their images, and of the machine those that the lab binds. */
-function noProgram(program: string): string {
+function programNotFoundMessage(program: string): string {
   const bind = program.startsWith('/')
     ? `; to use the host's copy, add binds: [${program}:${program}]`
     : '';
@@ -133,14 +136,14 @@ function noProgram(program: string): string {
 }
 
 /** Wait for a process, and not for those that it has started; output is kept up to a limit, the rest is dropped. */
-export function collect(
+export function collectCommandResult(
   child: ChildProcess,
   argv: readonly string[],
   options: NodeExecOptions = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
-    const out = new KeptOutput();
-    const err = new KeptOutput();
+    const out = new BoundedOutput();
+    const err = new BoundedOutput();
     child.stdout?.on('data', (chunk: Buffer) => {
       out.add(chunk);
     });
@@ -152,7 +155,7 @@ export function collect(
     };
     // A command that has exited in time may leave a daemon behind, so the timeout ends with the command.
     const timer = options.timeoutMs === undefined ? undefined : setTimeout(kill, options.timeoutMs);
-    const stopWaiting = killWhen(
+    const stopWaiting = killOnTimeoutOrAbort(
       kill,
       options.signal === undefined ? {} : { signal: options.signal },
     );
@@ -160,21 +163,23 @@ export function collect(
       clearTimeout(timer);
       stopWaiting();
       const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-      const why = isMissing ? noProgram(argv[0] ?? '') : `could not start: ${error.message}`;
-      reject(new Error(`${argv.join(' ')}: ${why}`, { cause: error }));
+      const reason = isMissing
+        ? programNotFoundMessage(argv[0] ?? '')
+        : `could not start: ${error.message}`;
+      reject(new Error(`${argv.join(' ')}: ${reason}`, { cause: error }));
     });
     child.once('exit', (code, signal) => {
       clearTimeout(timer);
-      void outputRead(child).then((output) => {
+      void waitForOutput(child).then((output) => {
         stopWaiting();
         // still read, and nothing to stay here for
         if (output === 'held') {
-          for (const [stream, kept] of [
+          for (const [stream, buffered] of [
             [child.stdout, out],
             [child.stderr, err],
           ] as const) {
             if (stream === null) continue;
-            followBackgroundOutput(stream, kept.text(), options.onBackgroundOutput);
+            followBackgroundOutput(stream, buffered.text(), options.onBackgroundOutput);
             if (stream instanceof Socket) stream.unref();
           }
         }
@@ -187,7 +192,7 @@ export function collect(
 }
 
 /** Output is kept up to a limit, the rest is dropped. */
-export class KeptOutput {
+export class BoundedOutput {
   readonly #chunks: Buffer[] = [];
   #length = 0;
 

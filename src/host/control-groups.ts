@@ -3,13 +3,15 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const ROOT = '/sys/fs/cgroup';
-const TRIES = 100;
-const BETWEEN_TRIES_MS = 20;
+const MAX_ATTEMPTS = 100;
+const RETRY_DELAY_MS = 20;
 
 /** Groups directly below the root of every hierarchy: of version 1 there is one for each controller. */
-export function controlGroups(wanted: (name: string) => boolean): readonly string[] {
-  const roots = [ROOT, ...directories(ROOT)];
-  return roots.flatMap((at) => directories(at).filter((path) => wanted(path.slice(at.length + 1))));
+export function findCgroups(matches: (name: string) => boolean): readonly string[] {
+  const roots = [ROOT, ...subdirectories(ROOT)];
+  return roots.flatMap((root) =>
+    subdirectories(root).filter((path) => matches(path.slice(root.length + 1))),
+  );
 }
 
 /**
@@ -17,27 +19,27 @@ export function controlGroups(wanted: (name: string) => boolean): readonly strin
  * whose processes have just been killed are given a moment.
  * @throws when it does not bear our name; EBUSY: somebody is in it
  */
-export async function removeControlGroup(name: string): Promise<void> {
+export async function removeCgroup(name: string): Promise<void> {
   if (!/^chaos-[\w-]+$/.test(name)) throw new Error(`cgroup ${name} was not created by chaos`);
-  const paths = controlGroups((each) => each === name);
+  const paths = findCgroups((each) => each === name);
   for (const path of paths) {
     for (let tries = 1; existsSync(path); tries++) {
       try {
-        removeTree(path);
+        removeCgroupTree(path);
       } catch (error) {
-        if (tries === TRIES) throw error;
-        await sleep(BETWEEN_TRIES_MS);
+        if (tries === MAX_ATTEMPTS) throw error;
+        await sleep(RETRY_DELAY_MS);
       }
     }
   }
 }
 
-function removeTree(path: string): void {
-  for (const each of directories(path)) removeTree(each);
+function removeCgroupTree(path: string): void {
+  for (const each of subdirectories(path)) removeCgroupTree(each);
   rmdirSync(path);
 }
 
-function directories(path: string): string[] {
+function subdirectories(path: string): string[] {
   return readdirSync(path, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map((entry) => join(path, entry.name));

@@ -1,5 +1,5 @@
-import { subscribe } from './netlink-events.ts';
-import { leavingFlows } from './leaving-packets.ts';
+import { subscribeToNetlinkGroups } from './netlink-events.ts';
+import { outgoingFlows } from './leaving-packets.ts';
 import { NETLINK_FAMILY, NetlinkError, withNetlink } from './netlink-socket.ts';
 import {
   attribute,
@@ -7,7 +7,7 @@ import {
   type NetlinkMessage,
   type NetlinkRequest,
 } from './netlink.ts';
-import { addressText } from './rtnetlink-address.ts';
+import { formatIpBytes } from './rtnetlink-address.ts';
 
 /**
  * Tracked connections of the network namespace that the thread is in: linux/netfilter/nfnetlink_conntrack.h. Numbers are in
@@ -56,38 +56,38 @@ export interface ConnectionMessage {
 }
 
 export function subscribeToConnections(): number {
-  return subscribe(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
+  return subscribeToNetlinkGroups(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
 }
 
 /** The kernel removes the entries that have timed out as it lists the others. */
 export function listConnections(): readonly ConnectionMessage[] {
-  return dump(request('list tracked connections', IPCTNL_MSG.GET), decodeConnection);
+  return dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), decodeConnection);
 }
 
 export function flushConnections(): void {
   withNetlink((socket) => {
-    socket.request([request('flush tracked connections', IPCTNL_MSG.DELETE)]);
+    socket.request([buildRequest('flush tracked connections', IPCTNL_MSG.DELETE)]);
   }, NETLINK_FAMILY.NETFILTER);
 }
 
 /** Deletes the UDP flows that NAT has redirected from another port to this one. */
 export function deleteRedirectedUdp(port: number): void {
-  const listed = dump(request('list tracked connections', IPCTNL_MSG.GET), ({ body }) =>
+  const listed = dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), ({ body }) =>
     Buffer.from(body),
   );
   for (const body of listed) {
     const attributes = decodeAttributes(body, HEADER_BYTES);
     const original = attributes.get(CTA.TUPLE_ORIG);
-    const asked = child(original, CTA_TUPLE_PROTO);
-    const answered = child(attributes.get(CTA.TUPLE_REPLY), CTA_TUPLE_PROTO);
+    const originalPorts = childAttribute(original, CTA_TUPLE_PROTO);
+    const replyPorts = childAttribute(attributes.get(CTA.TUPLE_REPLY), CTA_TUPLE_PROTO);
     const isRedirected =
-      child(asked, CTA_PROTO.NUM)?.readUInt8(0) === IPPROTO_UDP &&
-      child(asked, CTA_PROTO.DST_PORT)?.readUInt16BE(0) !== port &&
-      child(answered, CTA_PROTO.SRC_PORT)?.readUInt16BE(0) === port;
+      childAttribute(originalPorts, CTA_PROTO.NUM)?.readUInt8(0) === IPPROTO_UDP &&
+      childAttribute(originalPorts, CTA_PROTO.DST_PORT)?.readUInt16BE(0) !== port &&
+      childAttribute(replyPorts, CTA_PROTO.SRC_PORT)?.readUInt16BE(0) === port;
     if (original === undefined || !isRedirected) continue;
     const tuple = attribute(CTA.TUPLE_ORIG | NLA_F_NESTED, original);
     const deletion = {
-      ...request('delete a tracked connection', IPCTNL_MSG.DELETE),
+      ...buildRequest('delete a tracked connection', IPCTNL_MSG.DELETE),
       body: Buffer.concat([body.subarray(0, HEADER_BYTES), tuple]),
     };
     try {
@@ -104,7 +104,7 @@ export function deleteRedirectedUdp(port: number): void {
 /** Packets that fitted no connection and could begin none, since the namespace was made. */
 export function countInvalidPackets(): number {
   const byCpu = dump(
-    request('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),
+    buildRequest('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),
     ({ body }) => decodeAttributes(body, HEADER_BYTES).get(CTA_STATS_INVALID)?.readUInt32BE(0) ?? 0,
   );
   return byCpu.reduce((sum, count) => sum + count, 0);
@@ -113,36 +113,37 @@ export function countInvalidPackets(): number {
 export function decodeConnection({ type, port, body }: NetlinkMessage): ConnectionMessage {
   const attributes = decodeAttributes(body, HEADER_BYTES);
   const original = attributes.get(CTA.TUPLE_ORIG);
-  const tcp = child(attributes.get(CTA.PROTOINFO), CTA_PROTOINFO_TCP);
-  const [sent, answered] = [CTA.COUNTERS_ORIG, CTA.COUNTERS_REPLY].map((counters) =>
-    child(attributes.get(counters), CTA_COUNTERS_PACKETS)?.readBigUInt64BE(0),
+  const tcp = childAttribute(attributes.get(CTA.PROTOINFO), CTA_PROTOINFO_TCP);
+  const [sent, replied] = [CTA.COUNTERS_ORIG, CTA.COUNTERS_REPLY].map((counters) =>
+    childAttribute(attributes.get(counters), CTA_COUNTERS_PACKETS)?.readBigUInt64BE(0),
   );
   return {
     key: [attributes.get(CTA.ZONE), original].map((part) => part?.toString('latin1')).join(),
-    client: sourceOf(original),
-    server: sourceOf(attributes.get(CTA.TUPLE_REPLY)),
-    flows: leavingFlows(original, attributes.get(CTA.TUPLE_REPLY)),
-    tcpState: child(tcp, CTA_PROTOINFO_TCP_STATE)?.readUInt8(0) ?? null,
-    packets: sent === undefined ? null : [Number(sent), Number(answered)],
+    client: sourceAddress(original),
+    server: sourceAddress(attributes.get(CTA.TUPLE_REPLY)),
+    flows: outgoingFlows(original, attributes.get(CTA.TUPLE_REPLY)),
+    tcpState: childAttribute(tcp, CTA_PROTOINFO_TCP_STATE)?.readUInt8(0) ?? null,
+    packets: sent === undefined ? null : [Number(sent), Number(replied)],
     isByPacket: port === 0,
     present: type !== IPCTNL_MSG.DELETE,
   };
 }
 
-function sourceOf(tuple: Buffer | undefined): string {
-  const addresses = child(tuple, CTA_TUPLE_IP);
-  const source = child(addresses, CTA_IP.V6_SRC) ?? child(addresses, CTA_IP.V4_SRC);
-  return source === undefined ? '' : addressText(source);
+function sourceAddress(tuple: Buffer | undefined): string {
+  const addresses = childAttribute(tuple, CTA_TUPLE_IP);
+  const source =
+    childAttribute(addresses, CTA_IP.V6_SRC) ?? childAttribute(addresses, CTA_IP.V4_SRC);
+  return source === undefined ? '' : formatIpBytes(source);
 }
 
-function child(parent: Buffer | undefined, type: number): Buffer | undefined {
+function childAttribute(parent: Buffer | undefined, type: number): Buffer | undefined {
   return parent && decodeAttributes(parent).get(type);
 }
 
-function request(about: string, type: number): NetlinkRequest {
+function buildRequest(about: string, type: number): NetlinkRequest {
   return { about, type, flags: 0, body: Buffer.alloc(HEADER_BYTES) };
 }
 
-function dump<T>(asked: NetlinkRequest, read: (message: NetlinkMessage) => T): readonly T[] {
-  return withNetlink((socket) => socket.dump(asked, read), NETLINK_FAMILY.NETFILTER);
+function dump<T>(dumpRequest: NetlinkRequest, read: (message: NetlinkMessage) => T): readonly T[] {
+  return withNetlink((socket) => socket.dump(dumpRequest, read), NETLINK_FAMILY.NETFILTER);
 }

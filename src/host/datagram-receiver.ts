@@ -1,8 +1,8 @@
-import { addressOf, attempt } from './libc.ts';
+import { bufferAddress, libcUnchecked } from './libc.ts';
 import { MSG, SO, SOL } from './socket.ts';
 
 /** struct msghdr within struct mmsghdr, recvmmsg(2) and sendmmsg(2), on 64-bit machines */
-export const HEADER = {
+export const MMSGHDR = {
   bytes: 64,
   name: 0,
   nameLength: 8,
@@ -21,17 +21,17 @@ export interface DatagramBuffers {
 }
 
 /** The addresses of these buffers are in each other, invisible to the collector: keep all of them. */
-export function datagramBuffers(batch: number, dataBytes: number): DatagramBuffers {
-  const headers = Buffer.alloc(batch * HEADER.bytes);
+export function allocateDatagramBuffers(batch: number, dataBytes: number): DatagramBuffers {
+  const headers = Buffer.alloc(batch * MMSGHDR.bytes);
   const vectors = Buffer.alloc(batch * 16);
   const data = Buffer.alloc(batch * dataBytes);
-  const addresses = { vectors: addressOf(vectors), data: addressOf(data) };
+  const addresses = { vectors: bufferAddress(vectors), data: bufferAddress(data) };
   for (let k = 0; k < batch; k++) {
     vectors.writeBigUInt64LE(addresses.data + BigInt(k * dataBytes), k * 16);
     vectors.writeBigUInt64LE(BigInt(dataBytes), k * 16 + 8);
-    const header = k * HEADER.bytes;
-    headers.writeBigUInt64LE(addresses.vectors + BigInt(k * 16), header + HEADER.vectors);
-    headers.writeBigUInt64LE(1n, header + HEADER.vectorCount);
+    const header = k * MMSGHDR.bytes;
+    headers.writeBigUInt64LE(addresses.vectors + BigInt(k * 16), header + MMSGHDR.vectors);
+    headers.writeBigUInt64LE(1n, header + MMSGHDR.vectorCount);
   }
   return { headers, vectors, data };
 }
@@ -62,34 +62,34 @@ export class DatagramReceiver {
   constructor(sizes: ReceiverSizes) {
     const { batch, dataBytes, nameBytes } = sizes;
     this.#sizes = sizes;
-    this.#buffers = datagramBuffers(batch, dataBytes);
+    this.#buffers = allocateDatagramBuffers(batch, dataBytes);
     const { headers, data } = this.#buffers;
     this.#headerWords = new Uint32Array(headers.buffer, headers.byteOffset, headers.length / 4);
     this.data = data;
     this.control = Buffer.alloc(batch * CONTROL_BYTES);
     this.names = Buffer.alloc(Math.max(1, batch * nameBytes));
-    const addresses = { control: addressOf(this.control), names: addressOf(this.names) };
+    const addresses = { control: bufferAddress(this.control), names: bufferAddress(this.names) };
     for (let k = 0; k < batch; k++) {
-      const header = k * HEADER.bytes;
+      const header = k * MMSGHDR.bytes;
       const name = nameBytes > 0 ? addresses.names + BigInt(k * nameBytes) : 0n;
-      headers.writeBigUInt64LE(name, header + HEADER.name);
+      headers.writeBigUInt64LE(name, header + MMSGHDR.name);
       headers.writeBigUInt64LE(
         addresses.control + BigInt(k * CONTROL_BYTES),
-        header + HEADER.control,
+        header + MMSGHDR.control,
       );
     }
   }
 
   /** How many datagrams there were, at most `batch`; negative on failure (EAGAIN: none), see lastErrno(). */
-  receive(fd: number, moreFlags = 0): number {
+  receive(fd: number, extraFlags = 0): number {
     const { batch, nameBytes, wholeLength = false } = this.#sizes;
     for (let k = 0; k < batch; k++) {
-      const header = (k * HEADER.bytes) / 4;
-      this.#headerWords[header + HEADER.nameLength / 4] = nameBytes;
-      this.#headerWords[header + HEADER.controlLength / 4] = CONTROL_BYTES;
+      const header = (k * MMSGHDR.bytes) / 4;
+      this.#headerWords[header + MMSGHDR.nameLength / 4] = nameBytes;
+      this.#headerWords[header + MMSGHDR.controlLength / 4] = CONTROL_BYTES;
     }
-    const flags = MSG.DONTWAIT + moreFlags + (wholeLength ? MSG.TRUNC : 0);
-    return attempt.recvmmsg(fd, this.#buffers.headers, batch, flags, null);
+    const flags = MSG.DONTWAIT + extraFlags + (wholeLength ? MSG.TRUNC : 0);
+    return libcUnchecked.recvmmsg(fd, this.#buffers.headers, batch, flags, null);
   }
 
   /** where the data of the k-th datagram starts in `data` */
@@ -99,7 +99,7 @@ export class DatagramReceiver {
 
   /** bytes of the k-th datagram that are in `data` (or with wholeLength: that it had) */
   length(k: number): number {
-    return this.#buffers.headers.readUInt32LE(k * HEADER.bytes + HEADER.received);
+    return this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.received);
   }
 
   nameOffset(k: number): number {
@@ -109,7 +109,7 @@ export class DatagramReceiver {
   /** where the control data of this level and type starts in `control` for the k-th datagram, or -1 */
   controlOffset(k: number, level: number, type: number): number {
     const start = k * CONTROL_BYTES;
-    const length = this.#buffers.headers.readUInt32LE(k * HEADER.bytes + HEADER.controlLength);
+    const length = this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.controlLength);
     const end = start + Math.min(length, CONTROL_BYTES);
     for (let at = start; at + 16 <= end;) {
       const size = this.control.readUInt32LE(at);
@@ -123,7 +123,7 @@ export class DatagramReceiver {
   }
 
   /** where the kernel's time stamp (struct timespec, CLOCK_REALTIME) is in `control`; -1 without SO_TIMESTAMPNS */
-  stampOffset(k: number): number {
+  timestampOffset(k: number): number {
     return this.controlOffset(k, SOL.SOCKET, SO.TIMESTAMPNS);
   }
 }

@@ -1,5 +1,5 @@
-import { datagramBuffers, HEADER, type DatagramBuffers } from './datagram-receiver.ts';
-import { attempt, lastErrno } from './libc.ts';
+import { allocateDatagramBuffers, MMSGHDR, type DatagramBuffers } from './datagram-receiver.ts';
+import { libcUnchecked, lastErrno } from './libc.ts';
 
 export interface SenderSizes {
   /** datagrams per system call */
@@ -15,7 +15,7 @@ export class DatagramSender {
 
   constructor(sizes: SenderSizes) {
     this.#sizes = sizes;
-    this.#buffers = datagramBuffers(sizes.batch, sizes.dataBytes);
+    this.#buffers = allocateDatagramBuffers(sizes.batch, sizes.dataBytes);
   }
 
   get data(): Buffer {
@@ -38,17 +38,17 @@ export class DatagramSender {
    * Sends the first `count`, and gives how many the kernel took. `refused` hears of each other one. The kernel says why only
    * of the first in a call: errno is 0 for one that came after others.
    */
-  send(fd: number, count: number, flags: number, refused: (errno: number) => void): number {
+  send(fd: number, count: number, flags: number, onRejected: (errno: number) => void): number {
     const { headers } = this.#buffers;
-    let taken = 0;
+    let accepted = 0;
     for (let next = 0; next < count; next++) {
-      const rest = next === 0 ? headers : headers.subarray(next * HEADER.bytes);
-      const sent = attempt.sendmmsg(fd, rest, count - next, flags);
+      const rest = next === 0 ? headers : headers.subarray(next * MMSGHDR.bytes);
+      const sent = libcUnchecked.sendmmsg(fd, rest, count - next, flags);
       const errno = sent < 0 ? lastErrno() : 0;
-      taken += Math.max(0, sent);
+      accepted += Math.max(0, sent);
       next += Math.max(0, sent);
-      if (next < count) refused(errno);
+      if (next < count) onRejected(errno);
     }
-    return taken;
+    return accepted;
   }
 }

@@ -19,12 +19,13 @@ export interface DebianMirror {
 }
 
 /** @throws ChaosError 'invalid' if a variable is not a URL that apt can use */
-export function debianMirror(environment: Environment): DebianMirror {
+export function resolveDebianMirror(environment: Environment): DebianMirror {
   const snapshot = snapshotServer(environment);
   return {
-    archive: urlIn(environment, MIRROR, DEFAULT_MIRROR) ?? DEFAULT_MIRROR,
+    archive: readUrlVariable(environment, MIRROR, DEFAULT_MIRROR) ?? DEFAULT_MIRROR,
     security:
-      urlIn(environment, SECURITY_MIRROR, DEFAULT_SECURITY_MIRROR) ?? DEFAULT_SECURITY_MIRROR,
+      readUrlVariable(environment, SECURITY_MIRROR, DEFAULT_SECURITY_MIRROR) ??
+      DEFAULT_SECURITY_MIRROR,
     ...(snapshot !== undefined && { snapshot }),
   };
 }
@@ -34,13 +35,17 @@ export function snapshotServer(environment: Environment): string | undefined {
   const value = environment[SNAPSHOT];
   if (value === '0') return undefined;
   if (value === '1') return DEFAULT_SNAPSHOT;
-  return urlIn(environment, SNAPSHOT, `${DEFAULT_SNAPSHOT}, or 1 for that server`);
+  return readUrlVariable(environment, SNAPSHOT, `${DEFAULT_SNAPSHOT}, or 1 for that server`);
 }
 
 /** Whitespace, brackets and `#` have a meaning in sources.list(5). */
 const APT_URL = /^(?:[a-z]+\+)?(?:https?:\/\/[^\s/#"]|file:\/)[^\s#"]*$/;
 
-function urlIn(environment: Environment, name: string, example: string): string | undefined {
+function readUrlVariable(
+  environment: Environment,
+  name: string,
+  example: string,
+): string | undefined {
   const value = environment[name];
   if (value === undefined || value === '') return undefined;
   if (APT_URL.test(value) && URL.canParse(value)) return value.replace(/\/+$/, '');
@@ -54,7 +59,7 @@ function urlIn(environment: Environment, name: string, example: string): string 
  * The sources.list(5) line of a suite ('bookworm', 'bookworm-security', 'trixie-backports').
  * @param time take the archive as it was at this time ('20250520T000000Z'), if the user has opted in to snapshots
  */
-export function sourceLine(mirror: DebianMirror, suite: string, time?: string): string {
+export function formatAptSource(mirror: DebianMirror, suite: string, time?: string): string {
   const isSecurity = suite.endsWith('-security');
   // The snapshot server answers with its last import at or before the time.
   const url =

@@ -7,32 +7,34 @@ import { ChaosError } from '../errors.ts';
  * @throws ChaosError 'invalid' at the first byte that is no text
  */
 export function decodeText(bytes: Uint8Array, file: string): string {
-  const marked = MARKS.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
+  const marked = BYTE_ORDER_MARKS.find(({ mark }) =>
+    mark.every((byte, index) => bytes[index] === byte),
+  );
   if (marked?.encoding === 'utf-32') {
-    throw refusal(
+    throw decodeError(
       file,
       '',
       'the file is encoded as UTF-32',
-      `save it as UTF-8, or run: ${iconv('UTF-32', file)}`,
+      `save it as UTF-8, or run: ${iconvCommand('UTF-32', file)}`,
     );
   }
-  const encoding = marked?.encoding ?? (looksLikeUtf16(bytes) || 'utf-8');
-  const text = decoded(bytes, encoding);
-  if (text === undefined) throw notText(bytes, file, encoding);
+  const encoding = marked?.encoding ?? (detectUtf16(bytes) || 'utf-8');
+  const text = tryDecode(bytes, encoding);
+  if (text === undefined) throw invalidTextError(bytes, file, encoding);
   const nul = text.indexOf('\0');
   if (nul < 0) return text;
-  const { message, hint } = whatItIs(bytes) ?? {
+  const { message, hint } = detectBinaryFormat(bytes) ?? {
     message: 'this is not a text file: it contains a NUL byte',
   };
-  throw refusal(file, text.slice(0, nul), message, hint);
+  throw decodeError(file, text.slice(0, nul), message, hint);
 }
 
-type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
+type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /** The longest first: a mark of UTF-32 begins like one of UTF-16. */
-const MARKS: readonly {
+const BYTE_ORDER_MARKS: readonly {
   readonly mark: readonly number[];
-  readonly encoding: Encoding | 'utf-32';
+  readonly encoding: TextEncoding | 'utf-32';
 }[] = [
   { mark: [0xff, 0xfe, 0, 0], encoding: 'utf-32' },
   { mark: [0, 0, 0xfe, 0xff], encoding: 'utf-32' },
@@ -42,7 +44,7 @@ const MARKS: readonly {
 ];
 
 /** Without a mark: our files are mostly ASCII, of which every second byte is 0 then, and never one of the others. */
-function looksLikeUtf16(bytes: Uint8Array): Encoding | undefined {
+function detectUtf16(bytes: Uint8Array): TextEncoding | undefined {
   const start = bytes.subarray(0, 4096);
   const zeros = [0, 0];
   start.forEach((byte, index) => {
@@ -54,7 +56,7 @@ function looksLikeUtf16(bytes: Uint8Array): Encoding | undefined {
 }
 
 /** The decoder leaves the mark out. */
-function decoded(bytes: Uint8Array, encoding: Encoding): string | undefined {
+function tryDecode(bytes: Uint8Array, encoding: TextEncoding): string | undefined {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
@@ -62,30 +64,30 @@ function decoded(bytes: Uint8Array, encoding: Encoding): string | undefined {
   }
 }
 
-function notText(bytes: Uint8Array, file: string, encoding: Encoding): ChaosError {
-  const known = whatItIs(bytes);
-  if (known !== undefined) return refusal(file, '', known.message, known.hint);
+function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncoding): ChaosError {
+  const format = detectBinaryFormat(bytes);
+  if (format !== undefined) return decodeError(file, '', format.message, format.hint);
   const lossy = new TextDecoder(encoding).decode(bytes);
   if (encoding !== 'utf-8') {
     const before = lossy.slice(0, Math.max(0, lossy.indexOf('\uFFFD')));
-    return refusal(
+    return decodeError(
       file,
       before,
       `invalid ${encoding.toUpperCase()} data; the file may be truncated`,
     );
   }
-  const { before, byte } = firstWrong(bytes, lossy);
+  const { before, byte } = findFirstInvalidByte(bytes, lossy);
   const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
   const letter = HIGH_CONTROLS[byte - 0x80] ?? String.fromCharCode(byte);
   if (letter === ' ') {
-    const hint = `save it as UTF-8, or run: ${iconv('ITS-CODE-PAGE', file)} (iconv -l lists the code pages)`;
-    return refusal(file, before, `the file is not UTF-8: ${hex}`, hint);
+    const hint = `save it as UTF-8, or run: ${iconvCommand('ITS-CODE-PAGE', file)} (iconv -l lists the code pages)`;
+    return decodeError(file, before, `the file is not UTF-8: ${hex}`, hint);
   }
-  return refusal(
+  return decodeError(
     file,
     before,
     `the file is not UTF-8: ${hex}, which is '${letter}' in Windows-1252 (Latin-1)`,
-    `save it as UTF-8, or if the file uses that code page, run: ${iconv('WINDOWS-1252', file)}`,
+    `save it as UTF-8, or if the file uses that code page, run: ${iconvCommand('WINDOWS-1252', file)}`,
   );
 }
 
@@ -93,7 +95,7 @@ function notText(bytes: Uint8Array, file: string, encoding: Encoding): ChaosErro
 const HIGH_CONTROLS = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ';
 
 /** The text before the first byte that is not UTF-8, and that byte. */
-function firstWrong(
+function findFirstInvalidByte(
   bytes: Uint8Array,
   lossy: string,
 ): { readonly before: string; readonly byte: number } {
@@ -105,8 +107,8 @@ function firstWrong(
     const at = lossy.indexOf('\uFFFD', from);
     offset += encoder.encode(lossy.slice(from, Math.max(from, at))).length;
     // the character itself may stand in the file
-    const isWritten = [0xef, 0xbf, 0xbd].every((byte, index) => bytes[offset + index] === byte);
-    if (at < 0 || !isWritten) {
+    const isLiteral = [0xef, 0xbf, 0xbd].every((byte, index) => bytes[offset + index] === byte);
+    if (at < 0 || !isLiteral) {
       return { before: lossy.slice(0, Math.max(0, at)), byte: bytes[offset] ?? 0 };
     }
     offset += 3;
@@ -114,34 +116,37 @@ function firstWrong(
   }
 }
 
-const KINDS: readonly { readonly starts: string; readonly what: string; readonly hint: string }[] =
-  [
-    {
-      starts: 'PK\x03\x04',
-      what: 'a ZIP archive (such as .xlsx or .ods)',
-      hint: 'save the table as CSV',
-    },
-    { starts: '\xD0\xCF\x11\xE0', what: 'an old Excel workbook', hint: 'save the table as CSV' },
-    { starts: '\x1F\x8B', what: 'a gzip file', hint: 'decompress it first with gunzip' },
-    { starts: '%PDF', what: 'a PDF', hint: 'pass a text file' },
-    { starts: '\x89PNG', what: 'a PNG image', hint: 'pass a text file' },
-    { starts: '\x7FELF', what: 'an executable', hint: 'pass a text file' },
-  ];
+const BINARY_FORMATS: readonly {
+  readonly starts: string;
+  readonly what: string;
+  readonly hint: string;
+}[] = [
+  {
+    starts: 'PK\x03\x04',
+    what: 'a ZIP archive (such as .xlsx or .ods)',
+    hint: 'save the table as CSV',
+  },
+  { starts: '\xD0\xCF\x11\xE0', what: 'an old Excel workbook', hint: 'save the table as CSV' },
+  { starts: '\x1F\x8B', what: 'a gzip file', hint: 'decompress it first with gunzip' },
+  { starts: '%PDF', what: 'a PDF', hint: 'pass a text file' },
+  { starts: '\x89PNG', what: 'a PNG image', hint: 'pass a text file' },
+  { starts: '\x7FELF', what: 'an executable', hint: 'pass a text file' },
+];
 
-function whatItIs(
+function detectBinaryFormat(
   bytes: Uint8Array,
 ): { readonly message: string; readonly hint: string } | undefined {
-  const found = KINDS.find(({ starts }) =>
+  const found = BINARY_FORMATS.find(({ starts }) =>
     Buffer.from(starts, 'latin1').every((byte, index) => bytes[index] === byte),
   );
   return found && { message: `this is ${found.what}, not a text file`, hint: found.hint };
 }
 
-function iconv(encoding: string, file: string): string {
+function iconvCommand(encoding: string, file: string): string {
   return `iconv -f ${encoding} -t UTF-8 ${file} > new-file`;
 }
 
-function refusal(file: string, before: string, message: string, hint?: string): ChaosError {
+function decodeError(file: string, before: string, message: string, hint?: string): ChaosError {
   const lines = before.split(/\r\n|\n|\r/u);
   const position = { file, line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
   return new ChaosError('invalid', `cannot read ${file}`, {

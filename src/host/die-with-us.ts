@@ -5,7 +5,7 @@
 const UNLESS_ORPHANED = '[ "$PPID" = "$0" ] && exec "$@"';
 
 /** argv that runs `argv` as a child of this process, in the same process, which is killed when this one ends: prctl(2). */
-export function dieWithUs(
+export function dieWithParent(
   argv: readonly string[],
   signal: 'KILL' | 'TERM' = 'KILL',
 ): readonly [string, ...string[]] {

@@ -1,12 +1,12 @@
-import { attempt, libc, O } from './libc.ts';
+import { libcUnchecked, libc, O } from './libc.ts';
 
 /** inotify(7); struct inotify_event: watch, mask, cookie, length of the name, name */
 const HEADER_BYTES = 16;
 const BUFFER_BYTES = 64 * 1024;
-const OVERFLOWED = 0x4000;
+const IN_Q_OVERFLOW = 0x4000;
 
 /** Where something happened. */
-export interface Happened {
+export interface DirectoryEvent {
   /** the number that `add` gave; -1: so much happened that some of it was not kept */
   readonly watch: number;
   /** the entry of the directory */
@@ -26,9 +26,9 @@ export class DirectoryWatch {
   }
 
   /** All that has happened since the last call. */
-  take(each: (happened: Happened) => void): void {
+  take(onEvent: (event: DirectoryEvent) => void): void {
     for (;;) {
-      const length = attempt.read(this.fd, this.#buffer, BUFFER_BYTES);
+      const length = libcUnchecked.read(this.fd, this.#buffer, BUFFER_BYTES);
       if (length <= 0) return;
       for (let at = 0; at < length;) {
         const nameBytes = this.#buffer.readUInt32LE(at + 12);
@@ -37,8 +37,8 @@ export class DirectoryWatch {
           at + HEADER_BYTES,
           at + HEADER_BYTES + nameBytes,
         );
-        const isLost = (this.#buffer.readUInt32LE(at + 4) & OVERFLOWED) !== 0;
-        each({
+        const isLost = (this.#buffer.readUInt32LE(at + 4) & IN_Q_OVERFLOW) !== 0;
+        onEvent({
           watch: isLost ? -1 : this.#buffer.readInt32LE(at),
           name: name.replace(/\0+$/, ''),
         });

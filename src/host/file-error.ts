@@ -1,7 +1,7 @@
 import { ChaosError } from '../errors.ts';
 import type { ErrorCode } from '../errors.ts';
 
-interface Reason {
+interface FileErrorReason {
   readonly says: string;
   /** of a file that is read, and of one that is written */
   readonly read: ErrorCode;
@@ -9,22 +9,22 @@ interface Reason {
   readonly hint?: string;
 }
 
-const both = (code: ErrorCode, says: string, hint?: string): Reason => ({
-  says,
+const sameCode = (code: ErrorCode, description: string, hint?: string): FileErrorReason => ({
+  says: description,
   read: code,
   write: code,
   ...(hint !== undefined && { hint }),
 });
 
 /** What the kernel says of files that users name, and of their machine: none of it is a bug of ours. */
-const REASONS: Readonly<Record<string, Reason>> = {
-  ENOENT: both('not-found', 'does not exist'),
-  ENOTDIR: both('not-found', 'does not exist: part of its path is a file, not a directory'),
-  EISDIR: both('not-found', 'is a directory'),
-  ELOOP: both('not-found', 'is a symbolic link loop'),
-  ENAMETOOLONG: both('usage', 'has a name that is too long'),
-  ENXIO: both('not-found', 'is a socket or an unavailable device'),
-  ENODEV: both('not-found', 'refers to a device that does not exist'),
+const REASONS: Readonly<Record<string, FileErrorReason>> = {
+  ENOENT: sameCode('not-found', 'does not exist'),
+  ENOTDIR: sameCode('not-found', 'does not exist: part of its path is a file, not a directory'),
+  EISDIR: sameCode('not-found', 'is a directory'),
+  ELOOP: sameCode('not-found', 'is a symbolic link loop'),
+  ENAMETOOLONG: sameCode('usage', 'has a name that is too long'),
+  ENXIO: sameCode('not-found', 'is a socket or an unavailable device'),
+  ENODEV: sameCode('not-found', 'refers to a device that does not exist'),
   EACCES: {
     says: 'is not accessible: permission denied',
     read: 'not-found',
@@ -35,32 +35,38 @@ const REASONS: Readonly<Record<string, Reason>> = {
     read: 'not-found',
     write: 'cannot-run-here',
   },
-  EROFS: both('cannot-run-here', 'is on a read-only file system'),
-  EBUSY: both('cannot-run-here', 'is in use'),
-  ETXTBSY: both('cannot-run-here', 'is in use'),
-  ESTALE: both('cannot-run-here', 'is no longer available on its file server (stale file handle)'),
-  EIO: both('cannot-run-here', 'is not accessible: the disk or file server reported an I/O error'),
-  EMFILE: both('cannot-run-here', 'too many files are open', 'raise the limit: ulimit -n 4096'),
-  ENFILE: both(
+  EROFS: sameCode('cannot-run-here', 'is on a read-only file system'),
+  EBUSY: sameCode('cannot-run-here', 'is in use'),
+  ETXTBSY: sameCode('cannot-run-here', 'is in use'),
+  ESTALE: sameCode(
+    'cannot-run-here',
+    'is no longer available on its file server (stale file handle)',
+  ),
+  EIO: sameCode(
+    'cannot-run-here',
+    'is not accessible: the disk or file server reported an I/O error',
+  ),
+  EMFILE: sameCode('cannot-run-here', 'too many files are open', 'raise the limit: ulimit -n 4096'),
+  ENFILE: sameCode(
     'cannot-run-here',
     'the machine has too many files open',
     'check the limit: sysctl fs.file-max',
   ),
-  EFBIG: both(
+  EFBIG: sameCode(
     'cannot-run-here',
     'would exceed the file size limit',
     'show the limit with ulimit -f, or remove it with ulimit -f unlimited',
   ),
-  ENOSPC: both('cannot-run-here', 'no space left'),
-  EDQUOT: both('cannot-run-here', 'disk quota exceeded'),
-  ENOMEM: both('cannot-run-here', 'out of memory'),
+  ENOSPC: sameCode('cannot-run-here', 'no space left'),
+  EDQUOT: sameCode('cannot-run-here', 'disk quota exceeded'),
+  ENOMEM: sameCode('cannot-run-here', 'out of memory'),
 };
 
 /** Sentences of their own: their subject is not the file. */
-const OF_THE_MACHINE = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
+const SYSTEM_LIMIT_CODES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
 
-export interface FileErrorOf {
-  readonly does: 'read' | 'write';
+export interface FileErrorContext {
+  readonly operation: 'read' | 'write';
   /** what was looked for: 'the lab file' */
   readonly what?: string;
   /** where the error itself names none: reads and writes of open files don't */
@@ -68,21 +74,21 @@ export interface FileErrorOf {
 }
 
 /** An error of the file system as one sentence; undefined for what is none, or can only be a mistake of ours. */
-export function fileError(cause: unknown, of: FileErrorOf): ChaosError | undefined {
+export function toFileError(cause: unknown, context: FileErrorContext): ChaosError | undefined {
   if (!(cause instanceof Error)) return undefined;
-  const { code = '', path = of.path } = cause as NodeJS.ErrnoException;
+  const { code = '', path = context.path } = cause as NodeJS.ErrnoException;
   const reason = Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
-  if (reason === undefined) return otherError(cause);
-  const name = [of.what, path].filter((part) => part !== undefined).join(' ');
+  if (reason === undefined) return toGenericFileError(cause);
+  const name = [context.what, path].filter((part) => part !== undefined).join(' ');
   const file = name === '' ? 'a file' : name;
-  const message = OF_THE_MACHINE.includes(code)
+  const message = SYSTEM_LIMIT_CODES.includes(code)
     ? `${reason.says}${name === '' ? '' : `: ${name}`}`
     : `${file} ${reason.says}`;
-  return new ChaosError(reason[of.does], message, { hint: reason.hint, cause });
+  return new ChaosError(reason[context.operation], message, { hint: reason.hint, cause });
 }
 
 /** What the kernel says of a path by another name is still about that path. */
-function otherError(cause: NodeJS.ErrnoException): ChaosError | undefined {
+function toGenericFileError(cause: NodeJS.ErrnoException): ChaosError | undefined {
   const { code, errno, syscall, path } = cause;
   if (code === undefined || errno === undefined || syscall === undefined) return undefined;
   if (path === undefined || code === 'EEXIST' || code === 'ENOTEMPTY') return undefined;

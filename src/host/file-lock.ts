@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync, openSync, statSync } from 'node:fs';
-import { attempt, errnoName, lastErrno } from './libc.ts';
+import { libcUnchecked, errnoName, lastErrno } from './libc.ts';
 
 /** flock(2) */
 const LOCK = { SHARED: 1, EXCLUSIVE: 2, NO_WAIT: 4 } as const;
@@ -13,18 +13,18 @@ export function tryLock(fd: number): string {
 }
 
 /** The same lock for any number of holders, while nobody has it alone. */
-export function shareLock(fd: number): string {
+export function trySharedLock(fd: number): string {
   return lock(fd, LOCK.SHARED);
 }
 
 function lock(fd: number, kind: number): string {
-  if (attempt.flock(fd, kind | LOCK.NO_WAIT) >= 0) return 'ours';
+  if (libcUnchecked.flock(fd, kind | LOCK.NO_WAIT) >= 0) return 'ours';
   const code = errnoName(lastErrno());
   return code === 'EWOULDBLOCK' || code === 'EAGAIN' ? 'taken' : code;
 }
 
 /** Make a file and lock it. Gives the descriptor; undefined where somebody has it. */
-export function takeLockFile(path: string): number | undefined {
+export function acquireLockFile(path: string): number | undefined {
   for (;;) {
     const fd = openSync(path, 'a');
     if (tryLock(fd) === 'taken') {

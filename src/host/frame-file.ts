@@ -5,7 +5,7 @@ import { ChaosError } from '../errors.ts';
 export const FRAMES_FILE = 'frames.bin';
 
 /** What is beyond it is counted, and not kept. */
-export const MOST_FRAMES_BYTES = 4 * 2 ** 30;
+export const MAX_FRAMES_BYTES = 4 * 2 ** 30;
 
 /**
  * Frames of many wires in one file: 16 bytes each before the frame itself. Little-endian. The embedded kernel writes the same
@@ -15,9 +15,9 @@ export const MOST_FRAMES_BYTES = 4 * 2 ** 30;
  */
 const HEADER_BYTES = 16;
 const FLAG = { BACKWARD: 1, LEAVES: 2, LOST: 4, END: 8 } as const;
-const PIECE_BYTES = 4 * 2 ** 20;
+const CHUNK_BYTES = 4 * 2 ** 20;
 
-export interface FiledFrame {
+export interface StoredFrame {
   readonly tNs: number;
   /** 1 is the first link of the lab */
   readonly wire: number;
@@ -29,7 +29,7 @@ export interface FiledFrame {
 }
 
 export type FrameFileRecord =
-  | ({ readonly type: 'frame' } & FiledFrame)
+  | ({ readonly type: 'frame' } & StoredFrame)
   /** a file without it was cut short */
   | { readonly type: 'end'; readonly tNs: number }
   /** so many frames were not kept, between the one before and this moment */
@@ -37,15 +37,15 @@ export type FrameFileRecord =
 
 export class FrameFileWriter {
   readonly #file: number;
-  readonly #mostBytes: number;
-  readonly #piece = Buffer.alloc(PIECE_BYTES);
+  readonly #maxBytes: number;
+  readonly #chunk = Buffer.alloc(CHUNK_BYTES);
   #length = 0;
   #written = 0;
-  #leftOut = 0;
+  #omitted = 0;
 
-  constructor(path: string, mostBytes: number) {
+  constructor(path: string, maxBytes: number) {
     this.#file = openSync(path, 'w', 0o600);
-    this.#mostBytes = mostBytes;
+    this.#maxBytes = maxBytes;
   }
 
   lost(tNs: number, frames: number): void {
@@ -55,10 +55,10 @@ export class FrameFileWriter {
   }
 
   /** Beyond the limit frames are only counted. */
-  frame({ tNs, wire, direction, leaves, bytes }: FiledFrame): void {
+  frame({ tNs, wire, direction, leaves, bytes }: StoredFrame): void {
     const endBytes = this.#written + this.#length + bytes.length + HEADER_BYTES;
-    if (this.#leftOut > 0 || endBytes > this.#mostBytes) {
-      this.#leftOut += 1;
+    if (this.#omitted > 0 || endBytes > this.#maxBytes) {
+      this.#omitted += 1;
       return;
     }
     const flags = (direction === 'b>a' ? FLAG.BACKWARD : 0) + (leaves ? FLAG.LEAVES : 0);
@@ -66,26 +66,26 @@ export class FrameFileWriter {
   }
 
   #add(tNs: number, wire: number, flags: number, bytes: Uint8Array): void {
-    if (this.#length + HEADER_BYTES + bytes.length > PIECE_BYTES) this.#flush();
+    if (this.#length + HEADER_BYTES + bytes.length > CHUNK_BYTES) this.#flush();
     const at = this.#length;
-    this.#piece.writeBigInt64LE(BigInt(Math.round(tNs)), at);
-    this.#piece.writeUInt32LE(bytes.length, at + 8);
-    this.#piece.writeUInt16LE(wire, at + 12);
-    this.#piece.writeUInt16LE(flags, at + 14);
-    this.#piece.set(bytes, at + HEADER_BYTES);
+    this.#chunk.writeBigInt64LE(BigInt(Math.round(tNs)), at);
+    this.#chunk.writeUInt32LE(bytes.length, at + 8);
+    this.#chunk.writeUInt16LE(wire, at + 12);
+    this.#chunk.writeUInt16LE(flags, at + 14);
+    this.#chunk.set(bytes, at + HEADER_BYTES);
     this.#length = at + HEADER_BYTES + bytes.length;
   }
 
   #flush(): void {
     for (let at = 0; at < this.#length;) {
-      at += writeSync(this.#file, this.#piece, at, this.#length - at);
+      at += writeSync(this.#file, this.#chunk, at, this.#length - at);
     }
     this.#written += this.#length;
     this.#length = 0;
   }
 
   close(tNs: number): void {
-    if (this.#leftOut > 0) this.lost(tNs, this.#leftOut);
+    if (this.#omitted > 0) this.lost(tNs, this.#omitted);
     this.#add(tNs, 0, FLAG.END, Buffer.alloc(0));
     this.#flush();
     closeSync(this.#file);
@@ -99,14 +99,14 @@ export class FrameFileWriter {
 export function* readFrameFile(path: string): Generator<FrameFileRecord> {
   const file = openSync(path, 'r');
   try {
-    const piece = Buffer.alloc(PIECE_BYTES);
+    const chunk = Buffer.alloc(CHUNK_BYTES);
     let length = 0;
     for (;;) {
-      const read = readSync(file, piece, length, piece.length - length, null);
+      const read = readSync(file, chunk, length, chunk.length - length, null);
       length += read;
       let at = 0;
       while (at + HEADER_BYTES <= length) {
-        if (!isHeader(piece, at)) {
+        if (!isValidHeader(chunk, at)) {
           throw new ChaosError(
             'invalid',
             `${path} is corrupt: it contains an invalid packet record`,
@@ -115,13 +115,13 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
             },
           );
         }
-        const next = at + HEADER_BYTES + piece.readUInt32LE(at + 8);
+        const next = at + HEADER_BYTES + chunk.readUInt32LE(at + 8);
         if (next > length) break;
-        yield recordAt(piece, at, next);
+        yield decodeRecord(chunk, at, next);
         at = next;
       }
       if (read === 0) return;
-      piece.copyWithin(0, at, length);
+      chunk.copyWithin(0, at, length);
       length -= at;
     }
   } finally {
@@ -129,19 +129,19 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
   }
 }
 
-function isHeader(piece: Buffer, at: number): boolean {
-  const bytes = piece.readUInt32LE(at + 8);
-  const flags = piece.readUInt16LE(at + 14);
+function isValidHeader(chunk: Buffer, at: number): boolean {
+  const bytes = chunk.readUInt32LE(at + 8);
+  const flags = chunk.readUInt16LE(at + 14);
   if (flags === FLAG.END) return bytes === 0;
   if (flags === FLAG.LOST) return bytes === 4;
-  return flags <= FLAG.BACKWARD + FLAG.LEAVES && bytes > 0 && bytes < PIECE_BYTES - HEADER_BYTES;
+  return flags <= FLAG.BACKWARD + FLAG.LEAVES && bytes > 0 && bytes < CHUNK_BYTES - HEADER_BYTES;
 }
 
-function recordAt(piece: Buffer, at: number, next: number): FrameFileRecord {
-  const tNs = piece.readInt32LE(at + 4) * 2 ** 32 + piece.readUInt32LE(at);
-  const wire = piece.readUInt16LE(at + 12);
-  const flags = piece.readUInt16LE(at + 14);
-  const bytes = piece.subarray(at + HEADER_BYTES, next);
+function decodeRecord(chunk: Buffer, at: number, next: number): FrameFileRecord {
+  const tNs = chunk.readInt32LE(at + 4) * 2 ** 32 + chunk.readUInt32LE(at);
+  const wire = chunk.readUInt16LE(at + 12);
+  const flags = chunk.readUInt16LE(at + 14);
+  const bytes = chunk.subarray(at + HEADER_BYTES, next);
   if (flags === FLAG.END) return { type: 'end', tNs };
   if (flags === FLAG.LOST) return { type: 'lost', tNs, frames: bytes.readUInt32LE(0) };
   return {

@@ -1,8 +1,13 @@
-import { assemble, attachFilter, BPF, BPF_ABOUT, type BpfStep } from './classic-bpf.ts';
-import type { StampConverter } from './clock.ts';
+import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, type BpfStep } from './classic-bpf.ts';
+import type { TimestampConverter } from './clock.ts';
 import { DatagramReceiver } from './datagram-receiver.ts';
 import { libc, SystemCallError } from './libc.ts';
-import { ADDRESS_BYTES, openCapture, PACKET_OUTGOING, takeDrops } from './packet-capture.ts';
+import {
+  SOCKADDR_LL_BYTES,
+  openCaptureSocket,
+  PACKET_OUTGOING,
+  takeSocketDrops,
+} from './packet-capture.ts';
 import { SO, SOL, setSocketOption } from './socket.ts';
 
 const BATCH = 64;
@@ -12,10 +17,10 @@ const BUFFER_BYTES = 8 << 20;
 /** nothing is truncated: the clone shares the frame's memory */
 const WHOLE_FRAME = 0xffff;
 /** a jump of the filter goes no further than 255 steps */
-const MOST_INTERFACES = 200;
+const MAX_INTERFACES = 200;
 
 /** The frames that a tap hears, by the indexes of interfaces. */
-export interface Tapped {
+export interface TappedInterfaces {
   /** those that come in here */
   readonly entering: readonly number[];
   /** those that go out here, after its queueing tree */
@@ -39,29 +44,29 @@ export interface TappedFrame {
  */
 export class FrameTap {
   readonly #fd: number;
-  readonly #clock: StampConverter;
+  readonly #clock: TimestampConverter;
   readonly #receiver = new DatagramReceiver({
-    ...{ batch: BATCH, dataBytes: KEY_BYTES, nameBytes: ADDRESS_BYTES, wholeLength: true },
+    ...{ batch: BATCH, dataBytes: KEY_BYTES, nameBytes: SOCKADDR_LL_BYTES, wholeLength: true },
   });
   /** does the kernel say the mark of a frame? */
   readonly #hasMarks: boolean;
 
-  constructor(clock: StampConverter) {
+  constructor(clock: TimestampConverter) {
     this.#clock = clock;
-    this.#fd = openCapture([{ code: BPF.RETURN, k: 0 }], BUFFER_BYTES);
-    this.#hasMarks = asksForMarks(this.#fd);
+    this.#fd = openCaptureSocket([{ code: BPF.RETURN, k: 0 }], BUFFER_BYTES);
+    this.#hasMarks = tryEnableMarks(this.#fd);
   }
 
   /** The most interfaces that `listen` takes, entering and leaving together. */
-  static readonly most: number = MOST_INTERFACES;
+  static readonly maxInterfaces: number = MAX_INTERFACES;
 
   /** From now on to these, and to no others. */
-  listen(to: Tapped): void {
-    attachFilter(this.#fd, assemble(programFor(to)));
+  listen(interfaces: TappedInterfaces): void {
+    attachFilter(this.#fd, assembleBpf(buildFilter(interfaces)));
   }
 
   /** Everything that was heard. Marks are 0 where the kernel does not say them. */
-  take(each: (frame: TappedFrame) => void): void {
+  take(onFrame: (frame: TappedFrame) => void): void {
     const receiver = this.#receiver;
     const { data, names, control } = receiver;
     for (;;) {
@@ -71,8 +76,8 @@ export class FrameTap {
         const start = receiver.dataOffset(k);
         const bytes = receiver.length(k);
         const mark = this.#hasMarks ? receiver.controlOffset(k, SOL.SOCKET, SO.MARK) : -1;
-        each({
-          tNs: this.#clock.labNs(control, receiver.stampOffset(k)),
+        onFrame({
+          tNs: this.#clock.toLabNs(control, receiver.timestampOffset(k)),
           ifindex: names.readInt32LE(name + 4),
           isOutgoing: names.readUInt8(name + 10) === PACKET_OUTGOING,
           bytes,
@@ -86,7 +91,7 @@ export class FrameTap {
 
   /** Frames that there was no room for since the last call. */
   takeDrops(): number {
-    return takeDrops(this.#fd);
+    return takeSocketDrops(this.#fd);
   }
 
   close(): void {
@@ -94,7 +99,7 @@ export class FrameTap {
   }
 }
 
-function asksForMarks(fd: number): boolean {
+function tryEnableMarks(fd: number): boolean {
   try {
     setSocketOption(fd, SO.RCVMARK, 1);
     return true;
@@ -104,18 +109,18 @@ function asksForMarks(fd: number): boolean {
   }
 }
 
-function programFor({ entering, leaving }: Tapped): readonly BpfStep[] {
-  const among = (indexes: readonly number[]): readonly BpfStep[] =>
+function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[] {
+  const matchAny = (indexes: readonly number[]): readonly BpfStep[] =>
     indexes.map((k) => ({ code: BPF.JUMP_EQUAL, k, yes: 'take', no: '' }));
   return [
-    { code: BPF.LOAD_WORD, k: BPF_ABOUT.PACKET_TYPE },
+    { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.PACKET_TYPE },
     { code: BPF.JUMP_EQUAL, k: PACKET_OUTGOING, yes: 'leaving', no: '' },
-    { code: BPF.LOAD_WORD, k: BPF_ABOUT.INTERFACE },
-    ...among(entering),
+    { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.INTERFACE },
+    ...matchAny(entering),
     { code: BPF.RETURN, k: 0 },
     { label: 'leaving' },
-    { code: BPF.LOAD_WORD, k: BPF_ABOUT.INTERFACE },
-    ...among(leaving),
+    { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.INTERFACE },
+    ...matchAny(leaving),
     { code: BPF.RETURN, k: 0 },
     { label: 'take' },
     { code: BPF.RETURN, k: WHOLE_FRAME },

@@ -1,13 +1,17 @@
 import { writeFileSync, writeSync, type WriteFileOptions } from 'node:fs';
 
 /** Is it the disk, or the share of it that the user may have, that is full? */
-export function isFull(error: unknown): boolean {
+export function isDiskFull(error: unknown): boolean {
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
 /** Of a file that is open already the kernel does not say the name when it cannot be written on. */
-export function writeNamed(path: string, text: string, options: WriteFileOptions = {}): void {
+export function writeFileWithPathInError(
+  path: string,
+  text: string,
+  options: WriteFileOptions = {},
+): void {
   try {
     writeFileSync(path, text, options);
   } catch (error) {
@@ -18,5 +22,5 @@ export function writeNamed(path: string, text: string, options: WriteFileOptions
 /** All of it: near the end of a disk a single write(2) takes a part, and is no error. */
 export function writeAll(file: number, text: string): void {
   const bytes = Buffer.from(text);
-  for (let done = 0; done < bytes.length;) done += writeSync(file, bytes, done);
+  for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
 }

@@ -6,16 +6,16 @@ export interface GunzipSlots {
   readonly bytes: Uint8Array;
 }
 
-export const SLOTS = 4;
+export const SLOT_COUNT = 4;
 export const SLOT_BYTES = 1024 * 1024;
 
 /** `failed`: the bytes are JSON of the error's message and code */
-export const SLOT = { empty: 0, full: 1, ended: 2, failed: 3 } as const;
+export const SLOT_STATE = { empty: 0, full: 1, ended: 2, failed: 3 } as const;
 
-export function newSlots(path: string): GunzipSlots {
+export function createGunzipSlots(path: string): GunzipSlots {
   return {
     path,
-    states: new Int32Array(new SharedArrayBuffer(SLOTS * 2 * Int32Array.BYTES_PER_ELEMENT)),
-    bytes: new Uint8Array(new SharedArrayBuffer(SLOTS * SLOT_BYTES)),
+    states: new Int32Array(new SharedArrayBuffer(SLOT_COUNT * 2 * Int32Array.BYTES_PER_ELEMENT)),
+    bytes: new Uint8Array(new SharedArrayBuffer(SLOT_COUNT * SLOT_BYTES)),
   };
 }

@@ -34,14 +34,14 @@ const TIMEOUT_ABSOLUTE = 1;
 const TIMEOUT_ETIME_SUCCESS = 1 << 5;
 const POLLIN = 1;
 
-export interface Completion {
+export interface IoUringCompletion {
   /** as given with the request */
   readonly tag: number;
   /** negative: -errno */
   readonly result: number;
 }
 
-interface Calls {
+interface IoUringCalls {
   readonly setup: (n: number, entries: number, params: Buffer) => number;
   readonly enter: (
     n: number,
@@ -55,13 +55,13 @@ interface Calls {
   readonly close: (fd: number) => number;
 }
 
-let loaded: Calls | undefined;
+let loaded: IoUringCalls | undefined;
 
-function calls(): Calls {
+function loadCalls(): IoUringCalls {
   if (loaded !== undefined) return loaded;
   const libc = koffi.load('libc.so.6');
   loaded = {
-    setup: libc.func('syscall', 'long', ['long', 'uint', 'void *']) as Calls['setup'],
+    setup: libc.func('syscall', 'long', ['long', 'uint', 'void *']) as IoUringCalls['setup'],
     enter: libc.func('syscall', 'long', [
       'long',
       'int',
@@ -70,8 +70,8 @@ function calls(): Calls {
       'uint',
       'void *',
       'size_t',
-    ]) as Calls['enter'],
-    close: libc.func('int close(int fd)') as Calls['close'],
+    ]) as IoUringCalls['enter'],
+    close: libc.func('int close(int fd)') as IoUringCalls['close'],
   };
   return loaded;
 }
@@ -100,7 +100,7 @@ export class IoUring {
     params.writeUInt32LE(SETUP_NO_MMAP, PARAMS.flags);
     params.writeBigUInt64LE(BigInt(this.#sqeMemory.address), PARAMS.sq + USER_ADDRESS);
     params.writeBigUInt64LE(BigInt(this.#ringMemory.address), PARAMS.cq + USER_ADDRESS);
-    this.#fd = calls().setup(SYSCALL.SETUP, entries, params);
+    this.#fd = loadCalls().setup(SYSCALL.SETUP, entries, params);
     if (this.#fd < 0) {
       const errno = lastErrno();
       this.#release();
@@ -120,7 +120,7 @@ export class IoUring {
   }
 
   /** how many requests can still be queued before the next `wait` */
-  get room(): number {
+  get freeEntries(): number {
     return this.#entries - this.#queued;
   }
 
@@ -144,7 +144,7 @@ export class IoUring {
   }
 
   /** The end of a chain: something with this tag completes in the other ring, not here. */
-  tell(other: IoUring, tag: number): void {
+  notify(other: IoUring, tag: number): void {
     const sqe = this.#sqe(OP.MSG_RING, SQE_SKIP_SUCCESS, other.#fd, tag);
     this.#sqes[sqe + SQE.offset] = tag;
   }
@@ -156,7 +156,7 @@ export class IoUring {
   }
 
   #sqe(operation: number, flags: number, fd: number, tag: number): number {
-    if (this.room === 0) throw new Error('io_uring: the submission queue is full');
+    if (this.freeEntries === 0) throw new Error('io_uring: the submission queue is full');
     const tail = this.#rings[this.#sq.tail] ?? 0;
     const index = (tail & this.#sq.mask) >>> 0;
     const at = index * SQE_WORDS;
@@ -185,35 +185,35 @@ export class IoUring {
    * Hand over what is queued and sleep until something completes in this ring. Chains of all rings of this thread go
    * on meanwhile; but each `waitUntil` of this one, and of no other, ends the sleep.
    */
-  wait(take: (completion: Completion) => void): void {
+  wait(onCompletion: (completion: IoUringCompletion) => void): void {
     this.#enter(1, ENTER_GETEVENTS);
-    this.take(take);
+    this.take(onCompletion);
   }
 
   #enter(waitFor: number, flags: number): void {
     const submit = this.#queued;
     this.#queued = 0;
-    const done = calls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, null, 0);
+    const done = loadCalls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, null, 0);
     if (done < 0 && lastErrno() !== ERRNO.EINTR) {
       throw new SystemCallError('io_uring_enter', [submit], lastErrno());
     }
   }
 
   /** What has completed and not been taken. */
-  take(take: (completion: Completion) => void): void {
+  take(onCompletion: (completion: IoUringCompletion) => void): void {
     const rings = this.#rings;
     let head = rings[this.#cq.head] ?? 0;
     const tail = rings[this.#cq.tail] ?? 0;
     for (; head !== tail; head = (head + 1) >>> 0) {
       const at = this.#cq.cqes + CQE_WORDS * ((head & this.#cq.mask) >>> 0);
-      take({ tag: rings[at] ?? 0, result: (rings[at + 2] ?? 0) | 0 });
+      onCompletion({ tag: rings[at] ?? 0, result: (rings[at + 2] ?? 0) | 0 });
     }
     rings[this.#cq.head] = head;
   }
 
   /** Requests that are under way are cancelled, in the kernel's own time. */
   close(): void {
-    calls().close(this.#fd);
+    loadCalls().close(this.#fd);
     this.#release();
   }
 

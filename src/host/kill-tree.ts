@@ -4,7 +4,7 @@ import {
   lastPid,
   processesBetween,
   sendSignal,
-  type ProcessSeen,
+  type ProcessInfo,
 } from './processes.ts';
 
 /** A process tree that still grows after this many rounds of SIGSTOP is killed as it is. */
@@ -19,7 +19,7 @@ interface KillMark {
 /** The processes that chaos has killed, by pid. */
 const killed = new Map<number, KillMark>();
 
-type ProcessId = Pick<ProcessSeen, 'pid' | 'startTicks'>;
+type ProcessId = Pick<ProcessInfo, 'pid' | 'startTicks'>;
 
 /**
  * Records that chaos ends these processes deliberately, so their exit is not reported as a crash.
@@ -49,10 +49,10 @@ export function wasKilled({ pid, startTicks }: ProcessId, status: ExitStatus): b
  * session. The session includes orphans and other process groups, such as the one that timeout(1) creates.
  */
 export function killTree(leader: number): void {
-  const stopped = new Map<number, ProcessSeen>();
+  const stopped = new Map<number, ProcessInfo>();
   // A stopped process cannot fork, and cannot react to the death of another.
   for (let round = 0; round < MAX_ROUNDS; round++) {
-    const found = treeOf(leader).filter(({ pid }) => !stopped.has(pid));
+    const found = findProcessTree(leader).filter(({ pid }) => !stopped.has(pid));
     if (found.length === 0) break;
     for (const member of found) {
       stopped.set(member.pid, member);
@@ -63,7 +63,7 @@ export function killTree(leader: number): void {
   for (const member of stopped.values()) sendSignal(member, 'SIGKILL');
 }
 
-function treeOf(leader: number): readonly ProcessSeen[] {
+function findProcessTree(leader: number): readonly ProcessInfo[] {
   // Older processes cannot belong to it, and a large lab has thousands of them.
   const younger = processesBetween(leader - 1, lastPid());
   return younger

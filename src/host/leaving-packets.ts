@@ -1,15 +1,15 @@
-import { assemble, attachFilter, BPF, BPF_ABOUT, type BpfStep } from './classic-bpf.ts';
+import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, type BpfStep } from './classic-bpf.ts';
 import { DatagramReceiver } from './datagram-receiver.ts';
 import { libc } from './libc.ts';
 import { decodeAttributes } from './netlink.ts';
-import { ADDRESS_BYTES, PACKET_OUTGOING, takeDrops } from './packet-capture.ts';
+import { SOCKADDR_LL_BYTES, PACKET_OUTGOING, takeSocketDrops } from './packet-capture.ts';
 import { AF, setReceiveBuffer, SOCK } from './socket.ts';
 
 /** A flow is the source address, destination address, source port and destination port of a packet, as bytes in a string. */
 
 const ETHERTYPE = { ALL: 3, IPV4: 0x0800, IPV6: 0x86dd, MPLS: 0x8847 } as const;
 /** SKF_AD_PROTOCOL, linux/filter.h */
-const ABOUT_ETHERTYPE = 0xfffff000;
+const SKF_AD_PROTOCOL = 0xfffff000;
 const IP_PROTOCOL = { TCP: 6, UDP: 17 } as const;
 /** IP in IP, IPv6 in IP, a routing header, ESP and AH. The kernel can add them without a tunnel interface. */
 const ENCAPSULATIONS = [4, 41, 43, 50, 51];
@@ -21,27 +21,27 @@ const BATCH = 128;
 const BUFFER_BYTES = 2 ** 21;
 
 const load = (code: number, k: number): BpfStep => ({ code, k });
-const when = (k: number, yes: string, no = ''): BpfStep => ({ code: BPF.JUMP_EQUAL, k, yes, no });
+const jumpIf = (k: number, yes: string, no = ''): BpfStep => ({ code: BPF.JUMP_EQUAL, k, yes, no });
 
 /** Outgoing TCP, and outgoing packets that may hide it. Offsets are from the IP header, and X is its usual length. */
 const FILTER: readonly BpfStep[] = [
-  load(BPF.LOAD_WORD, BPF_ABOUT.PACKET_TYPE),
-  when(PACKET_OUTGOING, '', 'leave'),
-  load(BPF.LOAD_WORD, ABOUT_ETHERTYPE),
-  when(ETHERTYPE.MPLS, 'take'),
-  when(ETHERTYPE.IPV6, 'ipv6'),
-  when(ETHERTYPE.IPV4, '', 'leave'),
+  load(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
+  jumpIf(PACKET_OUTGOING, '', 'leave'),
+  load(BPF.LOAD_WORD, SKF_AD_PROTOCOL),
+  jumpIf(ETHERTYPE.MPLS, 'take'),
+  jumpIf(ETHERTYPE.IPV6, 'ipv6'),
+  jumpIf(ETHERTYPE.IPV4, '', 'leave'),
   load(BPF.SET_INDEX, 20),
   load(BPF.LOAD_BYTE, 9),
-  when(0, 'protocol', 'protocol'),
+  jumpIf(0, 'protocol', 'protocol'),
   { label: 'ipv6' },
   load(BPF.SET_INDEX, 40),
   load(BPF.LOAD_BYTE, 6),
   { label: 'protocol' },
-  ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => when(protocol, 'take')),
-  when(IP_PROTOCOL.UDP, '', 'leave'),
+  ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'take')),
+  jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
   load(BPF.LOAD_HALF_INDEXED, 0),
-  when(IPSEC_NAT_PORT, 'take'),
+  jumpIf(IPSEC_NAT_PORT, 'take'),
   { label: 'leave' },
   load(BPF.RETURN, 0),
   { label: 'take' },
@@ -49,21 +49,21 @@ const FILTER: readonly BpfStep[] = [
 ];
 
 /** Watches the TCP packets that leave the network namespace it was made in, after all filter rules and NAT. */
-export class LeavingPackets {
+export class OutgoingFlowMonitor {
   readonly #fd = libc.socket(AF.PACKET, SOCK.DGRAM | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
   readonly #receiver = new DatagramReceiver({
     batch: BATCH,
     dataBytes: SNAP_BYTES,
-    nameBytes: ADDRESS_BYTES,
+    nameBytes: SOCKADDR_LL_BYTES,
   });
 
   constructor() {
-    attachFilter(this.#fd, assemble(FILTER));
+    attachFilter(this.#fd, assembleBpf(FILTER));
     setReceiveBuffer(this.#fd, BUFFER_BYTES);
-    const address = Buffer.alloc(ADDRESS_BYTES);
+    const address = Buffer.alloc(SOCKADDR_LL_BYTES);
     address.writeUInt16LE(AF.PACKET, 0);
     address.writeUInt16BE(ETHERTYPE.ALL, 2);
-    libc.bind(this.#fd, address, ADDRESS_BYTES);
+    libc.bind(this.#fd, address, SOCKADDR_LL_BYTES);
   }
 
   /** The flows since the last call, without resets. `isComplete` is false if packets were dropped or encapsulated. */
@@ -84,7 +84,7 @@ export class LeavingPackets {
         else if (!segment.isReset) flows.add(segment.flow);
       }
     }
-    return { flows, isComplete: takeDrops(this.#fd) === 0 && isComplete };
+    return { flows, isComplete: takeSocketDrops(this.#fd) === 0 && isComplete };
   }
 
   close(): void {
@@ -116,7 +116,7 @@ const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
 const CTA_PROTO = { SRC_PORT: 2, DST_PORT: 3 } as const;
 
 /** The flows of a tracked connection as they leave the node: the client's, then the server's. */
-export function leavingFlows(
+export function outgoingFlows(
   original: Buffer | undefined,
   reply: Buffer | undefined,
 ): readonly [string, string] {

@@ -15,8 +15,8 @@ export class SystemCallError extends Error {
 
   constructor(call: string, args: readonly unknown[], errno: number) {
     const code = errnoName(errno);
-    const shown = args.map((a) => (Buffer.isBuffer(a) ? `<${a.length} bytes>` : String(a)));
-    super(`${call}(${shown.join(', ')}): ${code}`);
+    const formatted = args.map((a) => (Buffer.isBuffer(a) ? `<${a.length} bytes>` : String(a)));
+    super(`${call}(${formatted.join(', ')}): ${code}`);
     this.name = 'SystemCallError';
     this.call = call;
     this.errno = errno;
@@ -43,21 +43,21 @@ export function lastErrno(): number {
 }
 
 /** Where a buffer's bytes are. Valid only as long as the caller keeps the buffer reachable. */
-export function addressOf(buffer: Uint8Array): bigint {
+export function bufferAddress(buffer: Uint8Array): bigint {
   return koffi.address(buffer);
 }
 
 const library = koffi.load('libc.so.6');
 
-type Call<A extends readonly unknown[]> = (...args: A) => number;
+type NativeCall<A extends readonly unknown[]> = (...args: A) => number;
 
-function declare<A extends readonly unknown[]>(prototype: string): Call<A> {
-  const raw = library.func(prototype) as Call<A>;
+function declareUnchecked<A extends readonly unknown[]>(prototype: string): NativeCall<A> {
+  const raw = library.func(prototype) as NativeCall<A>;
   return raw;
 }
 
-function checked<A extends readonly unknown[]>(prototype: string): Call<A> {
-  const raw = declare<A>(prototype);
+function declareChecked<A extends readonly unknown[]>(prototype: string): NativeCall<A> {
+  const raw = declareUnchecked<A>(prototype);
   const name = /(\w+)\(/.exec(prototype)?.[1] ?? prototype;
   return (...args) => {
     const result = raw(...args);
@@ -66,12 +66,18 @@ function checked<A extends readonly unknown[]>(prototype: string): Call<A> {
   };
 }
 
-type Path = string | null;
+type NullableString = string | null;
 
 export interface SystemCalls {
   readonly unshare: (flags: number) => number;
   readonly setns: (fd: number, type: number) => number;
-  readonly mount: (source: Path, target: string, type: Path, flags: number, data: Path) => number;
+  readonly mount: (
+    source: NullableString,
+    target: string,
+    type: NullableString,
+    flags: number,
+    data: NullableString,
+  ) => number;
   readonly umount2: (target: string, flags: number) => number;
   readonly pivot_root: (newRoot: string, putOld: string) => number;
   readonly pipe2: (fds: Uint8Array, flags: number) => number;
@@ -142,57 +148,61 @@ export interface SystemCalls {
     call: number,
     fd: number,
     command: number,
-    key: Path,
-    value: Path,
+    key: NullableString,
+    value: NullableString,
     aux: number,
   ) => number;
 }
 
 export const libc: SystemCalls = {
-  unshare: checked('int unshare(int flags)'),
-  setns: checked('int setns(int fd, int type)'),
-  mount: checked(
+  unshare: declareChecked('int unshare(int flags)'),
+  setns: declareChecked('int setns(int fd, int type)'),
+  mount: declareChecked(
     'int mount(const char *s, const char *t, const char *f, unsigned long flags, const char *d)',
   ),
-  umount2: checked('int umount2(const char *t, int flags)'),
-  pivot_root: checked('int pivot_root(const char *n, const char *o)'),
-  pipe2: checked('int pipe2(void *f, int fl)'),
-  mknod: checked('int mknod(const char *p, unsigned int m, unsigned long d)'),
-  chdir: checked('int chdir(const char *p)'),
-  fchdir: checked('int fchdir(int fd)'),
-  sethostname: checked('int sethostname(const char *n, size_t l)'),
-  chown: checked('int chown(const char *p, int u, int g)'),
-  lsetxattr: checked('int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)'),
-  renameat2: checked('int renameat2(int d, const char *o, int e, const char *n, unsigned int f)'),
-  prctl: checked(
+  umount2: declareChecked('int umount2(const char *t, int flags)'),
+  pivot_root: declareChecked('int pivot_root(const char *n, const char *o)'),
+  pipe2: declareChecked('int pipe2(void *f, int fl)'),
+  mknod: declareChecked('int mknod(const char *p, unsigned int m, unsigned long d)'),
+  chdir: declareChecked('int chdir(const char *p)'),
+  fchdir: declareChecked('int fchdir(int fd)'),
+  sethostname: declareChecked('int sethostname(const char *n, size_t l)'),
+  chown: declareChecked('int chown(const char *p, int u, int g)'),
+  lsetxattr: declareChecked(
+    'int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)',
+  ),
+  renameat2: declareChecked(
+    'int renameat2(int d, const char *o, int e, const char *n, unsigned int f)',
+  ),
+  prctl: declareChecked(
     'int prctl(int o, unsigned long a, unsigned long b, unsigned long c, unsigned long d)',
   ),
-  sched_setscheduler: checked('int sched_setscheduler(int t, int p, const void *a)'),
-  close: checked('int close(int fd)'),
-  dup3: checked('int dup3(int o, int n, int f)'),
-  socket: checked('int socket(int d, int t, int p)'),
-  bind: checked('int bind(int fd, const void *a, unsigned int n)'),
-  connect: checked('int connect(int fd, const void *a, unsigned int n)'),
-  getsockname: checked('int getsockname(int fd, void *a, void *n)'),
-  setsockopt: checked('int setsockopt(int fd, int l, int o, const void *v, unsigned int n)'),
-  getsockopt: checked('int getsockopt(int fd, int l, int o, void *v, void *n)'),
-  send: checked('long send(int fd, const void *b, size_t n, int f)'),
-  epoll_create1: checked('int epoll_create1(int f)'),
-  epoll_ctl: checked('int epoll_ctl(int e, int o, int fd, void *ev)'),
-  timerfd_create: checked('int timerfd_create(int c, int f)'),
-  timerfd_settime: checked('int timerfd_settime(int fd, int f, const void *v, void *o)'),
-  eventfd: checked('int eventfd(unsigned int i, int f)'),
-  inotify_init1: checked('int inotify_init1(int f)'),
-  inotify_add_watch: checked('int inotify_add_watch(int fd, const char *p, uint32_t m)'),
-  clock_gettime: checked('int clock_gettime(int c, void *t)'),
-  write: checked('long write(int fd, const void *b, size_t n)'),
+  sched_setscheduler: declareChecked('int sched_setscheduler(int t, int p, const void *a)'),
+  close: declareChecked('int close(int fd)'),
+  dup3: declareChecked('int dup3(int o, int n, int f)'),
+  socket: declareChecked('int socket(int d, int t, int p)'),
+  bind: declareChecked('int bind(int fd, const void *a, unsigned int n)'),
+  connect: declareChecked('int connect(int fd, const void *a, unsigned int n)'),
+  getsockname: declareChecked('int getsockname(int fd, void *a, void *n)'),
+  setsockopt: declareChecked('int setsockopt(int fd, int l, int o, const void *v, unsigned int n)'),
+  getsockopt: declareChecked('int getsockopt(int fd, int l, int o, void *v, void *n)'),
+  send: declareChecked('long send(int fd, const void *b, size_t n, int f)'),
+  epoll_create1: declareChecked('int epoll_create1(int f)'),
+  epoll_ctl: declareChecked('int epoll_ctl(int e, int o, int fd, void *ev)'),
+  timerfd_create: declareChecked('int timerfd_create(int c, int f)'),
+  timerfd_settime: declareChecked('int timerfd_settime(int fd, int f, const void *v, void *o)'),
+  eventfd: declareChecked('int eventfd(unsigned int i, int f)'),
+  inotify_init1: declareChecked('int inotify_init1(int f)'),
+  inotify_add_watch: declareChecked('int inotify_add_watch(int fd, const char *p, uint32_t m)'),
+  clock_gettime: declareChecked('int clock_gettime(int c, void *t)'),
+  write: declareChecked('long write(int fd, const void *b, size_t n)'),
   mmap: library.func(
     'void *mmap(intptr_t a, size_t n, int p, int f, int fd, long o)',
   ) as SystemCalls['mmap'],
-  munmap: checked('int munmap(void *a, size_t n)'),
+  munmap: declareChecked('int munmap(void *a, size_t n)'),
   // the C library of Debian 12 has no names for these two
-  fspick: checked('long syscall(long n, long at, const char *p, long fl)'),
-  fsconfig: checked(
+  fspick: declareChecked('long syscall(long n, long at, const char *p, long fl)'),
+  fsconfig: declareChecked(
     'long syscall(long n, long fd, long cmd, const char *key, const char *value, long aux)',
   ),
 };
@@ -230,20 +240,20 @@ export interface FallibleCalls {
   ) => number;
 }
 
-export const attempt: FallibleCalls = {
-  recv: declare('long recv(int fd, void *b, size_t n, int f)'),
-  recvmsg: declare('long recvmsg(int fd, void *m, int f)'),
-  recvmmsg: declare('int recvmmsg(int fd, void *m, unsigned int n, int f, void *t)'),
-  sendmmsg: declare('int sendmmsg(int fd, void *m, unsigned int n, int f)'),
-  send: declare('long send(int fd, const void *b, size_t n, int f)'),
-  sendto: declare(
+export const libcUnchecked: FallibleCalls = {
+  recv: declareUnchecked('long recv(int fd, void *b, size_t n, int f)'),
+  recvmsg: declareUnchecked('long recvmsg(int fd, void *m, int f)'),
+  recvmmsg: declareUnchecked('int recvmmsg(int fd, void *m, unsigned int n, int f, void *t)'),
+  sendmmsg: declareUnchecked('int sendmmsg(int fd, void *m, unsigned int n, int f)'),
+  send: declareUnchecked('long send(int fd, const void *b, size_t n, int f)'),
+  sendto: declareUnchecked(
     'long sendto(int fd, const void *b, size_t n, int f, const void *a, unsigned int l)',
   ),
-  read: declare('long read(int fd, void *b, size_t n)'),
-  poll: declare('int poll(void *f, unsigned long n, int t)'),
-  flock: declare('int flock(int fd, int op)'),
-  fcntl: declare('int fcntl(int fd, int c, long v)'),
-  epoll_wait: declare('int epoll_wait(int e, void *ev, int n, int t)'),
+  read: declareUnchecked('long read(int fd, void *b, size_t n)'),
+  poll: declareUnchecked('int poll(void *f, unsigned long n, int t)'),
+  flock: declareUnchecked('int flock(int fd, int op)'),
+  fcntl: declareUnchecked('int fcntl(int fd, int c, long v)'),
+  epoll_wait: declareUnchecked('int epoll_wait(int e, void *ev, int n, int t)'),
 };
 
 /** xattr(7), of a link itself: they return -1 where there is none, `lastErrno` says why. */
@@ -254,9 +264,9 @@ export interface AttributeCalls {
 }
 
 export const libcAttributes: AttributeCalls = {
-  llistxattr: declare('long llistxattr(const char *p, void *l, size_t n)'),
-  lgetxattr: declare('long lgetxattr(const char *p, const char *a, void *v, size_t n)'),
-  lremovexattr: declare('int lremovexattr(const char *p, const char *a)'),
+  llistxattr: declareUnchecked('long llistxattr(const char *p, void *l, size_t n)'),
+  lgetxattr: declareUnchecked('long lgetxattr(const char *p, const char *a, void *v, size_t n)'),
+  lremovexattr: declareUnchecked('int lremovexattr(const char *p, const char *a)'),
 };
 
 /** pidfd_open(2) and its ioctl. Both return -1 on a kernel that lacks them. */
@@ -266,8 +276,8 @@ export interface PidfdCalls {
 }
 
 export const libcPidfd: PidfdCalls = {
-  open: declare('long syscall(long n, long pid, long flags)'),
-  ioctl: declare('int ioctl(int fd, unsigned long r, void *d)'),
+  open: declareUnchecked('long syscall(long n, long pid, long flags)'),
+  ioctl: declareUnchecked('int ioctl(int fd, unsigned long r, void *d)'),
 };
 
 /** posix_spawn(3) and waitpid(2); those of the first give an errno. */
@@ -277,8 +287,8 @@ export interface ProcessCalls {
     path: string,
     actions: Uint8Array,
     attributes: Uint8Array,
-    argv: readonly Path[],
-    env: readonly Path[],
+    argv: readonly NullableString[],
+    env: readonly NullableString[],
   ) => number;
   readonly posix_spawn_file_actions_init: (actions: Uint8Array) => number;
   readonly posix_spawn_file_actions_adddup2: (
@@ -295,19 +305,21 @@ export interface ProcessCalls {
 }
 
 export const libcProcesses: ProcessCalls = {
-  posix_spawn: declare(
+  posix_spawn: declareUnchecked(
     'int posix_spawn(void *i, const char *p, void *f, void *a, const char **v, const char **e)',
   ),
-  posix_spawn_file_actions_init: declare('int posix_spawn_file_actions_init(void *f)'),
-  posix_spawn_file_actions_adddup2: declare(
+  posix_spawn_file_actions_init: declareUnchecked('int posix_spawn_file_actions_init(void *f)'),
+  posix_spawn_file_actions_adddup2: declareUnchecked(
     'int posix_spawn_file_actions_adddup2(void *f, int a, int b)',
   ),
-  posix_spawn_file_actions_destroy: declare('int posix_spawn_file_actions_destroy(void *f)'),
-  posix_spawnattr_init: declare('int posix_spawnattr_init(void *a)'),
-  posix_spawnattr_setflags: declare('int posix_spawnattr_setflags(void *a, short f)'),
-  posix_spawnattr_setsigdefault: declare(
+  posix_spawn_file_actions_destroy: declareUnchecked(
+    'int posix_spawn_file_actions_destroy(void *f)',
+  ),
+  posix_spawnattr_init: declareUnchecked('int posix_spawnattr_init(void *a)'),
+  posix_spawnattr_setflags: declareUnchecked('int posix_spawnattr_setflags(void *a, short f)'),
+  posix_spawnattr_setsigdefault: declareUnchecked(
     'int posix_spawnattr_setsigdefault(void *a, const void *s)',
   ),
-  posix_spawnattr_destroy: declare('int posix_spawnattr_destroy(void *a)'),
-  waitpid: declare('int waitpid(int p, void *s, int o)'),
+  posix_spawnattr_destroy: declareUnchecked('int posix_spawnattr_destroy(void *a)'),
+  waitpid: declareUnchecked('int waitpid(int p, void *s, int o)'),
 };

@@ -2,9 +2,9 @@ import {
   NLM_F,
   attribute,
   decodeAttributes,
-  textOf,
-  u32,
-  zeroTerminated,
+  decodeCString,
+  encodeU32,
+  encodeCString,
   type NetlinkMessage,
   type NetlinkRequest,
 } from './netlink.ts';
@@ -36,7 +36,7 @@ export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[]
     const attributes = decodeAttributes(Buffer.from(body), 16);
     return {
       index: body.readInt32LE(4),
-      name: textOf(attributes.get(IFLA.IFNAME) ?? NONE),
+      name: decodeCString(attributes.get(IFLA.IFNAME) ?? NONE),
       flags: body.readUInt32LE(8) & FLAGS,
       attributes,
     };
@@ -46,29 +46,32 @@ export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[]
 /** Moves a link to another network namespace and gives it this name there. */
 export function moveLinkAs(index: number, name: string, netnsFd: number): NetlinkRequest {
   const body = Buffer.concat([
-    header(index),
-    attribute(IFLA.IFNAME, zeroTerminated(name)),
-    attribute(IFLA.NET_NS_FD, u32(netnsFd)),
+    interfaceHeader(index),
+    attribute(IFLA.IFNAME, encodeCString(name)),
+    attribute(IFLA.NET_NS_FD, encodeU32(netnsFd)),
   ]);
   return { about: `move ${name}`, type: RTM_LINK.NEW, flags: 0, body };
 }
 
 /** The requests that give a link its original settings again. */
-export function resetLink(now: LinkSettings, original: LinkSettings): readonly NetlinkRequest[] {
+export function resetLink(
+  current: LinkSettings,
+  original: LinkSettings,
+): readonly NetlinkRequest[] {
   const changed = [...SETTINGS, IFLA.IFALIAS].flatMap((type) => {
     const value = original.attributes.get(type) ?? NONE;
-    return value.equals(now.attributes.get(type) ?? NONE) ? [] : [attribute(type, value)];
+    return value.equals(current.attributes.get(type) ?? NONE) ? [] : [attribute(type, value)];
   });
-  const about = `reset ${now.name}`;
+  const about = `reset ${current.name}`;
   const requests: NetlinkRequest[] = [];
-  if (changed.length > 0 || now.flags !== original.flags) {
-    const body = Buffer.concat([header(now.index, original.flags, FLAGS), ...changed]);
+  if (changed.length > 0 || current.flags !== original.flags) {
+    const body = Buffer.concat([interfaceHeader(current.index, original.flags, FLAGS), ...changed]);
     requests.push({ about, type: RTM_LINK.NEW, flags: 0, body });
   }
-  const altNames = now.attributes.get(IFLA.PROP_LIST);
+  const altNames = current.attributes.get(IFLA.PROP_LIST);
   if (altNames !== undefined && !original.attributes.has(IFLA.PROP_LIST)) {
     const list = attribute(IFLA.PROP_LIST | NLA_F_NESTED, altNames);
-    const body = Buffer.concat([header(now.index), list]);
+    const body = Buffer.concat([interfaceHeader(current.index), list]);
     requests.push({ about, type: RTM.DELLINKPROP, flags: 0, body });
   }
   return requests;
@@ -93,7 +96,7 @@ export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
 }
 
 /** struct ifinfomsg */
-function header(index: number, flags = 0, change = 0): Buffer {
+function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
   const bytes = Buffer.alloc(16);
   bytes.writeInt32LE(index, 4);
   bytes.writeUInt32LE(flags, 8);

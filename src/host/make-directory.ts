@@ -11,13 +11,14 @@ import { ChaosError } from '../errors.ts';
  */
 export function makeDirectory(path: string, mode?: number): void {
   const missing: string[] = [];
-  for (let at = resolve(path); !isDirectory(at); at = dirname(at)) missing.unshift(at);
+  for (let current = resolve(path); !isDirectory(current); current = dirname(current))
+    missing.unshift(current);
   for (const level of missing) {
     try {
       mkdirSync(level, mode === undefined ? {} : { mode });
     } catch (cause) {
       // somebody else may have been faster
-      if (!isDirectory(level)) throw notMade(path, level, cause);
+      if (!isDirectory(level)) throw mkdirError(path, level, cause);
     }
   }
 }
@@ -25,26 +26,26 @@ export function makeDirectory(path: string, mode?: number): void {
 /** @throws ChaosError where something else stands in the way */
 function isDirectory(path: string): boolean {
   try {
-    const found = statSync(path, { throwIfNoEntry: false });
-    if (found !== undefined && !found.isDirectory()) {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats !== undefined && !stats.isDirectory()) {
       throw new ChaosError('usage', `${path} is a file, not a directory`);
     }
-    return found !== undefined;
+    return stats !== undefined;
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
-    throw cause instanceof ChaosError ? cause : notMade(path, path, cause);
+    throw cause instanceof ChaosError ? cause : mkdirError(path, path, cause);
   }
 }
 
-function notMade(path: string, level: string, cause: unknown): ChaosError {
+function mkdirError(path: string, level: string, cause: unknown): ChaosError {
   const { code = '?' } = cause as NodeJS.ErrnoException;
   const where = resolve(path) === level ? '' : ` (${level})`;
-  const about = `cannot create the directory ${path}${where}: ${reasons[code] ?? code}`;
-  const isOfTheName = code === 'ENAMETOOLONG' || code === 'ELOOP';
-  return new ChaosError(isOfTheName ? 'usage' : 'cannot-run-here', about, { cause });
+  const message = `cannot create the directory ${path}${where}: ${REASONS[code] ?? code}`;
+  const isBadName = code === 'ENAMETOOLONG' || code === 'ELOOP';
+  return new ChaosError(isBadName ? 'usage' : 'cannot-run-here', message, { cause });
 }
 
-const reasons: Readonly<Record<string, string>> = {
+const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   EPERM: 'operation not permitted',
   EROFS: 'the file system is read-only',

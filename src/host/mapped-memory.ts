@@ -4,7 +4,7 @@ import { errnoName, lastErrno, libc } from './libc.ts';
 const PROT_READ_WRITE = 3;
 const MAP_PRIVATE_ANONYMOUS = 0x22;
 /** MAP_FAILED, as an address */
-const FAILED = 0xffff_ffff_ffff_ffffn;
+const MAP_FAILED = 0xffff_ffff_ffff_ffffn;
 
 /**
  * Whole pages of our own, mmap(2), for what the kernel uses on after a call has returned. A Buffer is of no use there:
@@ -21,7 +21,7 @@ export class MappedMemory {
   /** Zeroes; `length` is rounded up to pages by the kernel. */
   constructor(length: number) {
     this.#pointer = libc.mmap(0, length, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0);
-    if (this.#pointer === FAILED) throw new Error(`mmap(${length}): ${errnoName(lastErrno())}`);
+    if (this.#pointer === MAP_FAILED) throw new Error(`mmap(${length}): ${errnoName(lastErrno())}`);
     this.address = Number(this.#pointer);
     this.#length = length;
     this.#bytes = Buffer.from(koffi.view(this.#pointer, length));

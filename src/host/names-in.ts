@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
-import { ifThere } from './absent.ts';
+import { readOrDefault } from './absent.ts';
 
 /** What is in a directory, in order of name; nothing where there is none, or none that we may read. */
-export function namesIn(directory: string): string[] {
-  return ifThere([], () => readdirSync(directory).sort());
+export function listDirectory(directory: string): string[] {
+  return readOrDefault([], () => readdirSync(directory).sort());
 }

@@ -16,7 +16,7 @@ export const CLONE = {
   FS: 0x200,
 } as const;
 
-interface Home {
+interface OriginalNamespaces {
   readonly net: number;
   readonly uts: number;
   readonly pid: number;
@@ -24,26 +24,26 @@ interface Home {
   readonly cwd: number;
 }
 
-let home: Home | undefined;
+let originalNamespaces: OriginalNamespaces | undefined;
 
 /**
  * Remember where the main thread belongs. CLONE_FS must be given up first: with shared fs attributes (libuv's pool
  * threads share them) setns to a mount namespace is EINVAL. Call it once, before any node is raised.
  */
-function whereWeBelong(): Home {
-  if (home !== undefined) return home;
+function getOriginalNamespaces(): OriginalNamespaces {
+  if (originalNamespaces !== undefined) return originalNamespaces;
   libc.unshare(CLONE.FS);
-  home = {
+  originalNamespaces = {
     net: openSync('/proc/thread-self/ns/net', 'r'),
     uts: openSync('/proc/thread-self/ns/uts', 'r'),
     pid: openSync('/proc/thread-self/ns/pid', 'r'),
     mnt: openSync('/proc/thread-self/ns/mnt', 'r'),
     cwd: openSync('.', constants.O_DIRECTORY),
   };
-  return home;
+  return originalNamespaces;
 }
 
-function orAbort(body: () => void): void {
+function abortOnError(body: () => void): void {
   try {
     body();
   } catch (error) {
@@ -54,12 +54,12 @@ function orAbort(body: () => void): void {
 
 /** Run `body` in the network namespace behind `netnsFd`; it must be synchronous. Cost: two setns, ~5 us. */
 export function inNetns<T>(netnsFd: number, body: () => T): T {
-  const belong = whereWeBelong();
+  const original = getOriginalNamespaces();
   libc.setns(netnsFd, CLONE.NEWNET);
   try {
     return body();
   } finally {
-    orAbort(() => libc.setns(belong.net, CLONE.NEWNET));
+    abortOnError(() => libc.setns(original.net, CLONE.NEWNET));
   }
 }
 
@@ -73,7 +73,7 @@ export interface NamespaceFds {
 
 /** Run `body` (a spawn, say) in all of a node's namespaces; synchronous, absolute paths only. */
 export function inNamespaces<T>(fds: NamespaceFds, body: () => T): T {
-  const belong = whereWeBelong();
+  const original = getOriginalNamespaces();
   try {
     if (fds.pid !== undefined) libc.setns(fds.pid, CLONE.NEWPID);
     if (fds.uts !== undefined) libc.setns(fds.uts, CLONE.NEWUTS);
@@ -81,20 +81,20 @@ export function inNamespaces<T>(fds: NamespaceFds, body: () => T): T {
     if (fds.mnt !== undefined) libc.setns(fds.mnt, CLONE.NEWNS);
     return body();
   } finally {
-    orAbort(() => {
-      returnHome(belong, fds);
+    abortOnError(() => {
+      restoreNamespaces(original, fds);
     });
   }
 }
 
-function returnHome(belong: Home, fds: NamespaceFds): void {
+function restoreNamespaces(original: OriginalNamespaces, fds: NamespaceFds): void {
   if (fds.mnt !== undefined) {
-    libc.setns(belong.mnt, CLONE.NEWNS);
-    libc.fchdir(belong.cwd);
+    libc.setns(original.mnt, CLONE.NEWNS);
+    libc.fchdir(original.cwd);
   }
-  libc.setns(belong.net, CLONE.NEWNET);
-  if (fds.uts !== undefined) libc.setns(belong.uts, CLONE.NEWUTS);
-  if (fds.pid !== undefined) libc.setns(belong.pid, CLONE.NEWPID);
+  libc.setns(original.net, CLONE.NEWNET);
+  if (fds.uts !== undefined) libc.setns(original.uts, CLONE.NEWUTS);
+  if (fds.pid !== undefined) libc.setns(original.pid, CLONE.NEWPID);
 }
 
 /**
@@ -102,16 +102,16 @@ function returnHome(belong: Home, fds: NamespaceFds): void {
  * process that `inside` starts becomes init of a new pid namespace; `inside` gives its pid. `netnsFd`: a network
  * namespace that exists, instead of a new one.
  */
-export function makeNamespaces(
+export function createNamespaces(
   flags: { readonly files: boolean; readonly pid: boolean; readonly netnsFd?: number },
-  inside: () => number | undefined,
+  setUp: () => number | undefined,
 ): NamespaceFds {
-  const belong = whereWeBelong();
-  const wanted =
+  const original = getOriginalNamespaces();
+  const cloneFlags =
     (flags.netnsFd === undefined ? CLONE.NEWNET : 0) |
     (flags.files ? CLONE.NEWNS | CLONE.NEWUTS : 0) |
     (flags.pid ? CLONE.NEWPID : 0);
-  const made: NamespaceFds = {
+  const entered: NamespaceFds = {
     net: -1,
     ...(flags.files && { mnt: -1, uts: -1 }),
     ...(flags.pid && { pid: -1 }),
@@ -119,7 +119,7 @@ export function makeNamespaces(
   let fds: NamespaceFds;
   let init: number | undefined;
   try {
-    libc.unshare(wanted);
+    libc.unshare(cloneFlags);
     if (flags.netnsFd !== undefined) libc.setns(flags.netnsFd, CLONE.NEWNET);
     // before `inside`: an init mounts its own /proc, in which this thread does not exist
     fds = {
@@ -129,10 +129,10 @@ export function makeNamespaces(
         uts: openSync('/proc/thread-self/ns/uts', 'r'),
       }),
     };
-    init = inside();
+    init = setUp();
   } finally {
-    orAbort(() => {
-      returnHome(belong, made);
+    abortOnError(() => {
+      restoreNamespaces(original, entered);
     });
   }
   // a pid namespace has no name before its first process
@@ -140,9 +140,9 @@ export function makeNamespaces(
 }
 
 /** Whoever holds the descriptor `fd` has what is behind `fresh` from now on, all at once; `fresh` itself is closed. */
-export function replaceDescriptor(fd: number, fresh: number): void {
-  libc.dup3(fresh, fd, O.CLOEXEC);
-  closeSync(fresh);
+export function replaceDescriptor(fd: number, replacement: number): void {
+  libc.dup3(replacement, fd, O.CLOEXEC);
+  closeSync(replacement);
 }
 
 /** Let go of the namespaces: without a process in them the kernel removes them. */

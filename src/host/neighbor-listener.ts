@@ -1,5 +1,5 @@
 import { libc } from './libc.ts';
-import { takeEvents } from './netlink-events.ts';
+import { readNetlinkEvents } from './netlink-events.ts';
 import { decodeMessages } from './netlink.ts';
 import {
   decodeNeighbor,
@@ -11,14 +11,14 @@ import {
 /** What the network namespace that it was made in learns of its neighbours. The kernel keeps the news until they are read. */
 export class NeighborListener {
   readonly #fd = subscribeToNeighbors();
-  #known = listNeighbors();
+  #initialEntries = listNeighbors();
 
   /** Since the last time; the first time with what was known before. `isWhole`: none were lost for want of room. */
   read(): { readonly news: readonly NeighborMessage[]; readonly isWhole: boolean } {
-    const { bytes, isWhole } = takeEvents(this.#fd);
-    const heard = [...decodeMessages(bytes, bytes.length)].flatMap(decodeNeighbor);
-    const news = [...this.#known, ...heard].filter(({ mac }) => mac !== '');
-    this.#known = [];
+    const { bytes, isWhole } = readNetlinkEvents(this.#fd);
+    const received = [...decodeMessages(bytes, bytes.length)].flatMap(decodeNeighbor);
+    const news = [...this.#initialEntries, ...received].filter(({ mac }) => mac !== '');
+    this.#initialEntries = [];
     return { news, isWhole };
   }
 

@@ -25,71 +25,75 @@ export function describeNetem(options: Buffer): string {
   if (options.length < OPTIONS_BYTES) return '';
   const attributes = decodeAttributes(options, OPTIONS_BYTES);
   const parts = [
-    ...timeParts(attributes),
-    ratioPart('loss', options.readUInt32LE(8)),
-    ratioPart('duplicate', options.readUInt32LE(16)),
-    lossModelPart(attributes.get(TCA_NETEM.LOSS)),
-    ratioPart('corrupt', attributes.get(TCA_NETEM.CORRUPT)?.readUInt32LE(0) ?? 0),
-    reorderPart(attributes.get(TCA_NETEM.REORDER), options.readUInt32LE(12)),
-    ratePart(attributes),
-    slotPart(attributes.get(TCA_NETEM.SLOT)),
+    ...formatTimes(attributes),
+    formatRatio('loss', options.readUInt32LE(8)),
+    formatRatio('duplicate', options.readUInt32LE(16)),
+    formatLossModels(attributes.get(TCA_NETEM.LOSS)),
+    formatRatio('corrupt', attributes.get(TCA_NETEM.CORRUPT)?.readUInt32LE(0) ?? 0),
+    formatReorder(attributes.get(TCA_NETEM.REORDER), options.readUInt32LE(12)),
+    formatRate(attributes),
+    formatSlot(attributes.get(TCA_NETEM.SLOT)),
   ];
   return parts.filter((part) => part !== '').join(' ');
 }
 
-function timeParts(attributes: Map<number, Buffer>): string[] {
-  const named = [
+function formatTimes(attributes: Map<number, Buffer>): string[] {
+  const fields = [
     ['delay', TCA_NETEM.LATENCY64],
     ['jitter', TCA_NETEM.JITTER64],
   ] as const;
-  return named.map(([name, type]) => {
+  return fields.map(([name, type]) => {
     const ns = Number(attributes.get(type)?.readBigInt64LE(0) ?? 0n);
-    return ns === 0 ? '' : `${name} ${milliseconds(ns)}`;
+    return ns === 0 ? '' : `${name} ${formatMs(ns)}`;
   });
 }
 
-function lossModelPart(payload: Buffer | undefined): string {
+function formatLossModels(payload: Buffer | undefined): string {
   if (payload === undefined) return '';
   const models = decodeAttributes(payload);
-  const ge = models.get(NETEM_LOSS.GEMODEL);
-  if (ge !== undefined) return named('gemodel', ['p', 'r', 'h', '1-k'], ge);
-  const four = models.get(NETEM_LOSS.FOUR_STATE);
-  return four === undefined ? '' : named('state', ['p13', 'p31', 'p32', 'p14', 'p23'], four);
+  const gilbertElliott = models.get(NETEM_LOSS.GEMODEL);
+  if (gilbertElliott !== undefined)
+    return formatLossModel('gemodel', ['p', 'r', 'h', '1-k'], gilbertElliott);
+  const fourState = models.get(NETEM_LOSS.FOUR_STATE);
+  return fourState === undefined
+    ? ''
+    : formatLossModel('state', ['p13', 'p31', 'p32', 'p14', 'p23'], fourState);
 }
 
-function named(model: string, names: readonly string[], values: Buffer): string {
-  return [model, ...names.map((name, k) => `${name} ${percent(values.readUInt32LE(4 * k))}`)].join(
-    ' ',
-  );
+function formatLossModel(model: string, names: readonly string[], values: Buffer): string {
+  return [
+    model,
+    ...names.map((name, k) => `${name} ${formatProbability(values.readUInt32LE(4 * k))}`),
+  ].join(' ');
 }
 
-function reorderPart(payload: Buffer | undefined, gap: number): string {
-  const text = ratioPart('reorder', payload?.readUInt32LE(0) ?? 0);
+function formatReorder(payload: Buffer | undefined, gap: number): string {
+  const text = formatRatio('reorder', payload?.readUInt32LE(0) ?? 0);
   return text === '' ? '' : `${text} gap ${String(gap)}`;
 }
 
-function ratePart(attributes: Map<number, Buffer>): string {
-  const wide = attributes.get(TCA_NETEM.RATE64);
+function formatRate(attributes: Map<number, Buffer>): string {
+  const rate64 = attributes.get(TCA_NETEM.RATE64);
   const bytesPerSec =
-    wide?.readBigUInt64LE(0) ?? BigInt(attributes.get(TCA_NETEM.RATE)?.readUInt32LE(0) ?? 0);
+    rate64?.readBigUInt64LE(0) ?? BigInt(attributes.get(TCA_NETEM.RATE)?.readUInt32LE(0) ?? 0);
   return bytesPerSec === 0n ? '' : `rate ${String(bytesPerSec * 8n)}bit`;
 }
 
-function slotPart(payload: Buffer | undefined): string {
+function formatSlot(payload: Buffer | undefined): string {
   if (payload === undefined) return '';
-  const [least, most] = [0, 8].map((at) => Number(payload.readBigInt64LE(at)));
-  return most === 0 ? '' : `slot ${milliseconds(least ?? 0)} ${milliseconds(most ?? 0)}`;
+  const [min, max] = [0, 8].map((at) => Number(payload.readBigInt64LE(at)));
+  return max === 0 ? '' : `slot ${formatMs(min ?? 0)} ${formatMs(max ?? 0)}`;
 }
 
-function ratioPart(name: string, share: number): string {
-  return share === 0 ? '' : `${name} ${percent(share)}`;
+function formatRatio(name: string, probability: number): string {
+  return probability === 0 ? '' : `${name} ${formatProbability(probability)}`;
 }
 
 /** four decimals are far below what any dose can tell apart */
-function percent(share: number): string {
-  return `${String(Number(((100 * share) / U32_MAX).toFixed(4)))}%`;
+function formatProbability(probability: number): string {
+  return `${String(Number(((100 * probability) / U32_MAX).toFixed(4)))}%`;
 }
 
-function milliseconds(ns: number): string {
+function formatMs(ns: number): string {
   return `${String(ns / 1e6)}ms`;
 }

@@ -1,10 +1,10 @@
-import { align4, decodeAttributes, textOf } from './netlink.ts';
+import { align4, decodeAttributes, decodeCString } from './netlink.ts';
 
 const TYPE_MASK = 0x3fff;
 const NONE = Buffer.alloc(0);
 
 /** Typed access to netlink attributes in host byte order. A missing attribute reads as 0, '' or an empty set. */
-export class Attributes {
+export class NetlinkAttributes {
   readonly #all: ReadonlyMap<number, Buffer>;
 
   constructor(body: Buffer, start = 0) {
@@ -26,22 +26,26 @@ export class Attributes {
   }
 
   text(type: number): string {
-    return textOf(this.bytes(type));
+    return decodeCString(this.bytes(type));
   }
 
-  nested(type: number): Attributes {
-    return new Attributes(this.bytes(type));
+  nested(type: number): NetlinkAttributes {
+    return new NetlinkAttributes(this.bytes(type));
   }
 }
 
 /** Every attribute of one type, for lists that repeat the type. */
-export function repeatedAttribute(body: Buffer, type: number, start = 0): readonly Attributes[] {
-  const found: Attributes[] = [];
+export function repeatedAttribute(
+  body: Buffer,
+  type: number,
+  start = 0,
+): readonly NetlinkAttributes[] {
+  const found: NetlinkAttributes[] = [];
   for (let at = start; at + 4 <= body.length;) {
     const size = body.readUInt16LE(at);
     if (size < 4) break;
     const isWanted = (body.readUInt16LE(at + 2) & TYPE_MASK) === type;
-    if (isWanted) found.push(new Attributes(body.subarray(at + 4, at + size)));
+    if (isWanted) found.push(new NetlinkAttributes(body.subarray(at + 4, at + size)));
     at += align4(size);
   }
   return found;

@@ -1,19 +1,19 @@
 import { ChaosError } from '../errors.ts';
-import { attempt, errnoName, ERRNO, lastErrno, libc } from './libc.ts';
+import { libcUnchecked, errnoName, ERRNO, lastErrno, libc } from './libc.ts';
 import {
   NLM_F,
   NLMSG,
   decodeAttributes,
   decodeMessages,
   encodeMessage,
-  textOf,
+  decodeCString,
   type NetlinkMessage,
   type NetlinkRequest,
 } from './netlink.ts';
 import { AF, setSendBuffer, SO, SOCK, SOL } from './socket.ts';
 
 /** The kernel answers within the call that asks. An answer that does not come is a mistake of ours, not a wait. */
-const ANSWER_WITHIN_S = 10;
+const REPLY_TIMEOUT_S = 10;
 /** Families, linux/netlink.h. */
 export const NETLINK_FAMILY = { ROUTE: 0, NETFILTER: 12 } as const;
 /** Options of level SOL.NETLINK. */
@@ -38,8 +38,8 @@ export class NetlinkError extends Error {
   readonly code: string;
   readonly about: string;
 
-  constructor(about: string, errno: number, kernelSays: string) {
-    super(`${about}: ${errnoName(errno)}${kernelSays === '' ? '' : ` (${kernelSays})`}`);
+  constructor(about: string, errno: number, kernelMessage: string) {
+    super(`${about}: ${errnoName(errno)}${kernelMessage === '' ? '' : ` (${kernelMessage})`}`);
     this.name = 'NetlinkError';
     this.errno = errno;
     this.code = errnoName(errno);
@@ -65,12 +65,12 @@ export function setNetlinkOption(fd: number, option: number, value: number): voi
  * errno (positive) and the kernel's own words from an NLMSG_ERROR message, where 0 is an acknowledgement, or from the
  * NLMSG_DONE of a dump, where 0 is its success.
  */
-export function decodeError(message: NetlinkMessage): { errno: number; kernelSays: string } {
+export function decodeNetlinkError(message: NetlinkMessage): { errno: number; kernelSays: string } {
   const errno = -message.body.readInt32LE(0);
   if (errno === 0 || message.type === NLMSG.DONE) return { errno, kernelSays: '' };
   const inner = message.flags & NLM_F_CAPPED ? 16 : message.body.readUInt32LE(4);
   const text = decodeAttributes(message.body, 4 + inner).get(NLMSGERR_ATTR_MSG);
-  return { errno, kernelSays: text === undefined ? '' : textOf(text) };
+  return { errno, kernelSays: text === undefined ? '' : decodeCString(text) };
 }
 
 /** A socket for as long as `body` runs, of the network namespace that the thread is in; synchronous. */
@@ -95,21 +95,21 @@ export class NetlinkSocket {
   constructor(family: number = NETLINK_FAMILY.ROUTE) {
     this.fd = openNetlink(family);
     const limit = Buffer.alloc(16);
-    limit.writeUInt32LE(ANSWER_WITHIN_S);
+    limit.writeUInt32LE(REPLY_TIMEOUT_S);
     libc.setsockopt(this.fd, SOL.SOCKET, SO.RCVTIMEO, limit, limit.length);
   }
 
   /** Do all of it, in order, with as few system calls as may be. Requests after a failed one are done all the same. */
   request(requests: readonly NetlinkRequest[]): void {
     for (let at = 0; at < requests.length; at += REQUESTS_PER_SEND) {
-      this.#batch(requests.slice(at, at + REQUESTS_PER_SEND));
+      this.#sendBatch(requests.slice(at, at + REQUESTS_PER_SEND));
     }
   }
 
-  #batch(requests: readonly NetlinkRequest[]): void {
+  #sendBatch(requests: readonly NetlinkRequest[]): void {
     const acknowledged = requests.map((r) => ({ ...r, flags: r.flags | NLM_F.ACK }));
     const first = this.#send(acknowledged);
-    this.#awaitAnswers(first, requests, requests.length);
+    this.#awaitReplies(first, requests, requests.length);
   }
 
   /**
@@ -119,9 +119,9 @@ export class NetlinkSocket {
   transaction(subsystem: number, requests: readonly NetlinkRequest[]): void {
     const last = requests.length - 1;
     const inside = requests.map((r, k) => (k < last ? r : { ...r, flags: r.flags | NLM_F.ACK }));
-    const all = [batchMark(NFNL_MSG_BATCH.BEGIN, subsystem), ...inside];
-    const first = this.#send([...all, batchMark(NFNL_MSG_BATCH.END, subsystem)]);
-    this.#awaitAnswers(first, all, 1);
+    const all = [batchDelimiter(NFNL_MSG_BATCH.BEGIN, subsystem), ...inside];
+    const first = this.#send([...all, batchDelimiter(NFNL_MSG_BATCH.END, subsystem)]);
+    this.#awaitReplies(first, all, 1);
   }
 
   /** The sequence number of the first. */
@@ -129,15 +129,16 @@ export class NetlinkSocket {
     const first = this.#sequence + 1;
     this.#sequence += requests.length;
     const data = Buffer.concat(requests.map((r, k) => encodeMessage(r, first + k)));
-    if (attempt.send(this.fd, data, data.length, 0) < 0) this.#sendLonger(data, lastErrno());
+    if (libcUnchecked.send(this.fd, data, data.length, 0) < 0)
+      this.#retryWithLargerBuffer(data, lastErrno());
     return first;
   }
 
   /** The kernel takes nothing of a message that is longer than the send buffer. */
-  #sendLonger(data: Buffer, errno: number): void {
+  #retryWithLargerBuffer(data: Buffer, errno: number): void {
     if (errno === ERRNO.EMSGSIZE) {
       setSendBuffer(this.fd, data.length);
-      if (attempt.send(this.fd, data, data.length, 0) >= 0) return;
+      if (libcUnchecked.send(this.fd, data, data.length, 0) >= 0) return;
       errno = lastErrno();
     }
     if (errno !== ERRNO.EMSGSIZE) throw new NetlinkError('send', errno, '');
@@ -149,16 +150,16 @@ export class NetlinkSocket {
     );
   }
 
-  #awaitAnswers(first: number, requests: readonly NetlinkRequest[], answers: number): void {
-    let waiting = answers;
+  #awaitReplies(first: number, requests: readonly NetlinkRequest[], replyCount: number): void {
+    let waiting = replyCount;
     let failed: NetlinkError | undefined;
     while (waiting > 0) {
       for (const message of this.#receive()) {
         if (message.type !== NLMSG.ERROR || message.sequence < first) continue;
         waiting--;
-        const { errno, kernelSays } = decodeError(message);
+        const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
         const about = requests[message.sequence - first]?.about ?? 'netlink';
-        if (errno !== 0) failed ??= new NetlinkError(about, errno, kernelSays);
+        if (errno !== 0) failed ??= new NetlinkError(about, errno, kernelMessage);
       }
     }
     if (failed !== undefined) throw failed;
@@ -176,7 +177,7 @@ export class NetlinkSocket {
         if (message.sequence < first) continue;
         waiting--;
         if (message.type !== NLMSG.ERROR) found.push(read(message));
-        else failed ??= this.#failure(requests[message.sequence - first], message);
+        else failed ??= this.#toError(requests[message.sequence - first], message);
       }
     }
     if (failed !== undefined) throw failed;
@@ -193,7 +194,7 @@ export class NetlinkSocket {
       for (const message of this.#receive()) {
         if (message.sequence !== sequence) continue;
         if (message.type === NLMSG.DONE || message.type === NLMSG.ERROR) {
-          if (decodeError(message).errno !== 0) throw this.#failure(request, message);
+          if (decodeNetlinkError(message).errno !== 0) throw this.#toError(request, message);
           return found;
         }
         found.push(read(message));
@@ -205,19 +206,19 @@ export class NetlinkSocket {
     libc.close(this.fd);
   }
 
-  #failure(request: NetlinkRequest | undefined, message: NetlinkMessage): NetlinkError {
-    const { errno, kernelSays } = decodeError(message);
-    return new NetlinkError(request?.about ?? 'netlink', errno, kernelSays);
+  #toError(request: NetlinkRequest | undefined, message: NetlinkMessage): NetlinkError {
+    const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
+    return new NetlinkError(request?.about ?? 'netlink', errno, kernelMessage);
   }
 
   #receive(): Iterable<NetlinkMessage> {
-    const length = attempt.recv(this.fd, this.#received, this.#received.length, 0);
+    const length = libcUnchecked.recv(this.fd, this.#received, this.#received.length, 0);
     if (length < 0) throw new NetlinkError('receive', lastErrno(), '');
     return decodeMessages(this.#received, length);
   }
 }
 
-function batchMark(type: number, subsystem: number): NetlinkRequest {
+function batchDelimiter(type: number, subsystem: number): NetlinkRequest {
   // family, version, and the subsystem in network order
   return { about: 'transaction', type, flags: 0, body: Buffer.of(0, 0, subsystem >> 8, subsystem) };
 }

@@ -58,26 +58,26 @@ export function attribute(type: number, payload: Uint8Array): Buffer {
 }
 
 /** An attribute whose payload is attributes. */
-export function nested(type: number, children: readonly Buffer[]): Buffer {
+export function nestedAttribute(type: number, children: readonly Buffer[]): Buffer {
   return attribute(type, Buffer.concat(children));
 }
 
 export const U32_MAX = 0xffffffff;
 
-export function u32(value: number): Buffer {
+export function encodeU32(value: number): Buffer {
   const out = Buffer.alloc(4);
   out.writeUInt32LE(value >>> 0);
   return out;
 }
 
-export function i32(value: number): Buffer {
+export function encodeI32(value: number): Buffer {
   const out = Buffer.alloc(4);
   out.writeInt32LE(value);
   return out;
 }
 
 /** A string with its terminating zero. */
-export function zeroTerminated(text: string): Buffer {
+export function encodeCString(text: string): Buffer {
   return Buffer.from(`${text}\0`);
 }
 
@@ -123,7 +123,7 @@ export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
 }
 
 /** The text of a string attribute, without its terminating zero. */
-export function textOf(payload: Buffer): string {
+export function decodeCString(payload: Buffer): string {
   const end = payload.indexOf(0);
   return payload.toString('utf8', 0, end < 0 ? payload.length : end);
 }

@@ -1,9 +1,9 @@
-import type { StampConverter } from './clock.ts';
+import type { TimestampConverter } from './clock.ts';
 import { DatagramReceiver } from './datagram-receiver.ts';
 import { ERRNO, lastErrno, libc } from './libc.ts';
 import { attribute, decodeAttributes, decodeMessages, type NetlinkRequest } from './netlink.ts';
 import { NETLINK_FAMILY, NetlinkSocket } from './netlink-socket.ts';
-import { insertTag } from './packet-capture.ts';
+import { insertVlanTag } from './packet-capture.ts';
 import { setReceiveBuffer } from './socket.ts';
 
 /** Frames that rules of nftables hand out (`log group N`): linux/netfilter/nfnetlink_log.h. */
@@ -41,15 +41,15 @@ export interface LoggedFrame {
 /** Hears one group of the network namespace that the thread is in when it is made. */
 export class NflogSocket {
   readonly #socket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
-  readonly #clock: StampConverter;
+  readonly #clock: TimestampConverter;
   readonly #receiver = new DatagramReceiver({
     ...{ batch: BATCH, dataBytes: MESSAGE_BYTES, nameBytes: 0 },
   });
-  readonly #stamp = Buffer.alloc(16);
+  readonly #timespec = Buffer.alloc(16);
   #lost = 0;
 
   /** @throws NetlinkError EBUSY when somebody else in there hears this group */
-  constructor(clock: StampConverter, group: number, copyBytes: number) {
+  constructor(clock: TimestampConverter, group: number, copyBytes: number) {
     this.#clock = clock;
     const mode = Buffer.alloc(6);
     mode.writeUInt32BE(copyBytes);
@@ -58,8 +58,11 @@ export class NflogSocket {
     const threshold = Buffer.of(0, 0, 0, 1);
     setReceiveBuffer(this.#socket.fd, BUFFER_BYTES);
     this.#socket.request([
-      configure(group, [attribute(NFULA_CFG.CMD, Buffer.of(BIND))]),
-      configure(group, [attribute(NFULA_CFG.MODE, mode), attribute(NFULA_CFG.QTHRESH, threshold)]),
+      configRequest(group, [attribute(NFULA_CFG.CMD, Buffer.of(BIND))]),
+      configRequest(group, [
+        attribute(NFULA_CFG.MODE, mode),
+        attribute(NFULA_CFG.QTHRESH, threshold),
+      ]),
     ]);
   }
 
@@ -68,19 +71,19 @@ export class NflogSocket {
   }
 
   /** Every frame that waits in the socket. `nowNs` is for kernels that don't say when it was (before 6.1). */
-  drain(nowNs: number, take: (frame: LoggedFrame) => void): void {
+  drain(nowNs: number, onFrame: (frame: LoggedFrame) => void): void {
     for (;;) {
       const count = this.#receiver.receive(this.fd);
       if (count < 0 && lastErrno() === ERRNO.ENOBUFS) {
         this.#lost++;
         continue;
       }
-      for (let k = 0; k < count; k++) this.#datagram(k, nowNs, take);
+      for (let k = 0; k < count; k++) this.#decodeDatagram(k, nowNs, onFrame);
       if (count < BATCH) return;
     }
   }
 
-  #datagram(k: number, nowNs: number, take: (frame: LoggedFrame) => void): void {
+  #decodeDatagram(k: number, nowNs: number, onFrame: (frame: LoggedFrame) => void): void {
     const start = this.#receiver.dataOffset(k);
     const length = this.#receiver.length(k);
     const datagram = this.#receiver.data.subarray(start, start + length);
@@ -91,22 +94,22 @@ export class NflogSocket {
       const out = attributes.get(NFULA.IFINDEX_OUTDEV);
       const device = out ?? attributes.get(NFULA.IFINDEX_INDEV);
       if (payload === undefined || device === undefined) continue;
-      const tNs = this.#labNs(attributes.get(NFULA.TIMESTAMP)) ?? nowNs;
+      const tNs = this.#toLabNs(attributes.get(NFULA.TIMESTAMP)) ?? nowNs;
       // where it comes in, the Ethernet header is already taken off
       const header = out === undefined ? attributes.get(NFULA.L2HDR) : undefined;
       const frame = header === undefined ? payload : Buffer.concat([header, payload]);
-      const bytes = withTag(frame, attributes.get(NFULA.VLAN));
+      const bytes = restoreVlanTag(frame, attributes.get(NFULA.VLAN));
       const prefix = attributes.get(NFULA.PREFIX)?.toString('latin1').replace(/\0.*$/su, '') ?? '';
-      take({ tNs, ifindex: device.readInt32BE(0), prefix, bytes });
+      onFrame({ tNs, ifindex: device.readInt32BE(0), prefix, bytes });
     }
   }
 
   /** Of two big-endian u64, s and us of CLOCK_REALTIME. */
-  #labNs(stamp: Buffer | undefined): number | undefined {
+  #toLabNs(stamp: Buffer | undefined): number | undefined {
     if (stamp === undefined) return undefined;
-    this.#stamp.writeBigInt64LE(stamp.readBigInt64BE(0), 0);
-    this.#stamp.writeBigInt64LE(stamp.readBigInt64BE(8) * 1000n, 8);
-    return this.#clock.labNs(this.#stamp, 0);
+    this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(0), 0);
+    this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(8) * 1000n, 8);
+    return this.#clock.toLabNs(this.#timespec, 0);
   }
 
   /** How often there was no room since the last call. */
@@ -121,14 +124,14 @@ export class NflogSocket {
   }
 }
 
-function withTag(payload: Buffer, vlan: Buffer | undefined): Buffer {
+function restoreVlanTag(payload: Buffer, vlan: Buffer | undefined): Buffer {
   const tag = vlan === undefined ? undefined : decodeAttributes(vlan);
   const [protocol, tci] = [tag?.get(NFULA_VLAN.PROTO), tag?.get(NFULA_VLAN.TCI)];
   if (protocol === undefined || tci === undefined) return payload;
-  return insertTag(payload, protocol.readUInt16BE(0), tci.readUInt16BE(0));
+  return insertVlanTag(payload, protocol.readUInt16BE(0), tci.readUInt16BE(0));
 }
 
-function configure(group: number, attributes: readonly Buffer[]): NetlinkRequest {
+function configRequest(group: number, attributes: readonly Buffer[]): NetlinkRequest {
   const header = Buffer.of(0, 0, group >> 8, group & 0xff);
   return {
     about: `subscribe to log group ${String(group)}`,

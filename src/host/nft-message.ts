@@ -1,4 +1,4 @@
-import { u32, type NetlinkRequest } from './netlink.ts';
+import { encodeU32, type NetlinkRequest } from './netlink.ts';
 
 /** Messages of nftables for tables of the netdev family, linux/netfilter/nf_tables.h. */
 
@@ -20,6 +20,6 @@ export function nftMessage(
 }
 
 /** nfnetlink speaks network order. */
-export function bigEndian(value: number): Buffer {
-  return u32(value).swap32();
+export function encodeU32BigEndian(value: number): Buffer {
+  return encodeU32(value).swap32();
 }

@@ -1,6 +1,6 @@
-import { NLM_F, attribute, nested, zeroTerminated } from './netlink.ts';
+import { NLM_F, attribute, nestedAttribute, encodeCString } from './netlink.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
-import { NFNL_SUBSYS_NFTABLES, bigEndian, nftMessage } from './nft-message.ts';
+import { NFNL_SUBSYS_NFTABLES, encodeU32BigEndian, nftMessage } from './nft-message.ts';
 
 /**
  * Which chain a chain jumps to, by raw netlink, linux/netfilter/nf_tables.h: libnftables reads the whole ruleset anew for
@@ -33,28 +33,33 @@ export function switchChains(
   switches: readonly ChainSwitch[],
 ): void {
   const requests = switches.flatMap(({ from, to }) => {
-    const at = [
-      attribute(NFTA_RULE.TABLE, zeroTerminated(table)),
-      attribute(NFTA_RULE.CHAIN, zeroTerminated(from)),
+    const chainAttributes = [
+      attribute(NFTA_RULE.TABLE, encodeCString(table)),
+      attribute(NFTA_RULE.CHAIN, encodeCString(from)),
     ];
-    const flush = nftMessage(NFT_MSG.DELRULE, `flush chain ${from}`, 0, at);
+    const flush = nftMessage(NFT_MSG.DELRULE, `flush chain ${from}`, 0, chainAttributes);
     if (to === null) return [flush];
-    const jump = nested(NFTA_RULE.EXPRESSIONS, [nested(NFTA_LIST_ELEM, jumpTo(to))]);
-    return [flush, nftMessage(NFT_MSG.NEWRULE, `${from}: jump ${to}`, NLM_F.CREATE, [...at, jump])];
+    const jump = nestedAttribute(NFTA_RULE.EXPRESSIONS, [
+      nestedAttribute(NFTA_LIST_ELEM, jumpExpression(to)),
+    ]);
+    return [
+      flush,
+      nftMessage(NFT_MSG.NEWRULE, `${from}: jump ${to}`, NLM_F.CREATE, [...chainAttributes, jump]),
+    ];
   });
   if (requests.length > 0) socket.transaction(NFNL_SUBSYS_NFTABLES, requests);
 }
 
-function jumpTo(chain: string): Buffer[] {
-  const verdict = nested(NFTA_DATA_VERDICT, [
-    attribute(NFTA_VERDICT.CODE, bigEndian(NFT_JUMP)),
-    attribute(NFTA_VERDICT.CHAIN, zeroTerminated(chain)),
+function jumpExpression(chain: string): Buffer[] {
+  const verdict = nestedAttribute(NFTA_DATA_VERDICT, [
+    attribute(NFTA_VERDICT.CODE, encodeU32BigEndian(NFT_JUMP)),
+    attribute(NFTA_VERDICT.CHAIN, encodeCString(chain)),
   ]);
   return [
-    attribute(NFTA_EXPR.NAME, zeroTerminated('immediate')),
-    nested(NFTA_EXPR.DATA, [
-      attribute(NFTA_IMMEDIATE.DREG, bigEndian(NFT_REG_VERDICT)),
-      nested(NFTA_IMMEDIATE.DATA, [verdict]),
+    attribute(NFTA_EXPR.NAME, encodeCString('immediate')),
+    nestedAttribute(NFTA_EXPR.DATA, [
+      attribute(NFTA_IMMEDIATE.DREG, encodeU32BigEndian(NFT_REG_VERDICT)),
+      nestedAttribute(NFTA_IMMEDIATE.DATA, [verdict]),
     ]),
   ];
 }

@@ -1,12 +1,12 @@
 import koffi from 'koffi';
-import { keepDescriptors } from './keep-descriptors.ts';
+import { setCloseOnExecForAll } from './keep-descriptors.ts';
 
 /**
  * nftables in this process, libnftables(3): a transaction costs 20-150 us, a forked nft 10 ms. Commands act in the
  * network namespace that the thread was in when the context was made.
  */
 
-interface Library {
+interface NftLibrary {
   readonly contextNew: (flags: number) => unknown;
   readonly contextFree: (context: unknown) => void;
   readonly run: (context: unknown, commands: string) => number;
@@ -19,10 +19,10 @@ interface Library {
 
 const NFT_CTX_OUTPUT_JSON = 1 << 4;
 
-let loaded: Library | undefined;
+let loaded: NftLibrary | undefined;
 
 /** @throws when libnftables.so.1 (Debian: libnftables1) is not there */
-function library(): Library {
+function loadLibrary(): NftLibrary {
   if (loaded !== undefined) return loaded;
   const so = koffi.load('libnftables.so.1');
   loaded = {
@@ -47,21 +47,21 @@ export class NftError extends Error {
     return this.message.includes('Message too long');
   }
 
-  constructor(commands: string, says: string) {
-    super(`nft: ${says.trim()}`);
+  constructor(commands: string, message: string) {
+    super(`nft: ${message.trim()}`);
     this.name = 'NftError';
     this.commands = commands;
   }
 }
 
 export class Nftables {
-  readonly #library: Library = library();
+  readonly #library: NftLibrary = loadLibrary();
   readonly #context: unknown;
 
   constructor() {
     this.#context = this.#library.contextNew(0);
     // its socket: what a node runs would inherit it, and could change the rules of this namespace
-    keepDescriptors();
+    setCloseOnExecForAll();
     this.#library.bufferOutput(this.#context);
     this.#library.bufferError(this.#context);
   }

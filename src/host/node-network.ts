@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import type { NodeSettings } from '../node-network.ts';
-import { ifThere } from './absent.ts';
+import type { NodeNetworkSettings } from '../node-network.ts';
+import { readOrDefault } from './absent.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
-import { readFilters } from './packet-filters.ts';
+import { readPacketFilters } from './packet-filters.ts';
 import { RTM_ADDRESS } from './rtnetlink-address.ts';
 import { RTM_VLAN } from './rtnetlink-device.ts';
 import { RTM_LINK } from './rtnetlink-link.ts';
@@ -44,9 +44,12 @@ export function partsChangedBy(type: number): readonly NetworkPart[] {
  * The settings of the thread's network namespace. The socket must belong to that namespace.
  * @param ownTable the netdev table that holds the faults of chaos itself
  */
-export function readSettings(socket: NetlinkSocket, ownTable: string): NodeSettings {
+export function readNetworkSettings(
+  socket: NetlinkSocket,
+  faultTable: string,
+): NodeNetworkSettings {
   const sysctl = (path: string): number =>
-    Number(ifThere('0', () => readFileSync(`/proc/sys/net/${path}`, 'utf8')));
+    Number(readOrDefault('0', () => readFileSync(`/proc/sys/net/${path}`, 'utf8')));
   const isOn = (family: string, name: string): boolean =>
     sysctl(`${family}/conf/all/${name}`) !== 0;
   return {
@@ -59,7 +62,7 @@ export function readSettings(socket: NetlinkSocket, ownTable: string): NodeSetti
       arpIgnore: sysctl('ipv4/conf/all/arp_ignore'),
     },
     avoidsDeadNeighbors: sysctl('ipv4/fib_multipath_use_neigh') !== 0,
-    filters: readFilters(ownTable),
+    filters: readPacketFilters(faultTable),
     trafficControl: readTrafficControl(socket),
   };
 }

@@ -1,16 +1,21 @@
 import type { IpFamily } from '../ip-address.ts';
 import { libc } from './libc.ts';
-import { DOMAIN, sockaddr, type SocketPath, type SocketPlace } from './socket-address.ts';
+import {
+  SOCKET_DOMAIN,
+  encodeSockaddr,
+  type SocketEndpoints,
+  type SocketNamespace,
+} from './socket-address.ts';
 import { SO, setSocketOption } from './socket.ts';
 
 /** A socket in the network namespace of a node; it is closed again if `prepare` throws. */
-export function openPrepared(
-  node: SocketPlace,
+export function openSocketInNode(
+  node: SocketNamespace,
   type: number,
   family: IpFamily,
   prepare: (fd: number) => void,
 ): number {
-  const fd = node.inNet(() => libc.socket(DOMAIN[family], type, 0));
+  const fd = node.inNet(() => libc.socket(SOCKET_DOMAIN[family], type, 0));
   try {
     prepare(fd);
     return fd;
@@ -21,15 +26,15 @@ export function openPrepared(
 }
 
 /** Bound to the source and the interface of a path, for Node to connect. @throws SystemCallError where there is no such source */
-export function openClient(
-  node: SocketPlace,
+export function openClientSocket(
+  node: SocketNamespace,
   type: number,
-  { target, source }: SocketPath,
+  { target, source }: SocketEndpoints,
 ): number {
-  return openPrepared(node, type, target.family, (fd) => {
+  return openSocketInNode(node, type, target.family, (fd) => {
     if (target.scope !== 0) setSocketOption(fd, SO.BINDTOIFINDEX, target.scope);
     if (source === undefined) return;
-    const from = sockaddr(source, 0);
+    const from = encodeSockaddr(source, 0);
     libc.bind(fd, from, from.length);
   });
 }

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { ifThere } from './absent.ts';
+import { readOrDefault } from './absent.ts';
 import { makeDirectory } from './make-directory.ts';
 
 const OTHERS_WRITE = 0o022;
@@ -22,7 +22,7 @@ const STICKY = 0o1000;
  * Whatever is read from there is obeyed (processes are ended, files removed), so nobody else may have put it there: what
  * is in places that several users write to is asked for its owner first, and links there are not followed.
  */
-function isOurs({ uid }: Stats): boolean {
+function isOwnedByUser({ uid }: Stats): boolean {
   return uid === process.geteuid?.();
 }
 
@@ -30,16 +30,16 @@ function isOurs({ uid }: Stats): boolean {
  * Make a directory that only this user can write to, and read; one that is there already has to be one.
  * @throws ChaosError 'cannot-run-here' that names the owner
  */
-export function makeOwnDirectory(path: string): void {
+export function makePrivateDirectory(path: string): void {
   makeDirectory(dirname(path));
   try {
     mkdirSync(path, { mode: 0o700 });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   }
-  const found = lstatSync(path);
-  if (!isOurs(found) || !found.isDirectory() || (found.mode & OTHERS_WRITE) !== 0) {
-    throw notOurs(path, found);
+  const stats = lstatSync(path);
+  if (!isOwnedByUser(stats) || !stats.isDirectory() || (stats.mode & OTHERS_WRITE) !== 0) {
+    throw ownershipError(path, stats);
   }
 }
 
@@ -48,21 +48,21 @@ export function makeOwnDirectory(path: string): void {
  * of ours.
  * @throws ChaosError 'cannot-run-here' where others may write to ours
  */
-export function namesOfOurs(directory: string): readonly string[] {
-  const found = ifThere(undefined, () => lstatSync(directory));
-  if (found?.isDirectory() !== true || !isOurs(found)) return [];
-  if ((found.mode & OTHERS_WRITE) !== 0) throw notOurs(directory, found);
-  return ifThere([], () =>
+export function listOwnedEntries(directory: string): readonly string[] {
+  const stats = readOrDefault(undefined, () => lstatSync(directory));
+  if (stats?.isDirectory() !== true || !isOwnedByUser(stats)) return [];
+  if ((stats.mode & OTHERS_WRITE) !== 0) throw ownershipError(directory, stats);
+  return readOrDefault([], () =>
     readdirSync(directory)
-      .filter((name) => isOwn(join(directory, name)))
+      .filter((name) => isOwnedEntry(join(directory, name)))
       .sort(),
   );
 }
 
 /** Is it there, no link, and this user's? */
-export function isOwn(path: string): boolean {
-  const found = ifThere(undefined, () => lstatSync(path));
-  return found !== undefined && isOurs(found) && !found.isSymbolicLink();
+export function isOwnedEntry(path: string): boolean {
+  const stats = readOrDefault(undefined, () => lstatSync(path));
+  return stats !== undefined && isOwnedByUser(stats) && !stats.isSymbolicLink();
 }
 
 /**
@@ -70,19 +70,19 @@ export function isOwn(path: string): boolean {
  * @param flags of open(2); what it makes is for this user alone
  * @throws ChaosError 'cannot-run-here' that names the owner
  */
-export function openOwnFile(path: string, flags: number): number {
+export function openOwnedFile(path: string, flags: number): number {
   const { O_NOFOLLOW, O_NONBLOCK } = constants;
   let fd: number;
   try {
     fd = openSync(path, flags | O_NOFOLLOW | O_NONBLOCK, 0o600);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ELOOP') throw error;
-    throw notOurs(path, lstatSync(path));
+    throw ownershipError(path, lstatSync(path));
   }
-  const found = fstatSync(fd);
-  if (isOurs(found) && found.isFile() && found.nlink <= 1) return fd;
+  const stats = fstatSync(fd);
+  if (isOwnedByUser(stats) && stats.isFile() && stats.nlink <= 1) return fd;
   closeSync(fd);
-  throw notOurs(path, found);
+  throw ownershipError(path, stats);
 }
 
 /**
@@ -90,35 +90,36 @@ export function openOwnFile(path: string, flags: number): number {
  * has the root of the file system (in a user namespace root bears another number), and others write to it only where
  * they can remove nothing but their own.
  */
-export function isSafePlace(directory: string): boolean {
+export function isTrustedDirectory(directory: string): boolean {
   const trusted = [process.geteuid?.(), 0, statSync('/').uid];
-  for (let at = directory; ; at = dirname(at)) {
-    const { uid, mode } = statSync(at);
+  for (let current = directory; ; current = dirname(current)) {
+    const { uid, mode } = statSync(current);
     if (!trusted.includes(uid) || ((mode & OTHERS_WRITE) !== 0 && (mode & STICKY) === 0)) {
       return false;
     }
-    if (at === dirname(at)) return true;
+    if (current === dirname(current)) return true;
   }
 }
 
 /** 'user ann'; a number where nobody has a name for it. */
-export function ownerName(uid: number): string {
+export function describeFileOwner(uid: number): string {
   const { stdout } = spawnSync('getent', ['passwd', String(uid)], { encoding: 'utf8' });
   const name = (stdout as string | null)?.split(':')[0] ?? '';
   return `user ${name === '' ? String(uid) : name}`;
 }
 
-function notOurs(path: string, found: Stats): ChaosError {
-  if (isOurs(found) && found.isDirectory()) {
+function ownershipError(path: string, stats: Stats): ChaosError {
+  if (isOwnedByUser(stats) && stats.isDirectory()) {
     return new ChaosError('cannot-run-here', `${path} is writable by other users`, {
       hint: `chmod go-w ${path}`,
     });
   }
-  const isLink = found.isSymbolicLink() || (found.isFile() && found.nlink > 1);
-  const kind = isLink ? 'link' : found.isDirectory() ? 'directory' : 'file';
-  const about = `cannot use ${path}: it is a ${kind} owned by ${ownerName(found.uid)}`;
-  const mayMove = process.geteuid?.() === 0 || isOurs(found) || isOurs(statSync(dirname(path)));
-  return new ChaosError('cannot-run-here', about, {
+  const isLink = stats.isSymbolicLink() || (stats.isFile() && stats.nlink > 1);
+  const kind = isLink ? 'link' : stats.isDirectory() ? 'directory' : 'file';
+  const message = `cannot use ${path}: it is a ${kind} owned by ${describeFileOwner(stats.uid)}`;
+  const mayMove =
+    process.geteuid?.() === 0 || isOwnedByUser(stats) || isOwnedByUser(statSync(dirname(path)));
+  return new ChaosError('cannot-run-here', message, {
     hint: mayMove ? `mv ${path} ${path}.old` : 'export XDG_RUNTIME_DIR=$(mktemp -d)',
   });
 }

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
-import type { NodeSettings } from '../node-network.ts';
-import { ifThere } from './absent.ts';
+import type { NodeNetworkSettings } from '../node-network.ts';
+import { readOrDefault } from './absent.ts';
 import { SystemCallError } from './libc.ts';
-import { Attributes, repeatedAttribute } from './netlink-attributes.ts';
+import { NetlinkAttributes, repeatedAttribute } from './netlink-attributes.ts';
 import { NETLINK_FAMILY, NetlinkError, withNetlink, type NetlinkSocket } from './netlink-socket.ts';
 import { NFNL_SUBSYS_NFTABLES } from './nft-message.ts';
 
 /** Finds the filters that may change the fate of a packet: linux/netfilter/nf_tables.h, linux/xfrm.h. */
 
-type Filters = NodeSettings['filters'];
-type Layer = keyof Filters;
-type Found = readonly [layers: readonly Layer[], name: string];
+type NodeFilters = NodeNetworkSettings['filters'];
+type FilterLayer = keyof NodeFilters;
+type DetectedFilter = readonly [layers: readonly FilterLayer[], name: string];
 
 const NETLINK_XFRM = 6;
 /** The netlink family and group that announce changes of nftables and of IPsec policies. */
@@ -33,7 +33,7 @@ const NF_ACCEPT = 1;
 const NFPROTO_IPV4 = 2;
 const IPV4_DESTINATION_OFFSET = 16;
 /** The layers that each NFPROTO_* family filters. The others (netdev, bridge, arp) work on frames. */
-const LAYERS: Readonly<Record<number, readonly Layer[]>> = {
+const LAYERS: Readonly<Record<number, readonly FilterLayer[]>> = {
   1: ['ipv4', 'ipv6'],
   2: ['ipv4'],
   10: ['ipv6'],
@@ -49,9 +49,9 @@ const POLICY = { DIRECTION_AT: 160, DIRECTIONS: 3 } as const;
  * The filters in the thread's network namespace.
  * @param ownTable the netdev table that holds the faults of chaos itself
  */
-export function readFilters(ownTable: string): Filters {
+export function readPacketFilters(faultTable: string): NodeFilters {
   const found = [
-    ...ifSupported(NETLINK_FAMILY.NETFILTER, (socket) => nftFilters(socket, ownTable)),
+    ...ifSupported(NETLINK_FAMILY.NETFILTER, (socket) => nftFilters(socket, faultTable)),
     ...legacyFilters('ipv4', 'ip'),
     ...legacyFilters('ipv6', 'ip6'),
     ...ifSupported(NETLINK_XFRM, ipsecPolicies),
@@ -70,8 +70,8 @@ export function isMissingFromKernel(error: unknown): boolean {
 
 function ifSupported(
   family: number,
-  read: (socket: NetlinkSocket) => readonly Found[],
-): readonly Found[] {
+  read: (socket: NetlinkSocket) => readonly DetectedFilter[],
+): readonly DetectedFilter[] {
   try {
     return withNetlink(read, family);
   } catch (error) {
@@ -81,8 +81,8 @@ function ifSupported(
 }
 
 /** A base chain is a filter if its policy is to drop, or if it has a rule that is not known to be harmless. */
-function nftFilters(socket: NetlinkSocket, ownTable: string): readonly Found[] {
-  const dump = (message: number): readonly { family: number; attributes: Attributes }[] =>
+function nftFilters(socket: NetlinkSocket, faultTable: string): readonly DetectedFilter[] {
+  const dump = (message: number): readonly { family: number; attributes: NetlinkAttributes }[] =>
     socket.dump(
       {
         about: 'list nftables',
@@ -92,12 +92,12 @@ function nftFilters(socket: NetlinkSocket, ownTable: string): readonly Found[] {
       },
       ({ body }) => ({
         family: body.readUInt8(0),
-        attributes: new Attributes(Buffer.from(body), NFT_HEADER_BYTES),
+        attributes: new NetlinkAttributes(Buffer.from(body), NFT_HEADER_BYTES),
       }),
     );
   const chains = dump(NFT_MSG.GETCHAIN).filter(({ attributes }) => attributes.has(CHAIN.HOOK));
   const rules = chains.length === 0 ? [] : dump(NFT_MSG.GETRULE);
-  const acting = new Set(
+  const filteringChains = new Set(
     rules
       .filter(({ family, attributes }) => !isHarmless(family, attributes))
       .map(
@@ -105,17 +105,17 @@ function nftFilters(socket: NetlinkSocket, ownTable: string): readonly Found[] {
           `${family} ${attributes.text(RULE.TABLE)} ${attributes.text(RULE.CHAIN)}`,
       ),
   );
-  return chains.flatMap(({ family, attributes }): readonly Found[] => {
+  return chains.flatMap(({ family, attributes }): readonly DetectedFilter[] => {
     const [table, name] = [attributes.text(CHAIN.TABLE), attributes.text(CHAIN.NAME)];
     const layers = LAYERS[family] ?? ['link'];
-    if (layers.includes('link') && table === ownTable) return [];
-    const accepts = networkOrder(attributes, CHAIN.POLICY) === NF_ACCEPT;
-    if (accepts && !acting.has(`${family} ${table} ${name}`)) return [];
+    if (layers.includes('link') && table === faultTable) return [];
+    const accepts = readBigEndian(attributes, CHAIN.POLICY) === NF_ACCEPT;
+    if (accepts && !filteringChains.has(`${family} ${table} ${name}`)) return [];
     return [[layers, `nftables chain ${name} in table ${table}`]];
   });
 }
 
-function isHarmless(family: number, rule: Attributes): boolean {
+function isHarmless(family: number, rule: NetlinkAttributes): boolean {
   const expressions = repeatedAttribute(rule.bytes(RULE.EXPRESSIONS), EXPRESSION.LIST_ELEMENT).map(
     (each) => ({
       name: each.text(EXPRESSION.NAME),
@@ -129,36 +129,39 @@ function isHarmless(family: number, rule: Attributes): boolean {
     if (name === 'target') return HARMLESS_TARGETS.has(data.text(EXPRESSION.NAME));
     if (name !== 'immediate') return HARMLESS.has(name);
     const verdict = data.nested(IMMEDIATE.DATA).nested(IMMEDIATE.VERDICT);
-    return networkOrder(verdict, IMMEDIATE.CODE) === NF_ACCEPT;
+    return readBigEndian(verdict, IMMEDIATE.CODE) === NF_ACCEPT;
   });
 }
 
 /** Whether a rule starts with `ip daddr 127.x.x.x`. Docker adds such rules to containers for its DNS server. */
-function isForLoopback([load, compare]: readonly { name: string; data: Attributes }[]): boolean {
+function isForLoopback([load, compare]: readonly {
+  name: string;
+  data: NetlinkAttributes;
+}[]): boolean {
   return (
     load?.name === 'payload' &&
     compare?.name === 'cmp' &&
-    networkOrder(load.data, PAYLOAD.BASE) === PAYLOAD.NETWORK_HEADER &&
-    networkOrder(load.data, PAYLOAD.OFFSET) === IPV4_DESTINATION_OFFSET &&
-    networkOrder(compare.data, COMPARE.OPERATOR) === COMPARE.EQUAL &&
+    readBigEndian(load.data, PAYLOAD.BASE) === PAYLOAD.NETWORK_HEADER &&
+    readBigEndian(load.data, PAYLOAD.OFFSET) === IPV4_DESTINATION_OFFSET &&
+    readBigEndian(compare.data, COMPARE.OPERATOR) === COMPARE.EQUAL &&
     compare.data.nested(COMPARE.DATA).bytes(COMPARE.VALUE)[0] === 127
   );
 }
 
-function networkOrder(attributes: Attributes, type: number): number | undefined {
+function readBigEndian(attributes: NetlinkAttributes, type: number): number | undefined {
   return attributes.has(type) ? attributes.bytes(type).readInt32BE(0) : undefined;
 }
 
 /** The kernel creates a legacy table in a namespace when a program first uses it. */
-function legacyFilters(layer: Layer, prefix: string): readonly Found[] {
-  const names = ifThere('', () =>
+function legacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFilter[] {
+  const names = readOrDefault('', () =>
     readFileSync(`/proc/thread-self/net/${prefix}_tables_names`, 'utf8'),
   );
   const [table = ''] = names.split('\n');
   return table === '' ? [] : [[[layer], `${prefix}tables-legacy table ${table}`]];
 }
 
-function ipsecPolicies(socket: NetlinkSocket): readonly Found[] {
+function ipsecPolicies(socket: NetlinkSocket): readonly DetectedFilter[] {
   const directions = socket.dump(
     { about: 'list IPsec policies', type: XFRM_MSG_GETPOLICY, flags: 0, body: Buffer.alloc(0) },
     ({ body }) => body.readUInt8(POLICY.DIRECTION_AT),

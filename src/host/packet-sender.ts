@@ -1,5 +1,5 @@
 import { libc } from './libc.ts';
-import { ADDRESS_BYTES } from './packet-capture.ts';
+import { SOCKADDR_LL_BYTES } from './packet-capture.ts';
 import { AF, setSocketOption, SO, SOCK } from './socket.ts';
 
 /**
@@ -9,10 +9,10 @@ import { AF, setSocketOption, SO, SOCK } from './socket.ts';
 export function openPacketSender(ifindex: number, mark?: number): number {
   // protocol 0, in socket(2) and in bind(2): no frame is ever queued on it
   const fd = libc.socket(AF.PACKET, SOCK.RAW | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
-  const address = Buffer.alloc(ADDRESS_BYTES);
+  const address = Buffer.alloc(SOCKADDR_LL_BYTES);
   address.writeUInt16LE(AF.PACKET, 0);
   address.writeInt32LE(ifindex, 4);
-  libc.bind(fd, address, ADDRESS_BYTES);
+  libc.bind(fd, address, SOCKADDR_LL_BYTES);
   // an int for setsockopt(2), a u32 for the kernel
   if (mark !== undefined) setSocketOption(fd, SO.MARK, mark | 0);
   return fd;

@@ -10,13 +10,16 @@ const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  * Directories of the package that brings `part` ready made for this platform (docs/contributing/releasing.md): in the node_modules of
  * `from`, or of a directory above it.
  */
-export function prebuilt(part: 'kernel' | 'images', from: string = packageRoot): readonly string[] {
+export function findPrebuiltDirectories(
+  part: 'kernel' | 'images',
+  from: string = packageRoot,
+): readonly string[] {
   if (archiveCache !== undefined) return [];
   const name = `chaos-orchestrator-${part}-${process.platform}-${process.arch}`;
   const found: string[] = [];
-  for (let at = from; ; at = dirname(at)) {
-    const directory = join(at, 'node_modules', name);
+  for (let current = from; ; current = dirname(current)) {
+    const directory = join(current, 'node_modules', name);
     if (existsSync(directory)) found.push(directory);
-    if (at === dirname(at)) return found;
+    if (current === dirname(current)) return found;
   }
 }

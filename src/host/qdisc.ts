@@ -4,8 +4,8 @@ import {
   U32_MAX,
   attribute,
   decodeAttributes,
-  textOf,
-  zeroTerminated,
+  decodeCString,
+  encodeCString,
   type NetlinkMessage,
   type NetlinkRequest,
 } from './netlink.ts';
@@ -26,20 +26,20 @@ export function classId(major: number, minor: number): number {
 }
 
 /** Where a qdisc stands: the handle is its own, the parent a class of another one, or TC_ROOT. */
-export interface QdiscPlace {
+export interface QdiscLocation {
   readonly device: number;
   readonly handle: number;
   readonly parent: number;
 }
 
 /** What a qdisc is; `options` as the kind's own struct or attributes. */
-export interface QdiscKind {
+export interface QdiscSpec {
   readonly kind: string;
   readonly options: Buffer;
 }
 
 /** struct tcmsg */
-function header(place: QdiscPlace): Buffer {
+function tcHeader(place: QdiscLocation): Buffer {
   const out = Buffer.alloc(20);
   out.writeInt32LE(place.device, 4);
   out.writeUInt32LE(place.handle >>> 0, 8);
@@ -47,36 +47,41 @@ function header(place: QdiscPlace): Buffer {
   return out;
 }
 
-function placeText(place: QdiscPlace): string {
+function formatLocation(place: QdiscLocation): string {
   return `${(place.handle >>> 16).toString(16)}: on interface ${String(place.device)}`;
 }
 
-function encode(verb: string, flags: number, place: QdiscPlace, qdisc: QdiscKind): NetlinkRequest {
+function encode(
+  verb: string,
+  flags: number,
+  place: QdiscLocation,
+  qdisc: QdiscSpec,
+): NetlinkRequest {
   return {
-    about: `${verb} ${qdisc.kind} ${placeText(place)}`,
+    about: `${verb} ${qdisc.kind} ${formatLocation(place)}`,
     type: RTM_QDISC.NEW,
     flags,
     body: Buffer.concat([
-      header(place),
-      attribute(TCA.KIND, zeroTerminated(qdisc.kind)),
+      tcHeader(place),
+      attribute(TCA.KIND, encodeCString(qdisc.kind)),
       attribute(TCA.OPTIONS, qdisc.options),
     ]),
   };
 }
 
-export function addQdisc(place: QdiscPlace, qdisc: QdiscKind): NetlinkRequest {
+export function addQdisc(place: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
   return encode('add', NLM_F.CREATE | NLM_F.EXCL, place, qdisc);
 }
 
 /** Its queue stays. What is not in the options may stay as it was: give all of them. */
-export function changeQdisc(place: QdiscPlace, qdisc: QdiscKind): NetlinkRequest {
+export function changeQdisc(place: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
   return encode('change', 0, place, qdisc);
 }
 
 /** With all below it. @throws ENOENT where there is none, EINVAL where one with another handle stands there */
-export function deleteQdisc(place: QdiscPlace): NetlinkRequest {
-  const about = `delete ${placeText(place)}`;
-  return { about, type: RTM_QDISC.DEL, flags: 0, body: header(place) };
+export function deleteQdisc(place: QdiscLocation): NetlinkRequest {
+  const about = `delete ${formatLocation(place)}`;
+  return { about, type: RTM_QDISC.DEL, flags: 0, body: tcHeader(place) };
 }
 
 /** Every qdisc of the namespace that is not hidden. */
@@ -86,9 +91,9 @@ export function dumpQdiscs(): NetlinkRequest {
 }
 
 /** The answer comes to the one who asked only with NLM_F_ECHO; otherwise the kernel tells the group RTNLGRP_TC. */
-export function getQdisc(place: QdiscPlace): NetlinkRequest {
-  const about = `read ${placeText(place)}`;
-  return { about, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: header(place) };
+export function getQdisc(place: QdiscLocation): NetlinkRequest {
+  const about = `read ${formatLocation(place)}`;
+  return { about, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: tcHeader(place) };
 }
 
 /** A token bucket, tc-tbf(8). Its queue is a child that the caller adds (or a byte fifo, where `queueBytes` is given). */
@@ -97,7 +102,7 @@ export function tokenBucket(spec: {
   /** frames longer than this are dropped */
   readonly burstBytes: number;
   readonly queueBytes?: number;
-}): QdiscKind {
+}): QdiscSpec {
   const bytesPerSec = Math.max(1, Math.round(spec.rateBitPerSec / 8));
   const parameters = Buffer.alloc(36);
   parameters.writeUInt8(LINK_LAYER_ETHERNET, 1);
@@ -124,17 +129,17 @@ const TC_PRIOS = 16;
 /** Bands served in order, tc-prio(8). Frames without a class of theirs in skb->priority go by it, to band 0 unless told. */
 export function priorityBands(
   bands: number,
-  bandOf: (priority: number) => number = () => 0,
-): QdiscKind {
+  bandForPriority: (priority: number) => number = () => 0,
+): QdiscSpec {
   const options = Buffer.alloc(4 + TC_PRIOS);
   options.writeUInt32LE(bands, 0);
   for (let priority = 0; priority < TC_PRIOS; priority++)
-    options.writeUInt8(bandOf(priority), 4 + priority);
+    options.writeUInt8(bandForPriority(priority), 4 + priority);
   return { kind: 'prio', options };
 }
 
 /** tc-pfifo(8) */
-export function packetFifo(limitPackets: number): QdiscKind {
+export function packetFifo(limitPackets: number): QdiscSpec {
   const options = Buffer.alloc(4);
   options.writeUInt32LE(limitPackets);
   return { kind: 'pfifo', options };
@@ -142,7 +147,7 @@ export function packetFifo(limitPackets: number): QdiscKind {
 
 /** A qdisc as the kernel reports it. Counters are since it was made; a parent's drops include its children's. */
 export interface QdiscState {
-  readonly place: QdiscPlace;
+  readonly place: QdiscLocation;
   readonly kind: string;
   /** a copy */
   readonly options: Buffer;
@@ -154,7 +159,7 @@ export interface QdiscState {
 }
 
 /** How many packets wait in it, and in what is below it; 0 where there is none. */
-export function packetsIn(socket: NetlinkSocket, place: QdiscPlace): number {
+export function queuedPackets(socket: NetlinkSocket, place: QdiscLocation): number {
   return socket.get([getQdisc(place)], decodeQdisc)[0]?.queuePackets ?? 0;
 }
 
@@ -171,7 +176,7 @@ export function decodeQdisc(message: NetlinkMessage): QdiscState {
       handle: body.readUInt32LE(8),
       parent: body.readUInt32LE(12),
     },
-    kind: textOf(attributes.get(TCA.KIND) ?? Buffer.alloc(0)),
+    kind: decodeCString(attributes.get(TCA.KIND) ?? Buffer.alloc(0)),
     options: Buffer.from(attributes.get(TCA.OPTIONS) ?? Buffer.alloc(0)),
     bytes: Number(basic?.readBigUInt64LE(0) ?? 0n),
     packets: Number(packets64?.readBigUInt64LE(0) ?? basic?.readUInt32LE(8) ?? 0),

@@ -7,14 +7,14 @@ export function removeTree(path: string): void {
     rmSync(path, { recursive: true, force: true });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error;
-    openDirectories(path);
+    makeDirectoriesWritable(path);
     rmSync(path, { recursive: true, force: true });
   }
 }
 
-function openDirectories(path: string): void {
-  const status = lstatSync(path);
-  if (!status.isDirectory() || status.uid !== process.geteuid?.()) return;
-  chmodSync(path, status.mode | 0o700);
-  for (const name of readdirSync(path)) openDirectories(join(path, name));
+function makeDirectoriesWritable(path: string): void {
+  const stats = lstatSync(path);
+  if (!stats.isDirectory() || stats.uid !== process.geteuid?.()) return;
+  chmodSync(path, stats.mode | 0o700);
+  for (const name of readdirSync(path)) makeDirectoriesWritable(join(path, name));
 }

@@ -1,4 +1,4 @@
-import { decodeAttributes, NLM_F, attribute, u32 } from './netlink.ts';
+import { decodeAttributes, NLM_F, attribute, encodeU32 } from './netlink.ts';
 import type { NetlinkMessage, NetlinkRequest } from './netlink.ts';
 import { AF } from './socket.ts';
 
@@ -16,7 +16,11 @@ export interface AddressMessage {
 }
 
 /** `ip address add ADDRESS/LENGTH dev INDEX`, of IPv4 */
-export function newAddress(index: number, address: Uint8Array, length: number): NetlinkRequest {
+export function addAddressRequest(
+  index: number,
+  address: Uint8Array,
+  length: number,
+): NetlinkRequest {
   const header = Buffer.alloc(8);
   header.writeUInt8(AF.INET, 0);
   header.writeUInt8(length, 1);
@@ -37,7 +41,7 @@ export function dumpAddresses(nsid?: number): NetlinkRequest {
     flags: NLM_F.DUMP,
     body: Buffer.concat([
       Buffer.alloc(8),
-      ...(nsid === undefined ? [] : [attribute(IFA.TARGET_NETNSID, u32(nsid))]),
+      ...(nsid === undefined ? [] : [attribute(IFA.TARGET_NETNSID, encodeU32(nsid))]),
     ]),
   };
 }
@@ -48,7 +52,7 @@ export function decodeAddress(message: NetlinkMessage): AddressMessage {
   const attributes = decodeAttributes(body, 8);
   // on a point-to-point link IFA_ADDRESS is the other side's
   const bytes = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(4);
-  const text = addressText(bytes);
+  const text = formatIpBytes(bytes);
   return {
     index: body.readUInt32LE(4),
     present: message.type === RTM_ADDRESS.NEW,
@@ -57,12 +61,12 @@ export function decodeAddress(message: NetlinkMessage): AddressMessage {
 }
 
 /** Of either family, by its length. */
-export function addressText(bytes: Buffer): string {
-  return bytes.length === 16 ? ipv6Text(bytes) : bytes.join('.');
+export function formatIpBytes(bytes: Buffer): string {
+  return bytes.length === 16 ? formatIpv6Bytes(bytes) : bytes.join('.');
 }
 
 /** RFC 5952: the longest run of zero groups (two or more, the first of equals) becomes '::'. */
-export function ipv6Text(bytes: Buffer): string {
+export function formatIpv6Bytes(bytes: Buffer): string {
   const groups = Array.from({ length: 8 }, (_, k) => bytes.readUInt16BE(2 * k).toString(16));
   let best = { start: -1, length: 1 };
   for (let start = 0; start < 8; start++) {

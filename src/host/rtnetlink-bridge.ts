@@ -1,6 +1,6 @@
-import { subscribe } from './netlink-events.ts';
+import { subscribeToNetlinkGroups } from './netlink-events.ts';
 import { NETLINK_FAMILY, withNetlink } from './netlink-socket.ts';
-import { decodeAttributes, textOf, type NetlinkMessage } from './netlink.ts';
+import { decodeAttributes, decodeCString, type NetlinkMessage } from './netlink.ts';
 import { dumpLinks, RTM_LINK } from './rtnetlink-link.ts';
 import { RTNLGRP_NEIGH } from './rtnetlink-neighbor.ts';
 
@@ -22,7 +22,7 @@ export interface BridgeMessage {
 
 /** A socket for changes of links and neighbours in the thread's network namespace. */
 export function subscribeToBridgesAndNeighbors(): number {
-  return subscribe(NETLINK_FAMILY.ROUTE, [RTNLGRP_LINK, RTNLGRP_NEIGH]);
+  return subscribeToNetlinkGroups(NETLINK_FAMILY.ROUTE, [RTNLGRP_LINK, RTNLGRP_NEIGH]);
 }
 
 /** Lists the bridges of the thread's network namespace. */
@@ -38,7 +38,7 @@ export function isLinkMessage({ type }: NetlinkMessage): boolean {
 export function decodeBridge({ type, body }: NetlinkMessage): readonly BridgeMessage[] {
   const none = Buffer.alloc(0);
   const info = decodeAttributes(decodeAttributes(body, HEADER.bytes).get(IFLA_LINKINFO) ?? none);
-  if (textOf(info.get(IFLA_INFO.KIND) ?? none) !== 'bridge') return [];
+  if (decodeCString(info.get(IFLA_INFO.KIND) ?? none) !== 'bridge') return [];
   const data = decodeAttributes(info.get(IFLA_INFO.DATA) ?? none);
   return [
     {

@@ -1,7 +1,13 @@
 import { groupBy } from '../group-by.ts';
-import { macText } from '../mac-address.ts';
-import type { BondMember, BridgeVlan, Device, DeviceType, IpSettings } from '../node-network.ts';
-import { Attributes, repeatedAttribute } from './netlink-attributes.ts';
+import { formatMac } from '../mac-address.ts';
+import type {
+  BondMember,
+  BridgeVlan,
+  NetworkDevice,
+  DeviceType,
+  IpSettings,
+} from '../node-network.ts';
+import { NetlinkAttributes, repeatedAttribute } from './netlink-attributes.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
 import { decodeAddress, dumpAddresses } from './rtnetlink-address.ts';
 import { dumpLinks } from './rtnetlink-link.ts';
@@ -59,32 +65,32 @@ const IFA_F = { OPTIMISTIC: 0x04, DADFAILED: 0x08, TENTATIVE: 0x40 } as const;
 const VLANDB = { HEADER_BYTES: 8, ENTRY: 1, INFO: 1, RANGE: 2, STATE: 3 } as const;
 const VLAN_FLAG = { PVID: 2, UNTAGGED: 4 } as const;
 
-interface Link {
+interface RawLink {
   readonly index: number;
   readonly flags: number;
-  readonly attributes: Attributes;
-  readonly info: Attributes;
+  readonly attributes: NetlinkAttributes;
+  readonly info: NetlinkAttributes;
 }
 
 /** The interfaces of the socket's namespace. */
-export function readDevices(socket: NetlinkSocket): readonly Device[] {
-  const links = socket.dump(dumpLinks(), ({ body }): Link => {
+export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
+  const links = socket.dump(dumpLinks(), ({ body }): RawLink => {
     // The message buffer is reused after this callback.
-    const attributes = new Attributes(Buffer.from(body), 16);
+    const attributes = new NetlinkAttributes(Buffer.from(body), 16);
     const info = attributes.nested(IFLA.LINKINFO);
     return { index: body.readInt32LE(4), flags: body.readUInt32LE(8), attributes, info };
   });
   const addresses = groupBy(readAddresses(socket), ({ index }) => index);
   const filtersVlans = links
-    .map(typeOf)
+    .map(decodeDeviceType)
     .some((type) => 'filtersVlans' in type && type.filtersVlans);
   const vlans = groupBy(filtersVlans ? readVlans(socket) : [], ({ index }) => index);
-  return links.map((link): Device => {
+  return links.map((link): NetworkDevice => {
     const { index, flags, attributes, info } = link;
     const master = attributes.number(IFLA.MASTER);
     const role = info.text(INFO.SLAVE_KIND);
     const port = info.nested(INFO.SLAVE_DATA);
-    const type = typeOf(link);
+    const type = decodeDeviceType(link);
     const isUp = (flags & IFF.UP) !== 0 && (flags & IFF.LOWER_UP) !== 0;
     const bond = role === 'bond' ? links.find((each) => each.index === master) : undefined;
     const unsupported =
@@ -93,11 +99,11 @@ export function readDevices(socket: NetlinkSocket): readonly Device[] {
         : (unsupportedOption(link) ?? unsupportedRole(role, port));
     return {
       ...{ index, master, isUp, name: attributes.text(IFLA.IFNAME) },
-      mac: macText(attributes.bytes(IFLA.ADDRESS)),
+      mac: formatMac(attributes.bytes(IFLA.ADDRESS)),
       type: 'unsupported' in type ? { kind: 'other' } : type,
       addresses: addresses.get(index)?.map(({ address }) => address) ?? [],
       vlans: vlans.get(index)?.map(({ vlan }) => vlan) ?? [],
-      ip: ipSettingsOf(attributes.nested(IFLA.AF_SPEC)),
+      ip: decodeIpSettings(attributes.nested(IFLA.AF_SPEC)),
       ...(role === 'bridge' && {
         bridgePort: {
           forwards: port.number(PORT.STATE) === STATE_FORWARDING,
@@ -105,14 +111,20 @@ export function readDevices(socket: NetlinkSocket): readonly Device[] {
           hairpin: port.number(PORT.HAIRPIN) !== 0,
         },
       }),
-      ...(bond !== undefined && { bondMember: memberOf(link, isUp, bond.info.nested(INFO.DATA)) }),
+      ...(bond !== undefined && {
+        bondMember: decodeBondMember(link, isUp, bond.info.nested(INFO.DATA)),
+      }),
       ...(unsupported !== undefined && { unsupported }),
     };
   });
 }
 
 /** The allow-list of link kinds. */
-function typeOf({ flags, attributes, info }: Link): DeviceType | { readonly unsupported: string } {
+function decodeDeviceType({
+  flags,
+  attributes,
+  info,
+}: RawLink): DeviceType | { readonly unsupported: string } {
   if (flags & IFF.LOOPBACK) return { kind: 'loopback' };
   const [kind, data] = [info.text(INFO.KIND), info.nested(INFO.DATA)];
   const lower = attributes.number(IFLA.LINK);
@@ -155,22 +167,26 @@ function typeOf({ flags, attributes, info }: Link): DeviceType | { readonly unsu
   }
 }
 
-function unsupportedOption({ flags, attributes, info }: Link): string | undefined {
+function unsupportedOption({ flags, attributes, info }: RawLink): string | undefined {
   if (attributes.nested(IFLA.XDP).number(XDP_ATTACHED) !== 0) return 'an XDP program';
   const needsArp = !['dummy', 'vrf'].includes(info.text(INFO.KIND));
   return needsArp && flags & IFF.NOARP ? 'an interface with ARP turned off' : undefined;
 }
 
-function unsupportedRole(role: string, port: Attributes): string | undefined {
+function unsupportedRole(role: string, port: NetlinkAttributes): string | undefined {
   if (['', 'bond', 'vrf'].includes(role)) return undefined;
   if (role !== 'bridge') return `a port of ${role}`;
   const changed = PORT_DEFAULTS.find(
-    ([type, usual]) => port.has(type) && port.number(type) !== usual,
+    ([type, defaultValue]) => port.has(type) && port.number(type) !== defaultValue,
   );
   return changed === undefined ? undefined : `a bridge port with ${changed[2]}`;
 }
 
-function memberOf({ index, info }: Link, isUp: boolean, bond: Attributes): BondMember {
+function decodeBondMember(
+  { index, info }: RawLink,
+  isUp: boolean,
+  bond: NetlinkAttributes,
+): BondMember {
   const member = info.nested(INFO.SLAVE_DATA);
   const mode = bond.number(BOND.MODE);
   const isActive = member.number(MEMBER.IS_BACKUP) === 0;
@@ -184,7 +200,7 @@ function memberOf({ index, info }: Link, isUp: boolean, bond: Attributes): BondM
   return { sends: isUsable && isAggregated, receives };
 }
 
-function ipSettingsOf(families: Attributes): IpSettings {
+function decodeIpSettings(families: NetlinkAttributes): IpSettings {
   const v4 = families.nested(AF.INET).bytes(INET_CONF.TYPE);
   const v6 = families.nested(AF.INET6).bytes(INET6_CONF.TYPE);
   const at = (values: Buffer, i: number): number =>

@@ -1,12 +1,12 @@
-import { macBytes, macText } from '../mac-address.ts';
+import { macToBytes, formatMac } from '../mac-address.ts';
 import {
   NLM_F,
   attribute,
   decodeAttributes,
-  nested,
-  textOf,
-  u32,
-  zeroTerminated,
+  nestedAttribute,
+  decodeCString,
+  encodeU32,
+  encodeCString,
   type NetlinkMessage,
   type NetlinkRequest,
 } from './netlink.ts';
@@ -36,7 +36,7 @@ const IFLA_INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
 const VETH_INFO_PEER = 1;
 const IFLA_VLAN_ID = 1;
 /** kinds whose IFLA_LINK is the interface that their frames go through */
-const STACKED = ['vlan', 'macvlan', 'macvtap', 'ipvlan'];
+const STACKED_KINDS = ['vlan', 'macvlan', 'macvtap', 'ipvlan'];
 const IFLA_BRPORT_STATE = 1;
 const RTEXT_FILTER_SKIP_STATS = 8;
 
@@ -65,12 +65,12 @@ export interface VethEnd {
 
 function endAttributes(end: VethEnd): Buffer[] {
   return [
-    attribute(IFLA.IFNAME, zeroTerminated(end.name)),
-    attribute(IFLA.NET_NS_FD, u32(end.netnsFd)),
-    attribute(IFLA.MTU, u32(end.mtu)),
+    attribute(IFLA.IFNAME, encodeCString(end.name)),
+    attribute(IFLA.NET_NS_FD, encodeU32(end.netnsFd)),
+    attribute(IFLA.MTU, encodeU32(end.mtu)),
     // TCP hands over packets of up to 64 kB otherwise: loss, limit and size would be counted per super-packet
-    attribute(IFLA.GSO_MAX_SEGS, u32(1)),
-    ...(end.mac === undefined ? [] : [attribute(IFLA.ADDRESS, macBytes(end.mac))]),
+    attribute(IFLA.GSO_MAX_SEGS, encodeU32(1)),
+    ...(end.mac === undefined ? [] : [attribute(IFLA.ADDRESS, macToBytes(end.mac))]),
   ];
 }
 
@@ -78,18 +78,18 @@ function endAttributes(end: VethEnd): Buffer[] {
  * A veth pair made straight across two namespaces (moving an end afterwards costs 20 ms). `raised` is admin-up at
  * once, its peer is not; both have the interface index given, which the kernel takes for the peer only when both are.
  */
-export function createVeth(raised: VethEnd, peer: VethEnd): NetlinkRequest {
+export function createVeth(upEnd: VethEnd, peer: VethEnd): NetlinkRequest {
   const peerInfo = Buffer.concat([interfaceHeader(peer.index), ...endAttributes(peer)]);
   return {
-    about: `create ${raised.name} = ${peer.name}`,
+    about: `create ${upEnd.name} = ${peer.name}`,
     type: RTM_LINK.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
     body: Buffer.concat([
-      interfaceHeader(raised.index, IFF_UP, IFF_UP),
-      ...endAttributes(raised),
-      nested(IFLA.LINKINFO, [
-        attribute(IFLA_INFO.KIND, zeroTerminated('veth')),
-        nested(IFLA_INFO.DATA, [attribute(VETH_INFO_PEER, peerInfo)]),
+      interfaceHeader(upEnd.index, IFF_UP, IFF_UP),
+      ...endAttributes(upEnd),
+      nestedAttribute(IFLA.LINKINFO, [
+        attribute(IFLA_INFO.KIND, encodeCString('veth')),
+        nestedAttribute(IFLA_INFO.DATA, [attribute(VETH_INFO_PEER, peerInfo)]),
       ]),
     ]),
   };
@@ -104,7 +104,7 @@ export function createDummy(end: VethEnd): NetlinkRequest {
     body: Buffer.concat([
       interfaceHeader(end.index, IFF_UP, IFF_UP),
       ...endAttributes(end),
-      nested(IFLA.LINKINFO, [attribute(IFLA_INFO.KIND, zeroTerminated('dummy'))]),
+      nestedAttribute(IFLA.LINKINFO, [attribute(IFLA_INFO.KIND, encodeCString('dummy'))]),
     ]),
   };
 }
@@ -124,15 +124,15 @@ export function awaitLinkChanges(): NetlinkRequest {
 }
 
 /** What a link that someone else made must have to be a wire end. */
-export function setLinkForWire(index: number, mtu: number, about: string): NetlinkRequest {
+export function configureWireEnd(index: number, mtu: number, about: string): NetlinkRequest {
   return {
     about: `set up ${about}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: Buffer.concat([
       interfaceHeader(index),
-      attribute(IFLA.MTU, u32(mtu)),
-      attribute(IFLA.GSO_MAX_SEGS, u32(1)),
+      attribute(IFLA.MTU, encodeU32(mtu)),
+      attribute(IFLA.GSO_MAX_SEGS, encodeU32(1)),
     ]),
   };
 }
@@ -143,7 +143,7 @@ export function setQueueLength(index: number, packets: number, about: string): N
     about: `set the queue length of ${about}`,
     type: RTM_LINK.NEW,
     flags: 0,
-    body: Buffer.concat([interfaceHeader(index), attribute(IFLA.TXQLEN, u32(packets))]),
+    body: Buffer.concat([interfaceHeader(index), attribute(IFLA.TXQLEN, encodeU32(packets))]),
   };
 }
 
@@ -157,12 +157,12 @@ export function moveLink(index: number, netnsFd: number, about: string): Netlink
     about: `move ${about}`,
     type: RTM_LINK.NEW,
     flags: 0,
-    body: Buffer.concat([interfaceHeader(index), attribute(IFLA.NET_NS_FD, u32(netnsFd))]),
+    body: Buffer.concat([interfaceHeader(index), attribute(IFLA.NET_NS_FD, encodeU32(netnsFd))]),
   };
 }
 
 /** As `moveLink`, but it is known by this name and index from then on (since Linux 5.12). */
-export function takeLink(
+export function moveAndRenameLink(
   index: number,
   to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>,
 ): NetlinkRequest {
@@ -172,9 +172,9 @@ export function takeLink(
     flags: 0,
     body: Buffer.concat([
       interfaceHeader(index),
-      attribute(IFLA.IFNAME, zeroTerminated(to.name)),
-      attribute(IFLA.NET_NS_FD, u32(to.netnsFd)),
-      attribute(IFLA.NEW_IFINDEX, u32(to.index)),
+      attribute(IFLA.IFNAME, encodeCString(to.name)),
+      attribute(IFLA.NET_NS_FD, encodeU32(to.netnsFd)),
+      attribute(IFLA.NEW_IFINDEX, encodeU32(to.index)),
     ]),
   };
 }
@@ -187,8 +187,8 @@ export function dumpLinks(nsid?: number): NetlinkRequest {
     flags: NLM_F.DUMP,
     body: Buffer.concat([
       interfaceHeader(0),
-      attribute(IFLA.EXT_MASK, u32(RTEXT_FILTER_SKIP_STATS)),
-      ...(nsid === undefined ? [] : [attribute(IFLA.TARGET_NETNSID, u32(nsid))]),
+      attribute(IFLA.EXT_MASK, encodeU32(RTEXT_FILTER_SKIP_STATS)),
+      ...(nsid === undefined ? [] : [attribute(IFLA.TARGET_NETNSID, encodeU32(nsid))]),
     ]),
   };
 }
@@ -204,8 +204,8 @@ export function getLink(index: number, nsid: number | undefined, about: string):
     flags: 0,
     body: Buffer.concat([
       interfaceHeader(index),
-      attribute(IFLA.EXT_MASK, u32(RTEXT_FILTER_SKIP_STATS)),
-      ...(nsid === undefined ? [] : [attribute(IFLA.TARGET_NETNSID, u32(nsid))]),
+      attribute(IFLA.EXT_MASK, encodeU32(RTEXT_FILTER_SKIP_STATS)),
+      ...(nsid === undefined ? [] : [attribute(IFLA.TARGET_NETNSID, encodeU32(nsid))]),
     ]),
   };
 }
@@ -247,20 +247,21 @@ export function decodeLink(message: NetlinkMessage): LinkMessage {
     index: body.readInt32LE(4),
     removed: message.type === RTM_LINK.DEL,
     fromBridge: body.readUInt8(0) === AF.BRIDGE,
-    name: textOf(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
+    name: decodeCString(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
     adminUp: (flags & IFF_UP) !== 0,
     carrier: (flags & IFF_LOWER_UP) !== 0,
-    mac: mac === undefined ? undefined : macText(mac),
+    mac: mac === undefined ? undefined : formatMac(mac),
     master: attributes.get(IFLA.MASTER)?.readUInt32LE(0) ?? 0,
-    portState: portState(attributes),
-    stack: body.readUInt8(0) === AF.BRIDGE ? undefined : stackOf(attributes),
+    portState: decodePortState(attributes),
+    stack: body.readUInt8(0) === AF.BRIDGE ? undefined : decodeLinkStack(attributes),
   };
 }
 
-function stackOf(attributes: Map<number, Buffer>): LinkStack {
+function decodeLinkStack(attributes: Map<number, Buffer>): LinkStack {
   const info = decodeAttributes(attributes.get(IFLA.LINKINFO) ?? Buffer.alloc(0));
-  const kind = textOf(info.get(IFLA_INFO.KIND) ?? Buffer.alloc(0));
-  if (!STACKED.includes(kind) || attributes.has(IFLA.LINK_NETNSID)) return { lower: 0, vlan: null };
+  const kind = decodeCString(info.get(IFLA_INFO.KIND) ?? Buffer.alloc(0));
+  if (!STACKED_KINDS.includes(kind) || attributes.has(IFLA.LINK_NETNSID))
+    return { lower: 0, vlan: null };
   const lower = attributes.get(IFLA.LINK)?.readUInt32LE(0) ?? 0;
   if (kind !== 'vlan') return { lower, vlan: null };
   const data = decodeAttributes(info.get(IFLA_INFO.DATA) ?? Buffer.alloc(0));
@@ -268,7 +269,7 @@ function stackOf(attributes: Map<number, Buffer>): LinkStack {
 }
 
 /** A link as an end of a veth pair. */
-export interface VethSeen {
+export interface VethInfo {
   readonly index: number;
   readonly name: string;
   readonly mtu: number;
@@ -280,29 +281,30 @@ export interface VethSeen {
   readonly peerNsid: number | undefined;
 }
 
-export function decodeVeth({ body }: NetlinkMessage): VethSeen {
+export function decodeVeth({ body }: NetlinkMessage): VethInfo {
   const attributes = decodeAttributes(body, 16);
   const kind = decodeAttributes(attributes.get(IFLA.LINKINFO) ?? Buffer.alloc(0));
   return {
     index: body.readInt32LE(4),
-    name: textOf(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
+    name: decodeCString(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
     mtu: attributes.get(IFLA.MTU)?.readUInt32LE(0) ?? 0,
     queueLength: attributes.get(IFLA.TXQLEN)?.readUInt32LE(0) ?? 0,
-    isVeth: textOf(kind.get(IFLA_INFO.KIND) ?? Buffer.alloc(0)) === 'veth',
+    isVeth: decodeCString(kind.get(IFLA_INFO.KIND) ?? Buffer.alloc(0)) === 'veth',
     peerIndex: attributes.get(IFLA.LINK)?.readUInt32LE(0),
     peerNsid: attributes.get(IFLA.LINK_NETNSID)?.readInt32LE(0),
   };
 }
 
 /** A bridge sends IFLA_PROTINFO about its ports; the link itself says the same in IFLA_INFO_SLAVE_DATA. */
-function portState(attributes: Map<number, Buffer>): number | null {
-  const own = attributes.get(IFLA.PROTINFO);
-  if (own !== undefined) return decodeAttributes(own).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
+function decodePortState(attributes: Map<number, Buffer>): number | null {
+  const protocolInfo = attributes.get(IFLA.PROTINFO);
+  if (protocolInfo !== undefined)
+    return decodeAttributes(protocolInfo).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
   const info = attributes.get(IFLA.LINKINFO);
   if (info === undefined) return null;
   const inner = decodeAttributes(info);
   const kind = inner.get(IFLA_INFO.SLAVE_KIND);
   const data = inner.get(IFLA_INFO.SLAVE_DATA);
-  if (kind === undefined || data === undefined || textOf(kind) !== 'bridge') return null;
+  if (kind === undefined || data === undefined || decodeCString(kind) !== 'bridge') return null;
   return decodeAttributes(data).get(IFLA_BRPORT_STATE)?.readUInt8(0) ?? null;
 }

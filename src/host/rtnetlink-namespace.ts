@@ -1,4 +1,4 @@
-import { attribute, decodeAttributes, i32, u32 } from './netlink.ts';
+import { attribute, decodeAttributes, encodeI32, encodeU32 } from './netlink.ts';
 import type { NetlinkRequest } from './netlink.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
 
@@ -15,15 +15,15 @@ export function assignNsid(netnsFd: number, nsid: number): NetlinkRequest {
     flags: 0,
     body: Buffer.concat([
       Buffer.alloc(4),
-      attribute(NETNSA.NSID, i32(nsid)),
-      attribute(NETNSA.FD, u32(netnsFd)),
+      attribute(NETNSA.NSID, encodeI32(nsid)),
+      attribute(NETNSA.FD, encodeU32(netnsFd)),
     ]),
   };
 }
 
 /** The id that the namespace behind the fd has; -1 for none. */
 export function lookUpNsid(socket: NetlinkSocket, netnsFd: number): number {
-  const body = Buffer.concat([Buffer.alloc(4), attribute(NETNSA.FD, u32(netnsFd))]);
+  const body = Buffer.concat([Buffer.alloc(4), attribute(NETNSA.FD, encodeU32(netnsFd))]);
   const about = `look up the id of the namespace of fd ${String(netnsFd)}`;
   const [nsid] = socket.get([{ about, type: RTM_NSID.GET, flags: 0, body }], (message) =>
     decodeAttributes(message.body, 4).get(NETNSA.NSID)?.readInt32LE(0),

@@ -1,8 +1,8 @@
-import { macText } from '../mac-address.ts';
-import { subscribe } from './netlink-events.ts';
+import { formatMac } from '../mac-address.ts';
+import { subscribeToNetlinkGroups } from './netlink-events.ts';
 import { NETLINK_FAMILY, withNetlink } from './netlink-socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './netlink.ts';
-import { addressText } from './rtnetlink-address.ts';
+import { formatIpBytes } from './rtnetlink-address.ts';
 import { AF } from './socket.ts';
 
 /** Neighbour caches (ARP, IPv6 neighbour discovery) and MAC tables of bridges: rtnetlink(7), linux/neighbour.h. */
@@ -35,7 +35,7 @@ export interface NeighborMessage {
 
 /** A socket for the changes in the network namespace that the thread is in. */
 export function subscribeToNeighbors(): number {
-  return subscribe(NETLINK_FAMILY.ROUTE, [RTNLGRP_NEIGH]);
+  return subscribeToNetlinkGroups(NETLINK_FAMILY.ROUTE, [RTNLGRP_NEIGH]);
 }
 
 /** Of the network namespace that the thread is in. */
@@ -60,8 +60,8 @@ export function decodeNeighbor({ type, body }: NetlinkMessage): readonly Neighbo
   return [
     {
       index: body.readInt32LE(HEADER.index),
-      address: addressOf(family, attributes.get(NDA.DST)),
-      mac: mac?.length === 6 ? macText(mac) : '',
+      address: decodeNeighborAddress(family, attributes.get(NDA.DST)),
+      mac: mac?.length === 6 ? formatMac(mac) : '',
       vlan: attributes.get(NDA.VLAN)?.readUInt16LE(0) ?? 0,
       bridge: attributes.get(NDA.MASTER)?.readUInt32LE(0) ?? 0,
       isPermanent: (body.readUInt16LE(HEADER.state) & NUD_PERMANENT) !== 0,
@@ -70,6 +70,6 @@ export function decodeNeighbor({ type, body }: NetlinkMessage): readonly Neighbo
   ];
 }
 
-function addressOf(family: number, bytes: Buffer = Buffer.alloc(0)): string | null {
-  return family === AF.BRIDGE ? null : addressText(bytes);
+function decodeNeighborAddress(family: number, bytes: Buffer = Buffer.alloc(0)): string | null {
+  return family === AF.BRIDGE ? null : formatIpBytes(bytes);
 }

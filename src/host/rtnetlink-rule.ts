@@ -1,7 +1,7 @@
 import type { RoutingRule } from '../node-network.ts';
 import { decodeAttributes, type NetlinkMessage } from './netlink.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
-import { discards, HEADER_BYTES, prefixOf } from './rtnetlink-route.ts';
+import { isDiscardType, ROUTE_HEADER_BYTES, decodeDestinationPrefix } from './rtnetlink-route.ts';
 import { AF } from './socket.ts';
 
 /** Routing rules: ip-rule(8), linux/fib_rules.h. */
@@ -27,8 +27,8 @@ const FR_ACT_TO_TBL = 1;
 const FIB_RULE_INVERT = 2;
 
 /** The IPv4 and IPv6 rules of the socket's namespace, in order of priority. */
-export function readRules(socket: NetlinkSocket): readonly RoutingRule[] {
-  const body = Buffer.alloc(HEADER_BYTES);
+export function readRoutingRules(socket: NetlinkSocket): readonly RoutingRule[] {
+  const body = Buffer.alloc(ROUTE_HEADER_BYTES);
   return socket
     .dump({ about: 'list rules', type: RTM_RULE.GET, flags: 0, body }, decodeRule)
     .flat();
@@ -37,7 +37,7 @@ export function readRules(socket: NetlinkSocket): readonly RoutingRule[] {
 function decodeRule({ body }: NetlinkMessage): readonly RoutingRule[] {
   const [family, , , tos, table = 0, , , action = 0] = body;
   if (family !== AF.INET && family !== AF.INET6) return [];
-  const attributes = decodeAttributes(body, HEADER_BYTES);
+  const attributes = decodeAttributes(body, ROUTE_HEADER_BYTES);
   const isInverted = (body.readUInt32LE(8) & FIB_RULE_INVERT) !== 0;
   const keywords = [
     ...(isInverted ? ['not'] : []),
@@ -45,19 +45,19 @@ function decodeRule({ body }: NetlinkMessage): readonly RoutingRule[] {
     ...[...attributes.keys()]
       .filter((type) => !KNOWN_ATTRIBUTES.has(type))
       .map((type) => KEYWORDS[type] ?? `attribute ${type}`),
-    ...(action === FR_ACT_TO_TBL || discards(action) ? [] : [`action ${action}`]),
+    ...(action === FR_ACT_TO_TBL || isDiscardType(action) ? [] : [`action ${action}`]),
   ];
   const priority = attributes.get(FRA.PRIORITY)?.readUInt32LE(0) ?? 0;
   const isForVrfs = attributes.has(FRA.L3MDEV);
-  if (isForVrfs && discards(action)) keywords.push('l3mdev');
+  if (isForVrfs && isDiscardType(action)) keywords.push('l3mdev');
   const lookup = isForVrfs ? 'vrf' : (attributes.get(FRA.TABLE)?.readUInt32LE(0) ?? table);
   const any = family === AF.INET ? '0.0.0.0/0' : '::/0';
   return [
     {
       family: family === AF.INET ? 'ipv4' : 'ipv6',
       // An inverted rule can match any destination.
-      prefix: isInverted ? any : prefixOf(body, attributes),
-      action: discards(action) ? 'discard' : lookup,
+      prefix: isInverted ? any : decodeDestinationPrefix(body, attributes),
+      action: isDiscardType(action) ? 'discard' : lookup,
       suppressLength: attributes.get(FRA.SUPPRESS_PREFIXLEN)?.readInt32LE(0) ?? -1,
       ...(keywords.length > 0 && {
         unsupported: `routing rule ${priority} with "${keywords[0] ?? ''}"`,

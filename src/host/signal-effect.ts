@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { ifThere } from './absent.ts';
+import { readOrDefault } from './absent.ts';
 
 /** What a process does at a signal: `takes` it by a handler or a descriptor of its own, and then nobody else can say. */
 export type SignalEffect = 'ends' | 'ignores' | 'takes';
@@ -9,9 +9,9 @@ export type SignalEffect = 'ends' | 'ignores' | 'takes';
  * As the kernel has it: proc(5), status. For signals whose default is to end the process.
  * @param name 'SIGHUP'
  */
-export function signalEffect(pid: number, name: NodeJS.Signals): SignalEffect {
+export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEffect {
   if (name === 'SIGKILL') return 'ends';
-  const status = ifThere('', () => readFileSync(`/proc/${pid.toString()}/status`, 'utf8'));
+  const status = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/status`, 'utf8'));
   const bit = 1n << BigInt(constants.signals[name] - 1);
   const has = (mask: string): boolean => {
     const digits = new RegExp(`^${mask}:\\s*([0-9a-f]+)$`, 'mu').exec(status)?.[1] ?? '0';

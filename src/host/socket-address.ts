@@ -1,4 +1,4 @@
-import { addressBytes, familyOf, type IpFamily } from '../ip-address.ts';
+import { addressBytes, getIpFamily, type IpFamily } from '../ip-address.ts';
 import { AF } from './socket.ts';
 
 /** An address as a socket takes it. */
@@ -11,7 +11,7 @@ export interface SocketAddress {
 }
 
 /** From where to where a socket sends. */
-export interface SocketPath {
+export interface SocketEndpoints {
   readonly target: SocketAddress;
   /** default: whatever the route gives */
   readonly source?: SocketAddress | undefined;
@@ -21,27 +21,27 @@ export interface SocketPath {
 }
 
 /** A node's network namespace: a socket stays in the one that it was opened in. */
-export interface SocketPlace {
+export interface SocketNamespace {
   /** run `body` synchronously in it */
   inNet<T>(body: () => T): T;
   /** be told when the node has another one; gives what ends that */
   onNetnsReplaced?(listener: () => void): () => void;
 }
 
-export const DOMAIN: Readonly<Record<IpFamily, number>> = { ipv4: AF.INET, ipv6: AF.INET6 };
+export const SOCKET_DOMAIN: Readonly<Record<IpFamily, number>> = { ipv4: AF.INET, ipv6: AF.INET6 };
 
-export function socketAddress(address: string, scope = 0): SocketAddress {
-  return { address, family: familyOf(address), scope };
+export function toSocketAddress(address: string, scope = 0): SocketAddress {
+  return { address, family: getIpFamily(address), scope };
 }
 
 export function anyAddress(family: IpFamily): SocketAddress {
-  return socketAddress(family === 'ipv4' ? '0.0.0.0' : '::');
+  return toSocketAddress(family === 'ipv4' ? '0.0.0.0' : '::');
 }
 
 /** struct sockaddr_in, ip(7), or sockaddr_in6, ipv6(7) */
-export function sockaddr({ address, family, scope }: SocketAddress, port: number): Buffer {
+export function encodeSockaddr({ address, family, scope }: SocketAddress, port: number): Buffer {
   const bytes = Buffer.alloc(family === 'ipv4' ? 16 : 28);
-  bytes.writeUInt16LE(DOMAIN[family], 0);
+  bytes.writeUInt16LE(SOCKET_DOMAIN[family], 0);
   bytes.writeUInt16BE(port, 2);
   addressBytes(address).copy(bytes, family === 'ipv4' ? 4 : 8);
   if (family === 'ipv6') bytes.writeUInt32LE(scope, 24);

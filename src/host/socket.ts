@@ -60,11 +60,11 @@ export function setSendBuffer(fd: number, bytes: number): void {
   setBuffer(fd, bytes, SO.SNDBUFFORCE, SO.SNDBUF);
 }
 
-function setBuffer(fd: number, bytes: number, force: number, within: number): void {
+function setBuffer(fd: number, bytes: number, forceOption: number, cappedOption: number): void {
   try {
-    setSocketOption(fd, force, bytes);
+    setSocketOption(fd, forceOption, bytes);
   } catch (error) {
     if (!(error instanceof SystemCallError) || error.code !== 'EPERM') throw error;
-    setSocketOption(fd, within, bytes);
+    setSocketOption(fd, cappedOption, bytes);
   }
 }

@@ -1,8 +1,13 @@
 import { createServer, Socket } from 'node:net';
 import type { IpFamily } from '../ip-address.ts';
 import { libc } from './libc.ts';
-import { openClient, openPrepared } from './node-socket.ts';
-import { anyAddress, sockaddr, type SocketPath, type SocketPlace } from './socket-address.ts';
+import { openClientSocket, openSocketInNode } from './node-socket.ts';
+import {
+  anyAddress,
+  encodeSockaddr,
+  type SocketEndpoints,
+  type SocketNamespace,
+} from './socket-address.ts';
 import { SO, SOCK, setSocketOption } from './socket.ts';
 
 /** TCP in the network namespace of a node. */
@@ -10,8 +15,8 @@ import { SO, SOCK, setSocketOption } from './socket.ts';
 const STREAM = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 
 /** On its way; what comes of it are the events of the socket. @throws SystemCallError where there is no such source */
-export function connectFrom(node: SocketPlace, path: SocketPath): Socket {
-  const fd = openClient(node, STREAM, path);
+export function connectTcpFrom(node: SocketNamespace, path: SocketEndpoints): Socket {
+  const fd = openClientSocket(node, STREAM, path);
   const socket = new Socket({ fd, readable: true, writable: true });
   // whoever uses it hears of its end by what he waits for
   socket.on('error', () => undefined);
@@ -20,7 +25,7 @@ export function connectFrom(node: SocketPlace, path: SocketPath): Socket {
 }
 
 /** Resolves when a socket that is on its way has its connection. */
-export function connected(socket: Socket): Promise<void> {
+export function waitUntilConnected(socket: Socket): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.once('connect', resolve);
     socket.once('error', reject);
@@ -37,7 +42,7 @@ export interface EchoServer {
 }
 
 /** Starts a TCP echo server in a node. */
-export function serveEcho(node: SocketPlace, family: IpFamily, port: number): EchoServer {
+export function serveEcho(node: SocketNamespace, family: IpFamily, port: number): EchoServer {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
@@ -46,19 +51,19 @@ export function serveEcho(node: SocketPlace, family: IpFamily, port: number): Ec
     socket.pipe(socket);
   });
   const listen = (): void => {
-    const fd = openPrepared(node, STREAM, family, (own) => {
-      setSocketOption(own, SO.REUSEADDR, 1);
-      const address = sockaddr(anyAddress(family), port);
-      libc.bind(own, address, address.length);
+    const fd = openSocketInNode(node, STREAM, family, (serverFd) => {
+      setSocketOption(serverFd, SO.REUSEADDR, 1);
+      const address = encodeSockaddr(anyAddress(family), port);
+      libc.bind(serverFd, address, address.length);
     });
     server.listen({ fd });
   };
-  const forget = (): void => {
+  const destroySockets = (): void => {
     for (const socket of sockets) socket.destroy();
   };
   listen();
-  const stopFollowing = node.onNetnsReplaced?.(() => {
-    forget();
+  const unsubscribe = node.onNetnsReplaced?.(() => {
+    destroySockets();
     server.close(listen);
   });
   return {
@@ -66,8 +71,8 @@ export function serveEcho(node: SocketPlace, family: IpFamily, port: number): Ec
       for (const socket of sockets) socket.resetAndDestroy();
     },
     close() {
-      stopFollowing?.();
-      forget();
+      unsubscribe?.();
+      destroySockets();
       server.close();
     },
   };
@@ -76,7 +81,7 @@ export function serveEcho(node: SocketPlace, family: IpFamily, port: number): Ec
 /** How a connection failed, or never came to be. */
 export type ConnectionProblem = 'refused' | 'unreachable' | 'timeout' | 'reset' | 'closed';
 
-const PROBLEM_OF: Readonly<Record<string, ConnectionProblem>> = {
+const PROBLEM_BY_CODE: Readonly<Record<string, ConnectionProblem>> = {
   ECONNREFUSED: 'refused',
   ECONNRESET: 'reset',
   EPIPE: 'reset',
@@ -106,15 +111,15 @@ const PROBLEM_OF: Readonly<Record<string, ConnectionProblem>> = {
 };
 
 /** What an error of a connection means to whoever made it. */
-export function problemOf(error: unknown): ConnectionProblem {
-  return networkProblemOf(error) ?? 'closed';
+export function classifyConnectionError(error: unknown): ConnectionProblem {
+  return classifyNetworkError(error) ?? 'closed';
 }
 
 /** Returns undefined for an error that neither the network nor the peer causes, such as EMFILE. */
-export function networkProblemOf(error: unknown): ConnectionProblem | undefined {
-  return isCoded(error) ? PROBLEM_OF[error.code] : undefined;
+export function classifyNetworkError(error: unknown): ConnectionProblem | undefined {
+  return hasErrorCode(error) ? PROBLEM_BY_CODE[error.code] : undefined;
 }
 
-export function isCoded(error: unknown): error is Error & { readonly code: string } {
+export function hasErrorCode(error: unknown): error is Error & { readonly code: string } {
   return error instanceof Error && 'code' in error && typeof error.code === 'string';
 }

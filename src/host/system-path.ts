@@ -6,6 +6,6 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** The environment for running a system program (`tc`, `nft`, `mkfs.ext4`) by name. The user's directories are searched first. */
 // eslint-disable-next-line no-restricted-properties -- a child process inherits it anyway
 export function withSystemPath(environment: Environment = process.env): Environment {
-  const own = environment['PATH'] ?? '';
-  return { ...environment, PATH: own === '' ? SYSTEM_PATH : `${own}:${SYSTEM_PATH}` };
+  const userPath = environment['PATH'] ?? '';
+  return { ...environment, PATH: userPath === '' ? SYSTEM_PATH : `${userPath}:${SYSTEM_PATH}` };
 }

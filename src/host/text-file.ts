@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { ChaosError } from '../errors.ts';
 import { exists } from './absent.ts';
 import { decodeText } from './decode-text.ts';
-import { fileError } from './file-error.ts';
+import { toFileError } from './file-error.ts';
 
 /** Of a file that people write: scenarios, labs, traces, settings. */
 export const MAX_TEXT_BYTES = 16 * 2 ** 20;
@@ -14,7 +14,7 @@ export interface TextFileOptions {
 }
 
 /** Standard input, or a pipe that a shell has opened for us: `<(command)`. Somebody writes into it. */
-const OPEN_ALREADY = /^(?:\/dev\/stdin|\/dev\/fd\/\d+|\/proc\/self\/fd\/\d+)$/u;
+const INHERITED_DESCRIPTOR = /^(?:\/dev\/stdin|\/dev\/fd\/\d+|\/proc\/self\/fd\/\d+)$/u;
 
 /**
  * The text of a file that a user named, in whatever encoding it says. A directory, a device or a pipe that nobody feeds is
@@ -28,20 +28,27 @@ export function readTextFile(path: string, options: TextFileOptions = {}): strin
   try {
     return decodeText(readBytes(path, name, maxBytes), path);
   } catch (cause) {
-    throw fileError(cause, { does: 'read', path, ...(what !== undefined && { what }) }) ?? cause;
+    throw (
+      toFileError(cause, { operation: 'read', path, ...(what !== undefined && { what }) }) ?? cause
+    );
   }
 }
 
 /** The same; undefined where there is no such file. */
-export function readTextFileIfAny(path: string, options: TextFileOptions = {}): string | undefined {
-  return isNamed(path, options.what) ? readTextFile(path, options) : undefined;
+export function readTextFileIfExists(
+  path: string,
+  options: TextFileOptions = {},
+): string | undefined {
+  return fileExists(path, options.what) ? readTextFile(path, options) : undefined;
 }
 
-function isNamed(path: string, what: string | undefined): boolean {
+function fileExists(path: string, what: string | undefined): boolean {
   try {
     return exists(path);
   } catch (cause) {
-    throw fileError(cause, { does: 'read', path, ...(what !== undefined && { what }) }) ?? cause;
+    throw (
+      toFileError(cause, { operation: 'read', path, ...(what !== undefined && { what }) }) ?? cause
+    );
   }
 }
 
@@ -51,25 +58,25 @@ let standardInput: Uint8Array | undefined;
 function readBytes(path: string, name: string, maxBytes: number): Uint8Array {
   if (path === '-') return (standardInput ??= readAll(0, name, maxBytes));
   // to open a named pipe waits for its writer, unless it is told not to
-  const flags = OPEN_ALREADY.test(path) ? constants.O_RDONLY : constants.O_NONBLOCK;
+  const flags = INHERITED_DESCRIPTOR.test(path) ? constants.O_RDONLY : constants.O_NONBLOCK;
   const file = openSync(path, flags);
   try {
-    if (!OPEN_ALREADY.test(path)) refuseOthers(file, name);
+    if (!INHERITED_DESCRIPTOR.test(path)) assertRegularFile(file, name);
     return readAll(file, name, maxBytes);
   } finally {
     closeSync(file);
   }
 }
 
-function refuseOthers(file: number, name: string): void {
-  const found = fstatSync(file);
-  if (found.isFile()) return;
-  const what = found.isDirectory()
+function assertRegularFile(file: number, name: string): void {
+  const stats = fstatSync(file);
+  if (stats.isFile()) return;
+  const kind = stats.isDirectory()
     ? 'a directory'
-    : found.isFIFO()
+    : stats.isFIFO()
       ? 'a named pipe, not a regular file'
       : 'a device, not a regular file';
-  throw new ChaosError('not-found', `${name} is ${what}`);
+  throw new ChaosError('not-found', `${name} is ${kind}`);
 }
 
 function readAll(file: number, name: string, maxBytes: number): Uint8Array {

@@ -1,5 +1,5 @@
 import { U32_MAX } from './netlink.ts';
-import { Attributes } from './netlink-attributes.ts';
+import { NetlinkAttributes } from './netlink-attributes.ts';
 import type { NetlinkSocket } from './netlink-socket.ts';
 
 /** Finds the traffic control that may stop or redirect frames: tc(8), linux/pkt_sched.h. */
@@ -10,9 +10,9 @@ export const RTM_TC = { FIRST: 36, GET_QDISC: 38, GET_FILTER: 46, LAST: 46 } as 
 const HEADER = { bytes: 20, index: 4, handle: 8, parent: 12 } as const;
 const TCA = { KIND: 1, OPTIONS: 2 } as const;
 /** The offset of `loss` in struct tc_netem_qopt. */
-const NETEM_LOSS_AT = 8;
+const NETEM_LOSS_OFFSET = 8;
 /** The offsets of `limit` in struct tc_netem_qopt, and of `rate.rate`, `limit` and `buffer` in struct tc_tbf_qopt. */
-const NETEM_LIMIT_AT = 4;
+const NETEM_LIMIT_OFFSET = 4;
 const TBF = { RATE_AT: 8, LIMIT_AT: 24, BUFFER_AT: 28 } as const;
 const TCA_TBF = { PARMS: 1, RATE64: 4 } as const;
 /** The attribute that holds the packet limit: TCA_FQ_PLIMIT, TCA_CODEL_LIMIT, TCA_FQ_CODEL_LIMIT. */
@@ -34,14 +34,14 @@ export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<numbe
     body: Buffer.alloc(HEADER.bytes),
   };
   const qdiscs = socket.dump(request, ({ body }) => {
-    const attributes = new Attributes(body, HEADER.bytes);
+    const attributes = new NetlinkAttributes(body, HEADER.bytes);
     const kind = attributes.text(TCA.KIND);
     const losesAll =
-      kind === 'netem' && attributes.bytes(TCA.OPTIONS).readUInt32LE(NETEM_LOSS_AT) === U32_MAX;
+      kind === 'netem' && attributes.bytes(TCA.OPTIONS).readUInt32LE(NETEM_LOSS_OFFSET) === U32_MAX;
     return {
       kind,
       losesAll,
-      isTooSmall: lacksRoom(kind, attributes),
+      isTooSmall: isLimitTooSmall(kind, attributes),
       index: body.readInt32LE(HEADER.index),
       handle: body.readUInt32LE(HEADER.handle),
     };
@@ -57,12 +57,12 @@ export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<numbe
 }
 
 /** Whether a qdisc's limit leaves no room even for a small packet. */
-function lacksRoom(kind: string, qdisc: Attributes): boolean {
+function isLimitTooSmall(kind: string, qdisc: NetlinkAttributes): boolean {
   if (!qdisc.has(TCA.OPTIONS)) return false;
   const options = qdisc.bytes(TCA.OPTIONS);
   if (kind === 'pfifo') return options.readUInt32LE(0) === 0;
   if (kind === 'bfifo') return options.readUInt32LE(0) < SMALL_FRAME_BYTES;
-  if (kind === 'netem') return options.readUInt32LE(NETEM_LIMIT_AT) === 0;
+  if (kind === 'netem') return options.readUInt32LE(NETEM_LIMIT_OFFSET) === 0;
   if (kind === 'tbf') {
     const nested = qdisc.nested(TCA.OPTIONS);
     const parameters = nested.bytes(TCA_TBF.PARMS);

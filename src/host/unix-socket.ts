@@ -1,6 +1,6 @@
 import { Socket, type SocketConstructorOpts, type OnReadOpts } from 'node:net';
 import { DatagramReceiver } from './datagram-receiver.ts';
-import { attempt, ERRNO, lastErrno, libc, O, SystemCallError } from './libc.ts';
+import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from './libc.ts';
 import { AF, MSG, SO, SOCK, SOL } from './socket.ts';
 
 /** What Node cannot do with unix(7) sockets: receive descriptors, and read SOCK_SEQPACKET. */
@@ -26,15 +26,15 @@ export function connectUnix(path: string): number | null {
   }
 }
 
-export interface Received {
-  readonly pieces: readonly Buffer[];
+export interface UnixReceiveResult {
+  readonly chunks: readonly Buffer[];
   /** the caller closes them */
   readonly descriptors: readonly number[];
   readonly isEnded: boolean;
 }
 
 /** One batch of what waits in a socket. */
-export function receiveUnix(fd: number): Received {
+export function receiveUnix(fd: number): UnixReceiveResult {
   const count = receiver.receive(fd, MSG.CMSG_CLOEXEC);
   const pieces: Buffer[] = [];
   const descriptors: number[] = [];
@@ -47,12 +47,12 @@ export function receiveUnix(fd: number): Received {
     if (length > 0) pieces.push(Buffer.from(receiver.data.subarray(start, start + length)));
   }
   const isEnded = count < 0 ? lastErrno() !== ERRNO.EAGAIN : pieces.length < count;
-  return { pieces, descriptors, isEnded };
+  return { chunks: pieces, descriptors, isEnded };
 }
 
 export function sendUnix(fd: number, text: string): boolean {
   const bytes = Buffer.from(text);
-  return attempt.send(fd, bytes, bytes.length, MSG.NOSIGNAL) === bytes.length;
+  return libcUnchecked.send(fd, bytes, bytes.length, MSG.NOSIGNAL) === bytes.length;
 }
 
 export function isSeqpacket(fd: number): boolean {
@@ -67,7 +67,7 @@ export function isSeqpacket(fd: number): boolean {
 
 const F_SETFL = 4;
 /** More than a socket buffer holds, and an end to reading from a sender that never pauses. */
-const MOST_BATCHES = 16;
+const MAX_BATCHES = 16;
 
 /** Reads a SOCK_SEQPACKET socket in Node's event loop. Packets are cut at 1 KiB. */
 export class SeqpacketReader {
@@ -80,7 +80,7 @@ export class SeqpacketReader {
     this.#onPackets = onPackets;
     const buffer = Buffer.alloc(SIZES.dataBytes);
     const callback = (length: number): boolean => {
-      this.#readOn([buffer.subarray(0, length)]);
+      this.#readRemaining([buffer.subarray(0, length)]);
       return true;
     };
     const options: SocketConstructorOpts & { onread: OnReadOpts } = {
@@ -91,7 +91,7 @@ export class SeqpacketReader {
     };
     // Node accepts only stream sockets, but reads any: the real one takes the place of a stream before the loop polls it.
     this.#socket = new Socket(options);
-    attempt.fcntl(fd, F_SETFL, O.NONBLOCK);
+    libcUnchecked.fcntl(fd, F_SETFL, O.NONBLOCK);
     libc.dup3(fd, this.#fd, O.CLOEXEC);
     libc.close(fd);
     this.#socket.on('error', onEnd).on('end', onEnd);
@@ -99,16 +99,16 @@ export class SeqpacketReader {
 
   /** Hands over what is waiting now, ahead of the event loop. */
   drain(): void {
-    if (!this.#socket.destroyed) this.#readOn([]);
+    if (!this.#socket.destroyed) this.#readRemaining([]);
   }
 
   close(): void {
     this.#socket.destroy();
   }
 
-  #readOn(packets: Buffer[]): void {
-    for (let batch = 0; batch < MOST_BATCHES; batch++) {
-      const { pieces, descriptors } = receiveUnix(this.#fd);
+  #readRemaining(packets: Buffer[]): void {
+    for (let batch = 0; batch < MAX_BATCHES; batch++) {
+      const { chunks: pieces, descriptors } = receiveUnix(this.#fd);
       for (const unwanted of descriptors) libc.close(unwanted);
       packets.push(...pieces);
       if (pieces.length < SIZES.batch) break;

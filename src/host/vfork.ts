@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import { ERRNO, errnoName, libcProcesses } from './libc.ts';
 
 /** What a process died of; one of the two is null. */
-export interface ProcessEnd {
+export interface ProcessExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -13,7 +13,7 @@ const ATTRIBUTES_BYTES = 512;
 const SET_SIGNAL_DEFAULTS = 4;
 const SET_SIGNAL_MASK = 8;
 const SIGNAL_SET_BYTES = 128;
-const DO_NOT_WAIT = 1;
+const WNOHANG = 1;
 
 /** Those that have not ended. */
 const running = new Set<VforkProcess>();
@@ -24,8 +24,8 @@ const running = new Set<VforkProcess>();
  */
 export class VforkProcess {
   readonly pid: number;
-  #end: ProcessEnd | null = null;
-  readonly #listeners: ((end: ProcessEnd) => void)[] = [];
+  #end: ProcessExitStatus | null = null;
+  readonly #listeners: ((end: ProcessExitStatus) => void)[] = [];
 
   /**
    * @param stdio descriptors that it gets as its 0, 1 and 2
@@ -38,21 +38,21 @@ export class VforkProcess {
     stdio: readonly [number, number, number],
   ) {
     // it may end at once
-    if (running.size === 0) process.on('SIGCHLD', collectEnded);
+    if (running.size === 0) process.on('SIGCHLD', reapExited);
     try {
       this.pid = spawn(path, argv, env, stdio);
       running.add(this);
     } finally {
-      if (running.size === 0) process.off('SIGCHLD', collectEnded);
+      if (running.size === 0) process.off('SIGCHLD', reapExited);
     }
   }
 
   /** null: it runs */
-  get end(): ProcessEnd | null {
+  get end(): ProcessExitStatus | null {
     return this.#end;
   }
 
-  onEnd(listener: (end: ProcessEnd) => void): void {
+  onEnd(listener: (end: ProcessExitStatus) => void): void {
     this.#listeners.push(listener);
   }
 
@@ -62,26 +62,26 @@ export class VforkProcess {
   }
 
   /** Has it ended? */
-  collect(): void {
+  tryReap(): void {
     const status = Buffer.alloc(4);
-    if (libcProcesses.waitpid(this.pid, status, DO_NOT_WAIT) !== this.pid) return;
-    this.#end = endOfWaitStatus(status.readInt32LE());
+    if (libcProcesses.waitpid(this.pid, status, WNOHANG) !== this.pid) return;
+    this.#end = decodeWaitStatus(status.readInt32LE());
     running.delete(this);
-    if (running.size === 0) process.off('SIGCHLD', collectEnded);
+    if (running.size === 0) process.off('SIGCHLD', reapExited);
     for (const listener of this.#listeners) listener(this.#end);
   }
 }
 
 /** Decodes a status of wait(2). */
-export function endOfWaitStatus(status: number): ProcessEnd {
+export function decodeWaitStatus(status: number): ProcessExitStatus {
   const signal = status & 0x7f;
   return signal === 0
     ? { code: (status >> 8) & 0xff, signal: null }
     : { code: null, signal: signalName(signal) };
 }
 
-function collectEnded(): void {
-  for (const each of [...running]) each.collect();
+function reapExited(): void {
+  for (const each of [...running]) each.tryReap();
 }
 
 function signalName(number: number): NodeJS.Signals {
@@ -117,8 +117,8 @@ function spawn(
     );
     if (errno !== 0) {
       const code = errnoName(errno);
-      const what = errno === ERRNO.ENOENT ? 'program not found' : code;
-      throw Object.assign(new Error(`${path}: ${what}`), { code, errno });
+      const reason = errno === ERRNO.ENOENT ? 'program not found' : code;
+      throw Object.assign(new Error(`${path}: ${reason}`), { code, errno });
     }
     return pid.readInt32LE();
   } finally {

@@ -9,7 +9,7 @@ export interface AddedFiles {
 }
 
 /** Names that busybox answers to and that no package of the base has: those that scripts written for Alpine call. */
-const APPLETS = [
+const BUSYBOX_APPLETS = [
   ...[
     'ash',
     'bc',
@@ -27,9 +27,9 @@ const APPLETS = [
 ];
 
 /** What public images have where Debian has nothing, or has it elsewhere; by the package that does the work. */
-export const ADDED: Readonly<Record<string, AddedFiles>> = {
+export const ADDED_FILES: Readonly<Record<string, AddedFiles>> = {
   busybox: {
-    links: Object.fromEntries(APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
+    links: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
   },
   // how frrouting/frr starts: labs put a script of their own before it
   tini: { links: { 'usr/sbin/tini': '../bin/tini' } },
@@ -48,10 +48,10 @@ exec /usr/lib/frr/watchfrr $(daemon_list)
 };
 
 /** Adds what belongs to these packages, which are installed in `root`. */
-export function addFiles(root: string, packages: readonly string[]): void {
-  for (const { links = {}, programs = {} } of packages.flatMap((name) => ADDED[name] ?? [])) {
+export function addPackageFiles(root: string, packages: readonly string[]): void {
+  for (const { links = {}, programs = {} } of packages.flatMap((name) => ADDED_FILES[name] ?? [])) {
     for (const [name, target] of Object.entries(links)) {
-      if (isThere(join(root, name))) continue;
+      if (entryExists(join(root, name))) continue;
       mkdirSync(dirname(join(root, name)), { recursive: true });
       symlinkSync(target, join(root, name));
     }
@@ -62,6 +62,6 @@ export function addFiles(root: string, packages: readonly string[]): void {
 }
 
 /** A link counts whatever it leads to: outside of the image that is something else. */
-function isThere(path: string): boolean {
+function entryExists(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }

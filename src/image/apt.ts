@@ -1,23 +1,23 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { makeTrustedKeys } from '../host/debian-keyring.ts';
-import { debianMirror, sourceLine, type DebianMirror } from '../host/debian-mirror.ts';
-import type { Release } from '../service/release.ts';
-import { INSTALLING } from './build-environment.ts';
+import { createTrustedKeysDirectory } from '../host/debian-keyring.ts';
+import { resolveDebianMirror, formatAptSource, type DebianMirror } from '../host/debian-mirror.ts';
+import type { DebianRelease } from '../service/release.ts';
+import { INSTALL_ENVIRONMENT } from './build-environment.ts';
 import { architecture } from './package-lock.ts';
 
 /** Of dpkg(1): it does not wait for the disk after every file. Whoever keeps a layer does, once (keep.ts). */
-export const HURRY = 'force-unsafe-io';
+export const DPKG_UNSAFE_IO = 'force-unsafe-io';
 
 /** The lines of sources.list for a release: from the mirror, or from the snapshot of `time`. */
-export function sourcesOf(
+export function releaseSourceLines(
   mirror: DebianMirror,
-  release: Release,
+  release: DebianRelease,
   time?: string,
 ): readonly string[] {
   const suites = [release, `${release}-updates`, `${release}-security`];
-  return suites.map((suite) => sourceLine(mirror, suite, time));
+  return suites.map((suite) => formatAptSource(mirror, suite, time));
 }
 
 /** apt with lists and packages of its own: what the machine has installed, or takes its packages from, is not in it. */
@@ -35,22 +35,27 @@ export interface Apt {
 }
 
 /** Sets apt up in a directory. It has no sources yet. */
-export async function makeApt(directory: string, environment: NodeJS.ProcessEnv): Promise<Apt> {
-  const mirror = debianMirror(environment);
-  const at = (...names: string[]): string => join(directory, ...names);
-  const lists = at('state', 'lists');
-  const archives = at('archives');
-  const preferences = at('etc', 'preferences.d', 'locked');
+export async function createApt(directory: string, environment: NodeJS.ProcessEnv): Promise<Apt> {
+  const mirror = resolveDebianMirror(environment);
+  const pathTo = (...names: string[]): string => join(directory, ...names);
+  const lists = pathTo('state', 'lists');
+  const archives = pathTo('archives');
+  const preferences = pathTo('etc', 'preferences.d', 'locked');
   // without a cache every apt-get reads all lists again
-  for (const path of [join(lists, 'partial'), join(archives, 'partial'), at('cache'), at('log')]) {
+  for (const path of [
+    join(lists, 'partial'),
+    join(archives, 'partial'),
+    pathTo('cache'),
+    pathTo('log'),
+  ]) {
     mkdirSync(path, { recursive: true });
   }
   for (const name of ['apt.conf.d', 'preferences.d', 'sources.list.d']) {
-    mkdirSync(at('etc', name), { recursive: true });
+    mkdirSync(pathTo('etc', name), { recursive: true });
   }
-  makeTrustedKeys(at('etc', 'trusted.gpg.d'), environment);
-  writeFileSync(at('state', 'status'), '');
-  const config = at('apt.conf');
+  createTrustedKeysDirectory(pathTo('etc', 'trusted.gpg.d'), environment);
+  writeFileSync(pathTo('state', 'status'), '');
+  const config = pathTo('apt.conf');
   const settings = [
     `APT::Architecture "${architecture}";`,
     '#clear APT::Architectures;',
@@ -63,21 +68,21 @@ export async function makeApt(directory: string, environment: NodeJS.ProcessEnv)
     'Acquire::Languages "none";',
     // apt takes itself to be essential, and nothing of ours needs it
     'pkgCacheGen::ForceEssential ",";',
-    `DPkg::Options { "--${HURRY}"; };`,
-    `Dir "${at()}";`,
-    `Dir::Etc "${at('etc')}";`,
+    `DPkg::Options { "--${DPKG_UNSAFE_IO}"; };`,
+    `Dir "${pathTo()}";`,
+    `Dir::Etc "${pathTo('etc')}";`,
     // Debian's keys, and no other that the machine trusts
     'Dir::Etc::Trusted "/dev/null";',
-    `Dir::Etc::TrustedParts "${at('etc', 'trusted.gpg.d')}";`,
-    `Dir::State "${at('state')}";`,
-    `Dir::State::status "${at('state', 'status')}";`,
-    `Dir::Cache "${at('cache')}";`,
+    `Dir::Etc::TrustedParts "${pathTo('etc', 'trusted.gpg.d')}";`,
+    `Dir::State "${pathTo('state')}";`,
+    `Dir::State::status "${pathTo('state', 'status')}";`,
+    `Dir::Cache "${pathTo('cache')}";`,
     `Dir::Cache::archives "${archives}";`,
-    `Dir::Log "${at('log')}";`,
-    ...(await networkOfMachine()),
+    `Dir::Log "${pathTo('log')}";`,
+    ...(await readHostNetworkSettings()),
   ];
   writeFileSync(config, `${settings.join('\n')}\n`);
-  return { config, lists, preferences, archives, sources: at('etc', 'sources.list'), mirror };
+  return { config, lists, preferences, archives, sources: pathTo('etc', 'sources.list'), mirror };
 }
 
 export function writeSources({ sources }: Apt, lines: readonly string[]): void {
@@ -85,7 +90,7 @@ export function writeSources({ sources }: Apt, lines: readonly string[]): void {
 }
 
 /** How the machine reaches archives (proxies, time limits), and nothing else of its settings. */
-async function networkOfMachine(): Promise<readonly string[]> {
+async function readHostNetworkSettings(): Promise<readonly string[]> {
   const { stdout } = await execa('apt-config', ['dump']);
   return stdout.split('\n').filter((line) => /^Acquire::(https?|Retries)\b.*"[^"]+"/.test(line));
 }
@@ -105,7 +110,7 @@ export async function runApt(
   { env = {}, timeoutMs = 0, runsScripts = false }: AptOptions = {},
 ): Promise<string> {
   const { stdout } = await execa('apt-get', ['--quiet=2', '--yes', ...argv], {
-    env: { ...INSTALLING, APT_CONFIG: apt.config, ...env },
+    env: { ...INSTALL_ENVIRONMENT, APT_CONFIG: apt.config, ...env },
     ...{ extendEnv: !runsScripts, stdin: 'ignore', timeout: timeoutMs },
   });
   return stdout;

@@ -11,13 +11,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setAttribute } from '../host/file-attributes.ts';
+import { setXattr } from '../host/file-attributes.ts';
 import { libc } from '../host/libc.ts';
 import {
   ATTRIBUTES_FILE,
   readAttributes,
   TYPE_MASK,
-  typeOf,
+  getFileType,
   type FileAttributes,
 } from './layer-files.ts';
 
@@ -25,10 +25,10 @@ import {
  * Where the contents of a file are whose attributes are in an attribute layer: in the layer below, which is refused outside of the
  * machine's own user namespace, or in a copy.
  */
-export type ContentsOf = 'layer below' | 'copy';
+export type AttributeLayerMode = 'layer below' | 'copy';
 
 /** The option of an overlay with the directories that it is made of, the uppermost first. */
-export function lowerOption(directories: readonly string[]): string {
+export function formatLowerdirOption(directories: readonly string[]): string {
   return `lowerdir=${directories.map((path) => path.replaceAll(/[\\:,]/g, '\\$&')).join(':')}`;
 }
 
@@ -38,9 +38,9 @@ const WHITEOUT = 0o20000;
 const FIFO = 0o010000;
 
 /** Whether what is in a directory may have its contents in a layer below it. */
-export function contentsOfLayersIn(directory: string): ContentsOf {
+export function detectAttributeLayerMode(directory: string): AttributeLayerMode {
   try {
-    setAttribute(directory, 'trusted.chaos', Buffer.from('1'));
+    setXattr(directory, 'trusted.chaos', Buffer.from('1'));
     return 'layer below';
   } catch {
     return 'copy';
@@ -51,13 +51,17 @@ export function contentsOfLayersIn(directory: string): ContentsOf {
  * Makes a directory that lies directly over a plain layer in an overlay, and in which its files are what they are in the image:
  * their modes, owners and capabilities. Gives false, and makes nothing, for a layer whose files have them themselves.
  */
-export function makeAttributeLayer(layer: string, target: string, contents: ContentsOf): boolean {
+export function makeAttributeLayer(
+  layer: string,
+  target: string,
+  layerMode: AttributeLayerMode,
+): boolean {
   const listed = readAttributes(layer);
   if (listed === undefined) return false;
   const directories = new Map<string, FileAttributes>();
   const makeDirectory = (name: string): void => {
     if (directories.has(name)) return;
-    if (name !== '') makeDirectory(parentOf(name));
+    if (name !== '') makeDirectory(parentPath(name));
     mkdirSync(join(target, name), { recursive: name === '' });
     // it covers the layer's, of which the disk says all that the list does not
     const { mode } = lstatSync(join(layer, name));
@@ -65,21 +69,21 @@ export function makeAttributeLayer(layer: string, target: string, contents: Cont
   };
   makeDirectory('');
   for (const [name, attributes] of listed) {
-    if (typeOf(attributes) === 'directory') {
+    if (getFileType(attributes) === 'directory') {
       makeDirectory(name);
       continue;
     }
-    makeDirectory(parentOf(name));
-    makeFile(join(layer, name), join(target, name), attributes, contents);
+    makeDirectory(parentPath(name));
+    makeFile(join(layer, name), join(target, name), attributes, layerMode);
   }
   libc.mknod(join(target, ATTRIBUTES_FILE), WHITEOUT, 0);
   for (const [name, attributes] of directories) {
-    giveAttributes(join(layer, name), join(target, name), attributes);
+    applyAttributes(join(layer, name), join(target, name), attributes);
   }
   return true;
 }
 
-function parentOf(name: string): string {
+function parentPath(name: string): string {
   const parent = dirname(name);
   return parent === '.' ? '' : parent;
 }
@@ -88,9 +92,9 @@ function makeFile(
   from: string,
   to: string,
   attributes: FileAttributes,
-  contents: ContentsOf,
+  layerMode: AttributeLayerMode,
 ): void {
-  switch (typeOf(attributes)) {
+  switch (getFileType(attributes)) {
     case 'link':
       symlinkSync(readlinkSync(from), to);
       break;
@@ -99,26 +103,26 @@ function makeFile(
       libc.mknod(to, (attributes.mode & TYPE_MASK) === FIFO ? FIFO : WHITEOUT, 0);
       break;
     default:
-      if (contents === 'copy') copyFileSync(from, to);
+      if (layerMode === 'copy') copyFileSync(from, to);
       else {
         writeFileSync(to, '');
         truncateSync(to, lstatSync(from).size);
-        setAttribute(to, METACOPY, Buffer.alloc(0));
+        setXattr(to, METACOPY, Buffer.alloc(0));
       }
   }
-  giveAttributes(from, to, attributes);
+  applyAttributes(from, to, attributes);
 }
 
 /** In the order in which one does not take away another. */
-function giveAttributes(
+function applyAttributes(
   from: string,
   to: string,
   { mode, uid, gid, capability }: FileAttributes,
 ): void {
   lchownSync(to, uid, gid);
-  if (typeOf({ mode }) !== 'link') chmodSync(to, mode & 0o7777);
+  if (getFileType({ mode }) !== 'link') chmodSync(to, mode & 0o7777);
   if (capability !== undefined) {
-    setAttribute(to, 'security.capability', Buffer.from(capability, 'hex'));
+    setXattr(to, 'security.capability', Buffer.from(capability, 'hex'));
   }
   const { atime, mtime } = lstatSync(from);
   lutimesSync(to, atime, mtime);

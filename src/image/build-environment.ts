@@ -1,7 +1,7 @@
 import { SYSTEM_PATH } from '../host/system-path.ts';
 
 /** The variables that programs need to reach archives and registries. */
-const FOR_DOWNLOADS =
+const DOWNLOAD_VARIABLES =
   /^(?:HOME|TMPDIR|\w+_proxy|npm_config_\w+|NODE_EXTRA_CA_CERTS|SSL_CERT_\w+|CHAOS_DEBIAN_\w+)$/i;
 
 /**
@@ -11,15 +11,18 @@ const FOR_DOWNLOADS =
 export function buildEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
 ): Record<string, string> {
-  const taken = Object.entries(environment).flatMap(([name, value]) =>
-    FOR_DOWNLOADS.test(name) && value !== undefined ? [[name, value] as const] : [],
+  const inherited = Object.entries(environment).flatMap(([name, value]) =>
+    DOWNLOAD_VARIABLES.test(name) && value !== undefined ? [[name, value] as const] : [],
   );
-  const own = environment['PATH'] ?? '';
-  return { ...Object.fromEntries(taken), PATH: own === '' ? SYSTEM_PATH : `${SYSTEM_PATH}:${own}` };
+  const userPath = environment['PATH'] ?? '';
+  return {
+    ...Object.fromEntries(inherited),
+    PATH: userPath === '' ? SYSTEM_PATH : `${SYSTEM_PATH}:${userPath}`,
+  };
 }
 
 /** The whole environment of dpkg and of package scripts. It is the same on every machine and at any time. */
-export const INSTALLING: Readonly<Record<string, string>> = {
+export const INSTALL_ENVIRONMENT: Readonly<Record<string, string>> = {
   PATH: SYSTEM_PATH,
   DEBIAN_FRONTEND: 'noninteractive',
   DEBCONF_NONINTERACTIVE_SEEN: 'true',

@@ -4,108 +4,129 @@ import { libc } from '../host/libc.ts';
 import { MNT_DETACH } from '../host/mount.ts';
 import type { Apt } from './apt.ts';
 import { makeAttributeLayer } from './attribute-layer.ts';
-import { addFiles } from './added-files.ts';
-import { download } from './download.ts';
-import { STATUS, versionsIn } from './dpkg-status.ts';
+import { addPackageFiles } from './added-files.ts';
+import { downloadPackages } from './download.ts';
+import { DPKG_STATUS_PATH, readPackageVersions } from './dpkg-status.ts';
 import { finishLayer } from './finish-layer.ts';
-import { bootstrap, installIn } from './install.ts';
-import { keepLayer, keepTree } from './keep.ts';
+import { bootstrapRoot, installPackages } from './install.ts';
+import { storeLayer, storeManifest } from './keep.ts';
 import { layerDigest } from './layer-digest.ts';
-import { shareLibraryPaths } from './library-path.ts';
-import { lockTimes } from './lock-times.ts';
+import { moveRunpathsToLdConfig } from './library-path.ts';
+import { readLockTimes } from './lock-times.ts';
 import { makeManDirectories, removeEmptyManDirectories } from './man-directories.ts';
 import { mountOverlay } from './overlay.ts';
-import { leaveLocked, namesInLists } from './package-lists.ts';
-import { packageLock } from './package-lock.ts';
-import { keepPackageNames } from './package-names.ts';
-import { readArchive } from './read-archive.ts';
-import { recipeDigest } from './recipe-digest.ts';
-import { BASE, ENGINE, RECIPES } from './recipes.ts';
-import type { Release } from '../service/release.ts';
+import { pruneListsToLocked, listPackageNames } from './package-lists.ts';
+import { getPackageLock } from './package-lock.ts';
+import { savePackageNames } from './package-names.ts';
+import { loadPackageLists } from './read-archive.ts';
+import { imageRecipeDigest } from './recipe-digest.ts';
+import { BASE_IMAGE, ENGINE_IMAGE, RECIPES } from './recipes.ts';
+import type { DebianRelease } from '../service/release.ts';
 import { ENGINE_NODE, fetchEngineNode } from './engine-node.ts';
-import type { Place, Say } from './place.ts';
-import type { ImageTree } from './tree.ts';
-import { withoutOverlay } from './upper-layer.ts';
+import type { StoreWorkspace, StoreProgress } from './place.ts';
+import type { ImageManifest } from './tree.ts';
+import { removeOverlayAttributes } from './upper-layer.ts';
 
-export interface BuildOrder {
+export interface BuildImagesCommand {
   readonly act: 'build';
-  readonly release: Release;
+  readonly release: DebianRelease;
   readonly names: readonly string[];
   /** the base, where it is there already */
-  readonly base?: ImageTree;
+  readonly base?: ImageManifest;
 }
 
 /** Builds images of ours, as root of the sandbox. */
-export async function buildLayers(place: Place, order: BuildOrder, say: Say): Promise<void> {
-  const { release } = order;
-  say(`${release}: reading the package lists`);
-  const locks = order.names.map((name) => packageLock(release, name));
-  const wanted = { locks, times: lockTimes(release, order.names) };
-  const apt = await readArchive(join(place.work, 'apt'), release, wanted, (line) => {
-    say(`${release}: ${line}`);
+export async function buildLayers(
+  workspace: StoreWorkspace,
+  command: BuildImagesCommand,
+  report: StoreProgress,
+): Promise<void> {
+  const { release } = command;
+  report(`${release}: reading the package lists`);
+  const locks = command.names.map((name) => getPackageLock(release, name));
+  const request = { locks, times: readLockTimes(release, command.names) };
+  const apt = await loadPackageLists(join(workspace.work, 'apt'), release, request, (line) => {
+    report(`${release}: ${line}`);
   });
-  keepPackageNames(place, namesInLists(apt), release);
-  leaveLocked(apt, locks);
-  const base = order.base ?? (await buildBase(place, release, apt, say));
-  for (const name of order.names) {
-    if (name === BASE) continue;
-    if (name === ENGINE) {
-      await buildEngine(place, release, say);
+  savePackageNames(workspace, listPackageNames(apt), release);
+  pruneListsToLocked(apt, locks);
+  const base = command.base ?? (await buildBase(workspace, release, apt, report));
+  for (const name of command.names) {
+    if (name === BASE_IMAGE) continue;
+    if (name === ENGINE_IMAGE) {
+      await buildEngine(workspace, release, report);
       continue;
     }
     const packages = RECIPES[name]?.packages ?? [];
     const layers: string[] = [];
     if (packages.length > 0) {
-      const below = base.layers.map((layer) => join(place.layers, layer));
-      const builtInLock = packageLock(release, name).packages;
-      await download(apt, { packages, layers: below, builtInLock }, (line) => {
-        say(`${release}: ${name}: ${line}`);
+      const below = base.layers.map((layer) => join(workspace.layers, layer));
+      const builtInLock = getPackageLock(release, name).packages;
+      await downloadPackages(apt, { packages, layers: below, builtInLock }, (line) => {
+        report(`${release}: ${name}: ${line}`);
       });
-      layers.push(await buildLayer(place, apt, base, { name, packages }));
+      layers.push(await buildLayer(workspace, apt, base, { name, packages }));
     }
-    const status = join(place.layers, layers[0] ?? base.layers[0] ?? '', STATUS);
-    const tree = {
+    const status = join(workspace.layers, layers[0] ?? base.layers[0] ?? '', DPKG_STATUS_PATH);
+    const manifest = {
       ...{ name, layers: [...base.layers, ...layers], release },
-      recipe: recipeDigest({ name, release }),
-      ...{ packages: versionsIn(status, packages), config: {} },
+      recipe: imageRecipeDigest({ name, release }),
+      ...{ packages: readPackageVersions(status, packages), config: {} },
     };
-    keepTree(place, tree, say);
+    storeManifest(workspace, manifest, report);
   }
 }
 
-async function buildEngine(place: Place, release: Release, say: Say): Promise<void> {
-  say(`${release}: ${ENGINE}: node ${ENGINE_NODE.version}`);
+async function buildEngine(
+  workspace: StoreWorkspace,
+  release: DebianRelease,
+  report: StoreProgress,
+): Promise<void> {
+  report(`${release}: ${ENGINE_IMAGE}: node ${ENGINE_NODE.version}`);
   const startedMs = Date.now();
-  const layer = await takeLayer(place, await fetchEngineNode(place.work), startedMs);
-  const recipe = recipeDigest({ name: ENGINE, release });
+  const layer = await finishAndStoreLayer(
+    workspace,
+    await fetchEngineNode(workspace.work),
+    startedMs,
+  );
+  const recipe = imageRecipeDigest({ name: ENGINE_IMAGE, release });
   const packages = { [ENGINE_NODE.package]: ENGINE_NODE.version };
-  keepTree(place, { name: ENGINE, layers: [layer], release, recipe, packages, config: {} }, say);
+  storeManifest(
+    workspace,
+    { name: ENGINE_IMAGE, layers: [layer], release, recipe, packages, config: {} },
+    report,
+  );
 }
 
-async function buildBase(place: Place, release: Release, apt: Apt, say: Say): Promise<ImageTree> {
-  const packages = RECIPES[BASE]?.packages ?? [];
-  const builtInLock = packageLock(release).packages;
-  await download(
+async function buildBase(
+  workspace: StoreWorkspace,
+  release: DebianRelease,
+  apt: Apt,
+  report: StoreProgress,
+): Promise<ImageManifest> {
+  const packages = RECIPES[BASE_IMAGE]?.packages ?? [];
+  const builtInLock = getPackageLock(release).packages;
+  await downloadPackages(
     apt,
     { packages: ['?essential', ...packages], layers: [], builtInLock },
     (line) => {
-      say(`${release}: ${BASE}: ${line}`);
+      report(`${release}: ${BASE_IMAGE}: ${line}`);
     },
   );
-  const root = join(place.work, BASE);
+  const root = join(workspace.work, BASE_IMAGE);
   const startedMs = Date.now();
-  await bootstrap(root, apt, packages);
-  const versions = versionsIn(join(root, STATUS), packages);
-  addFiles(root, packages);
-  await shareLibraryPaths(root, root);
-  const layer = await takeLayer(place, root, startedMs);
-  const tree = {
-    ...{ name: BASE, layers: [layer], release },
-    recipe: recipeDigest({ name: BASE, release }),
+  await bootstrapRoot(root, apt, packages);
+  const versions = readPackageVersions(join(root, DPKG_STATUS_PATH), packages);
+  addPackageFiles(root, packages);
+  await moveRunpathsToLdConfig(root, root);
+  const layer = await finishAndStoreLayer(workspace, root, startedMs);
+  const manifest = {
+    ...{ name: BASE_IMAGE, layers: [layer], release },
+    recipe: imageRecipeDigest({ name: BASE_IMAGE, release }),
     ...{ packages: versions, config: {} },
   };
-  keepTree(place, tree, say);
-  return tree;
+  storeManifest(workspace, manifest, report);
+  return manifest;
 }
 
 export interface LayerRecipe {
@@ -117,36 +138,40 @@ export interface LayerRecipe {
 
 /** Installs downloaded packages in an overlay over an image: what the overlay took is the layer. */
 export async function buildLayer(
-  place: Place,
+  workspace: StoreWorkspace,
   apt: Apt,
-  base: ImageTree,
+  base: ImageManifest,
   { name, packages, needsManDirectories }: LayerRecipe,
 ): Promise<string> {
-  const at = (...parts: string[]): string => join(place.work, name, ...parts);
-  mkdirSync(at(), { recursive: true });
+  const pathTo = (...parts: string[]): string => join(workspace.work, name, ...parts);
+  mkdirSync(pathTo(), { recursive: true });
   const startedMs = Date.now();
-  const lower = base.layers.map((layer) => join(place.layers, layer)).reverse();
-  const seen = lower.flatMap((layer, index) => {
-    const attributes = at(`attributes-${String(index)}`);
+  const lower = base.layers.map((layer) => join(workspace.layers, layer)).reverse();
+  const lowerDirectories = lower.flatMap((layer, index) => {
+    const attributes = pathTo(`attributes-${String(index)}`);
     return makeAttributeLayer(layer, attributes, 'copy') ? [attributes, layer] : [layer];
   });
-  mountOverlay(place, at(), seen);
+  mountOverlay(workspace, pathTo(), lowerDirectories);
   try {
-    if (needsManDirectories) makeManDirectories(at('merged'));
-    await installIn(at('merged'), apt, packages);
-    addFiles(at('merged'), packages);
-    await shareLibraryPaths(at('merged'), at('upper'));
+    if (needsManDirectories) makeManDirectories(pathTo('merged'));
+    await installPackages(pathTo('merged'), apt, packages);
+    addPackageFiles(pathTo('merged'), packages);
+    await moveRunpathsToLdConfig(pathTo('merged'), pathTo('upper'));
   } finally {
-    libc.umount2(at('merged'), MNT_DETACH);
+    libc.umount2(pathTo('merged'), MNT_DETACH);
   }
-  if (needsManDirectories) removeEmptyManDirectories(at('upper'));
-  await withoutOverlay(at('upper'), lower);
-  return takeLayer(place, at('upper'), startedMs);
+  if (needsManDirectories) removeEmptyManDirectories(pathTo('upper'));
+  await removeOverlayAttributes(pathTo('upper'), lower);
+  return finishAndStoreLayer(workspace, pathTo('upper'), startedMs);
 }
 
-async function takeLayer(place: Place, root: string, startedMs: number): Promise<string> {
+async function finishAndStoreLayer(
+  workspace: StoreWorkspace,
+  root: string,
+  startedMs: number,
+): Promise<string> {
   finishLayer(root, startedMs);
   const digest = layerDigest(root);
-  await keepLayer(place, root, digest);
+  await storeLayer(workspace, root, digest);
   return digest;
 }

@@ -3,29 +3,29 @@ import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { ChaosError } from '../errors.ts';
 import {
-  differencesOf,
-  nameWith,
-  recipeWith,
-  requiredIn,
+  findLockDifferences,
+  extendedImageName,
+  extendedImageRecipe,
+  requiredPackages,
   type LockedPackages,
-  type WantedPackages,
+  type AddedPackagesRequest,
 } from './added-packages.ts';
 import { buildLayer } from './build-layers.ts';
-import { download } from './download.ts';
-import { STATUS, versionsIn } from './dpkg-status.ts';
-import { keepLayer, keepTree } from './keep.ts';
+import { downloadPackages } from './download.ts';
+import { DPKG_STATUS_PATH, readPackageVersions } from './dpkg-status.ts';
+import { storeLayer, storeManifest } from './keep.ts';
 import { layerDigest } from './layer-digest.ts';
-import { lockTimes } from './lock-times.ts';
-import { namesInLists } from './package-lists.ts';
-import { packageLock } from './package-lock.ts';
-import { keepPackageNames, requirePackages } from './package-names.ts';
-import type { Place, Say } from './place.ts';
-import { readArchive } from './read-archive.ts';
-import { ownNameOf } from './recipes.ts';
-import { fileOfTree, nameOf } from './store.ts';
-import type { ImageTree } from './tree.ts';
+import { readLockTimes } from './lock-times.ts';
+import { listPackageNames } from './package-lists.ts';
+import { getPackageLock } from './package-lock.ts';
+import { savePackageNames, requirePackages } from './package-names.ts';
+import type { StoreWorkspace, StoreProgress } from './place.ts';
+import { loadPackageLists } from './read-archive.ts';
+import { parseBuiltInName } from './recipes.ts';
+import { manifestFileName, formatImageName } from './store.ts';
+import type { ImageManifest } from './tree.ts';
 
-export interface PackagesOrder extends WantedPackages {
+export interface AddPackagesCommand extends AddedPackagesRequest {
   readonly act: 'packages';
   /** the layers of `below`, lowest first: another user's store may have them */
   readonly directories: readonly string[];
@@ -33,83 +33,98 @@ export interface PackagesOrder extends WantedPackages {
 }
 
 /** Puts packages in a layer above an image of ours, as root of the sandbox. */
-export async function buildPackages(place: Place, order: PackagesOrder, say: Say): Promise<void> {
-  const { below, packages, locked } = order;
-  const own = ownNameOf(nameOf(below));
-  if (own === undefined) throw new Error(`${below.name} is not a built-in image`);
-  const { release } = own;
-  const name = nameWith(order);
-  const tell: Say = (line) => {
-    say(`${release}: ${name}: ${line}`);
+export async function buildPackages(
+  workspace: StoreWorkspace,
+  command: AddPackagesCommand,
+  report: StoreProgress,
+): Promise<void> {
+  const { below, packages, locked } = command;
+  const builtIn = parseBuiltInName(formatImageName(below));
+  if (builtIn === undefined) throw new Error(`${below.name} is not a built-in image`);
+  const { release } = builtIn;
+  const name = extendedImageName(command);
+  const reportStep: StoreProgress = (line) => {
+    report(`${release}: ${name}: ${line}`);
   };
-  tell('reading the package lists');
-  const lock = packageLock(release, below.name);
+  reportStep('reading the package lists');
+  const lock = getPackageLock(release, below.name);
   const times = [
     ...Object.values(locked).flatMap(({ lockedAt }) => lockedAt ?? []),
-    ...lockTimes(release, [below.name]),
+    ...readLockTimes(release, [below.name]),
   ];
   const locks = [lock, { packages: locked }];
-  const apt = await readArchive(join(place.work, 'apt'), release, { locks, times }, tell);
-  const names = namesInLists(apt);
-  keepPackageNames(place, names, release);
-  const notLocked = packages.filter((one) => !Object.hasOwn(locked, one));
+  const apt = await loadPackageLists(
+    join(workspace.work, 'apt'),
+    release,
+    { locks, times },
+    reportStep,
+  );
+  const names = listPackageNames(apt);
+  savePackageNames(workspace, names, release);
+  const notLocked = packages.filter((packageName) => !Object.hasOwn(locked, packageName));
   if (names.size > 0) requirePackages(notLocked, names, release);
-  const wanted = {
+  const request = {
     packages,
-    layers: order.directories,
+    layers: command.directories,
     builtInLock: lock.packages,
     labLock: locked,
   };
-  const added = await download(apt, wanted, tell);
-  requireLocked(added, order);
-  const recipe = recipeWith(order, added);
-  const there = treeThere(place, { name, release, recipe });
-  if (there !== undefined) {
-    keepTree(place, there, say);
+  const added = await downloadPackages(apt, request, reportStep);
+  requireLocked(added, command);
+  const recipe = extendedImageRecipe(command, added);
+  const existing = findStoredImage(workspace, { name, release, recipe });
+  if (existing !== undefined) {
+    storeManifest(workspace, existing, report);
     return;
   }
-  tell('installing');
-  for (const directory of order.directories) await takeLayerBelow(place, directory);
+  reportStep('installing');
+  for (const directory of command.directories) await copyLowerLayer(workspace, directory);
   const layerRecipe = { name, packages, needsManDirectories: true } as const;
-  const layer = await buildLayer(place, apt, below, layerRecipe);
+  const layer = await buildLayer(workspace, apt, below, layerRecipe);
   // The new layer may have upgraded or removed packages of the image below.
-  const shown = [...Object.keys(below.packages), ...packages];
-  const tree = {
+  const reportedPackages = [...Object.keys(below.packages), ...packages];
+  const manifest = {
     ...{ name, layers: [...below.layers, layer], release, recipe, added, config: {} },
-    packages: versionsIn(join(place.layers, layer, STATUS), shown),
+    packages: readPackageVersions(
+      join(workspace.layers, layer, DPKG_STATUS_PATH),
+      reportedPackages,
+    ),
   };
-  keepTree(place, tree, say);
+  storeManifest(workspace, manifest, report);
 }
 
 /** Who is no root of the machine can change no files of root's: he gets his own, which are the same. */
-async function takeLayerBelow(place: Place, directory: string): Promise<void> {
+async function copyLowerLayer(workspace: StoreWorkspace, directory: string): Promise<void> {
   const digest = basename(directory);
-  if (existsSync(join(place.layers, digest))) return;
-  const copy = join(place.work, digest);
+  if (existsSync(join(workspace.layers, digest))) return;
+  const copy = join(workspace.work, digest);
   const argv = ['--recursive', '--no-dereference', '--preserve=mode,timestamps,links'];
   await execa('cp', [...argv, '--reflink=auto', '--', directory, copy]);
   if (layerDigest(copy) !== digest) throw new Error(`${directory} does not match its digest`);
-  await keepLayer(place, copy, digest);
+  await storeLayer(workspace, copy, digest);
 }
 
 /** @throws ChaosError 'cannot-run-here' where the archive has none of the locked files any more */
-function requireLocked(added: LockedPackages, { locked, ...wanted }: PackagesOrder): void {
-  const [first, ...more] = differencesOf(added, requiredIn(locked));
+function requireLocked(added: LockedPackages, { locked, ...request }: AddPackagesCommand): void {
+  const [first, ...more] = findLockDifferences(added, requiredPackages(locked));
   if (first === undefined) return;
   const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
-  const image = nameOf({ name: nameWith(wanted), release: wanted.below.release });
+  const image = formatImageName({
+    name: extendedImageName(request),
+    release: request.below.release,
+  });
   const message = `the Debian archive has ${first.name} ${first.found.version}, but the locked version ${first.locked.version} is unavailable or incompatible with the image`;
   throw new ChaosError('cannot-run-here', `${message}${others}`, {
     hint: `set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive, or lock the current versions with chaos lab lock LAB. You can also run chaos images export FILE ${image} on a machine that has the image, then chaos images import FILE here`,
   });
 }
 
-function treeThere(
-  { images, layers }: Place,
-  tree: Pick<ImageTree, 'name' | 'release' | 'recipe'>,
-): ImageTree | undefined {
-  const file = join(images, fileOfTree(tree));
+function findStoredImage(
+  { images, layers }: StoreWorkspace,
+  manifest: Pick<ImageManifest, 'name' | 'release' | 'recipe'>,
+): ImageManifest | undefined {
+  const file = join(images, manifestFileName(manifest));
   if (!existsSync(file)) return undefined;
-  const found = JSON.parse(readFileSync(file, 'utf8')) as ImageTree;
+  const found = JSON.parse(readFileSync(file, 'utf8')) as ImageManifest;
   return found.layers.every((layer) => existsSync(join(layers, layer))) ? found : undefined;
 }

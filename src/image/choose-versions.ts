@@ -3,12 +3,12 @@ import { ExecaError } from 'execa';
 import { ChaosError } from '../errors.ts';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type Apt } from './apt.ts';
-import { installedVersions } from './dpkg-status.ts';
-import { missingFromLists, withSameSource, type Versions } from './package-lists.ts';
-import { preferencesOf } from './package-lock.ts';
-import { textOf } from './why-failed.ts';
+import { readInstalledVersions } from './dpkg-status.ts';
+import { missingFromLists, withSameSource, type PackageVersions } from './package-lists.ts';
+import { formatAptPreferences } from './package-lock.ts';
+import { failureOutput } from './why-failed.ts';
 
-export interface Installation {
+export interface AptInstallRequest {
   readonly packages: readonly string[];
   /** a copy of the image's dpkg status file; apt creates lock files next to it */
   readonly statusFile: string;
@@ -18,8 +18,8 @@ export interface Installation {
 }
 
 /** What apt will do. */
-export interface Choice {
-  readonly installs: Versions;
+export interface AptSolution {
+  readonly installs: PackageVersions;
   readonly removes: readonly string[];
 }
 
@@ -28,47 +28,50 @@ export interface Choice {
  * the returned choice.
  * @throws ChaosError 'cannot-run-here' if apt finds no solution, or if a locked version is missing in snapshot mode
  */
-export async function chooseVersions(apt: Apt, installation: Installation): Promise<Choice> {
-  const builtIn = versionsOf(installation.builtInLock);
-  const lab = withSameSource(apt, versionsOf(installation.labLock ?? {}));
+export async function chooseVersions(
+  apt: Apt,
+  installation: AptInstallRequest,
+): Promise<AptSolution> {
+  const builtIn = toVersions(installation.builtInLock);
+  const lab = withSameSource(apt, toVersions(installation.labLock ?? {}));
   if (apt.mirror.snapshot !== undefined) {
     return chooseExactly(apt, installation, { ...builtIn, ...lab }, builtIn);
   }
   // A pin also matches the installed version, and then holds the package. After a security update, a new package may need
   // the updated version of a package in the image. So pins are given up step by step, and only if necessary.
-  const installed = installedVersions(installation.statusFile);
+  const installed = readInstalledVersions(installation.statusFile);
   const notInstalled = Object.entries(builtIn).filter(([name]) => !installed.has(name));
   const steps = [{ ...builtIn, ...lab }, { ...Object.fromEntries(notInstalled), ...lab }, lab, {}];
-  let best: { readonly choice: Choice; readonly pins: Versions } | undefined;
-  let refusal = '';
+  let best: { readonly choice: AptSolution; readonly pins: PackageVersions } | undefined;
+  let failure = '';
   for (const pins of steps) {
     const choice = await simulate(apt, installation, pins);
-    if (typeof choice === 'string') refusal = choice;
+    if (typeof choice === 'string') failure = choice;
     else if (choice.removes.length === 0) return choice;
     else if (choice.removes.length < (best?.choice.removes.length ?? Infinity)) {
       best = { choice, pins };
     }
   }
   if (best === undefined) {
-    throw unresolved(
+    throw unresolvedError(
       installation,
-      refusal,
+      failure,
       'if two of these packages conflict, put them in different nodes; otherwise the mirror may be out of date: try again later, or check CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR',
     );
   }
-  writeFileSync(apt.preferences, preferencesOf(best.pins));
+  writeFileSync(apt.preferences, formatAptPreferences(best.pins));
   return best.choice;
 }
 
 async function chooseExactly(
   apt: Apt,
-  installation: Installation,
-  locked: Versions,
-  builtIn: Versions,
-): Promise<Choice> {
+  installation: AptInstallRequest,
+  locked: PackageVersions,
+  builtIn: PackageVersions,
+): Promise<AptSolution> {
   // A package that is not locked yet gets the version that fits the locked image.
   const choice = await simulate(apt, installation, { ...withSameSource(apt, builtIn), ...locked });
-  const installed = installedVersions(installation.statusFile);
+  const installed = readInstalledVersions(installation.statusFile);
   const suspects = Object.entries(locked).filter(([name, version]) =>
     typeof choice === 'string'
       ? installed.get(name) !== version
@@ -86,7 +89,7 @@ async function chooseExactly(
     );
   }
   if (typeof choice !== 'string') return choice;
-  throw unresolved(
+  throw unresolvedError(
     installation,
     choice,
     'CHAOS_DEBIAN_SNAPSHOT allows only the locked versions: unset it, or run: chaos lab lock LAB',
@@ -96,10 +99,10 @@ async function chooseExactly(
 /** Returns apt's explanation if there is no solution. */
 async function simulate(
   apt: Apt,
-  { packages, statusFile }: Installation,
-  pins: Versions,
-): Promise<Choice | string> {
-  writeFileSync(apt.preferences, preferencesOf(pins));
+  { packages, statusFile }: AptInstallRequest,
+  pins: PackageVersions,
+): Promise<AptSolution | string> {
+  writeFileSync(apt.preferences, formatAptPreferences(pins));
   // Only at this level does apt list the unmet dependencies.
   const options = ['--quiet=1', '-o', `Dir::State::status=${statusFile}`];
   let output: string;
@@ -108,7 +111,7 @@ async function simulate(
   } catch (error) {
     if (!(error instanceof ExecaError) || error.exitCode === undefined) throw error;
     const unmet = /unmet dependencies:\n((?: .*\n?)+)/.exec(String(error.stdout))?.[1];
-    return unmet ?? textOf(error);
+    return unmet ?? failureOutput(error);
   }
   const installs = [...output.matchAll(/^Inst (\S+) (?:\[\S+\] )?\((\S+) /gm)];
   return {
@@ -117,21 +120,25 @@ async function simulate(
   };
 }
 
-function unresolved({ packages }: Installation, explanation: string, hint: string): ChaosError {
-  const lines = explanation.trim().split('\n').slice(0, LISTED);
+function unresolvedError(
+  { packages }: AptInstallRequest,
+  explanation: string,
+  hint: string,
+): ChaosError {
+  const lines = explanation.trim().split('\n').slice(0, MAX_LISTED);
   const text = lines.map((line) => `\n  ${line.trim()}`).join('');
   return new ChaosError('cannot-run-here', `apt cannot install ${shortList(packages)}:${text}`, {
     hint,
   });
 }
 
-const LISTED = 12;
+const MAX_LISTED = 12;
 
 function shortList(items: readonly string[]): string {
-  const more = items.length > LISTED ? ` and ${String(items.length - LISTED)} more` : '';
-  return `${items.slice(0, LISTED).join(', ')}${more}`;
+  const more = items.length > MAX_LISTED ? ` and ${String(items.length - MAX_LISTED)} more` : '';
+  return `${items.slice(0, MAX_LISTED).join(', ')}${more}`;
 }
 
-function versionsOf(packages: LockedPackages): Versions {
+function toVersions(packages: LockedPackages): PackageVersions {
   return Object.fromEntries(Object.entries(packages).map(([name, { version }]) => [name, version]));
 }

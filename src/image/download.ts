@@ -3,12 +3,12 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } fro
 import { dirname, join } from 'node:path';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type Apt } from './apt.ts';
-import { chooseVersions, type Installation } from './choose-versions.ts';
-import { statusFileOf } from './dpkg-status.ts';
-import { compareWithLock, versionOfFile } from './package-lock.ts';
-import type { Say } from './place.ts';
+import { chooseVersions, type AptInstallRequest } from './choose-versions.ts';
+import { findStatusFile } from './dpkg-status.ts';
+import { compareWithLock, parsePackageFileName } from './package-lock.ts';
+import type { StoreProgress } from './place.ts';
 
-interface Download extends Omit<Installation, 'statusFile'> {
+interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
   /** directories of the image that the packages are added to, lowest first; none for a new image */
   readonly layers: readonly string[];
 }
@@ -18,21 +18,25 @@ interface Download extends Omit<Installation, 'statusFile'> {
  * of a locked version with another checksum is an error, before anything in it runs.
  * @returns every package that an installation with this apt will install or upgrade
  */
-export async function download(apt: Apt, wanted: Download, say: Say): Promise<LockedPackages> {
-  const { packages, builtInLock, labLock } = wanted;
-  const statusFile = copyStatus(apt, wanted.layers);
-  const { installs, removes } = await chooseVersions(apt, { ...wanted, statusFile });
+export async function downloadPackages(
+  apt: Apt,
+  request: PackageDownloadRequest,
+  report: StoreProgress,
+): Promise<LockedPackages> {
+  const { packages, builtInLock, labLock } = request;
+  const statusFile = copyStatus(apt, request.layers);
+  const { installs, removes } = await chooseVersions(apt, { ...request, statusFile });
   const install = ['-o', `Dir::State::status=${statusFile}`, 'install'];
   const uris = await runApt(apt, [...install, '--print-uris', ...packages]);
   const sizes = [...uris.matchAll(/^'.*' \S+ (\d+)/gm)].map(([, bytes]) => Number(bytes));
   const megabytes = (sizes.reduce((a, b) => a + b, 0) / 1e6).toFixed(1);
-  if (sizes.length > 0) say(`downloading ${sizes.length.toString()} packages, ${megabytes} MB`);
+  if (sizes.length > 0) report(`downloading ${sizes.length.toString()} packages, ${megabytes} MB`);
   await runApt(apt, [...install, '--download-only', ...packages]);
   const files = readdirSync(apt.archives)
     .filter((file) => file.endsWith('.deb'))
-    .map((file) => ({ file, ...versionOfFile(file) }))
+    .map((file) => ({ file, ...parsePackageFileName(file) }))
     .filter(({ name, version }) => installs[name] === version)
-    .map((one) => ({ ...one, sha256: sha256Of(join(apt.archives, one.file)) }))
+    .map((entry) => ({ ...entry, sha256: hashFile(join(apt.archives, entry.file)) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   if (files.length !== Object.keys(installs).length) {
     throw new Error('apt did not download all selected packages');
@@ -40,7 +44,9 @@ export async function download(apt: Apt, wanted: Download, say: Say): Promise<Lo
   const locked = { ...builtInLock, ...labLock };
   // The packages that a lab adds are not expected to be locked yet.
   const compared = labLock ? files.filter(({ name }) => Object.hasOwn(locked, name)) : files;
-  const { others, wrong } = compareWithLock(compared, { packages: locked });
+  const { otherVersions: others, checksumMismatches: wrong } = compareWithLock(compared, {
+    packages: locked,
+  });
   if (wrong.length > 0) {
     throw new Error(
       `downloaded packages do not match their locked checksums:\n${wrong.join('\n')}`,
@@ -51,9 +57,9 @@ export async function download(apt: Apt, wanted: Download, say: Say): Promise<Lo
       apt.mirror.snapshot === undefined
         ? ". Set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive"
         : '';
-    say(`these versions differ from the lock: ${others.join(', ')}${optIn}`);
+    report(`these versions differ from the lock: ${others.join(', ')}${optIn}`);
   }
-  if (removes.length > 0) say(`removing conflicting packages: ${removes.join(', ')}`);
+  if (removes.length > 0) report(`removing conflicting packages: ${removes.join(', ')}`);
   return Object.fromEntries(files.map(({ name, version, sha256 }) => [name, { version, sha256 }]));
 }
 
@@ -65,12 +71,12 @@ function copyStatus({ config }: Apt, layers: readonly string[]): string {
     writeFileSync(copy, '');
     return copy;
   }
-  const original = statusFileOf(layers);
+  const original = findStatusFile(layers);
   if (original === undefined) throw new Error('the image has no dpkg status file');
   copyFileSync(original, copy);
   return copy;
 }
 
-function sha256Of(path: string): string {
+function hashFile(path: string): string {
   return createHash('sha256').update(readFileSync(path)).digest('hex');
 }

@@ -6,13 +6,13 @@ const PROGRESS =
 /** The package only failed because another package did. */
 const CONSEQUENCE = /dependency problems/;
 const SCRIPT_LINES = 4;
-const MOST_LINES = 10;
+const MAX_LINES = 10;
 
 /**
  * Extracts from the standard output of apt-get why dpkg failed: for each broken package, the last output of its script and
  * the error of dpkg. Returns no lines if dpkg reported no error.
  */
-export function dpkgErrors(output: string): readonly string[] {
+export function extractDpkgErrors(output: string): readonly string[] {
   const lines = output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
   const errors = lines.flatMap((line, index) => {
     if (!ERROR.test(line)) return [];
@@ -24,5 +24,5 @@ export function dpkgErrors(output: string): readonly string[] {
     const start = preceding.findLastIndex((other) => PROGRESS.test(other) || ERROR.test(other));
     return [...preceding.slice(start + 1).slice(-SCRIPT_LINES), line, ...details];
   });
-  return [...new Set(errors)].slice(0, MOST_LINES);
+  return [...new Set(errors)].slice(0, MAX_LINES);
 }

@@ -2,15 +2,15 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** dpkg's list of installed packages, relative to the root of an image. */
-export const STATUS = 'var/lib/dpkg/status';
+export const DPKG_STATUS_PATH = 'var/lib/dpkg/status';
 
 /** The status file that is visible in an image. @param layers directories, lowest first */
-export function statusFileOf(layers: readonly string[]): string | undefined {
-  return layers.map((layer) => join(layer, STATUS)).findLast((path) => existsSync(path));
+export function findStatusFile(layers: readonly string[]): string | undefined {
+  return layers.map((layer) => join(layer, DPKG_STATUS_PATH)).findLast((path) => existsSync(path));
 }
 
 /** Versions by package name. A removed package that has left its configuration behind does not count. */
-export function installedVersions(statusFile: string): ReadonlyMap<string, string> {
+export function readInstalledVersions(statusFile: string): ReadonlyMap<string, string> {
   const versions = new Map<string, string>();
   for (const paragraph of readFileSync(statusFile, 'utf8').split('\n\n')) {
     const name = /^Package: (.*)$/m.exec(paragraph)?.[1];
@@ -22,11 +22,11 @@ export function installedVersions(statusFile: string): ReadonlyMap<string, strin
 }
 
 /** The versions of those of the packages that are installed. */
-export function versionsIn(
+export function readPackageVersions(
   statusFile: string,
   packages: readonly string[],
 ): Readonly<Record<string, string>> {
-  const installed = installedVersions(statusFile);
+  const installed = readInstalledVersions(statusFile);
   return Object.fromEntries(
     packages.flatMap((name) => {
       const version = installed.get(name);

@@ -22,9 +22,9 @@ export async function fetchEngineNode(work: string): Promise<string> {
   mkdirSync(download);
   await runNpm(['pack', `${name}@${version}`, '--silent'], download);
   const archive = join(download, `${name}-${version}.tgz`);
-  const found = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
-  if (found !== integrity)
-    throw new Error(`${name} ${version} does not match its locked checksum: got ${found}`);
+  const actual = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
+  if (actual !== integrity)
+    throw new Error(`${name} ${version} does not match its locked checksum: got ${actual}`);
   await execa('tar', ['--force-local', '-xzf', archive, 'package/bin/node', 'package/LICENSE'], {
     cwd: download,
   });

@@ -3,19 +3,25 @@ import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { snapshotServer } from '../host/debian-mirror.ts';
 import {
-  differencesOf,
-  isMadeOf,
-  nameWith,
-  requiredIn,
+  findLockDifferences,
+  matchesAddedPackages,
+  extendedImageName,
+  requiredPackages,
   type LockedPackages,
-  type WantedPackages,
+  type AddedPackagesRequest,
 } from './added-packages.ts';
-import type { PackagesOrder } from './build-packages.ts';
-import { inStore, type StoreOptions } from './in-store.ts';
-import { packageLock } from './package-lock.ts';
-import { ownNameOf } from './recipes.ts';
-import { fileOfTree, layerDirectory, nameOf, readTrees, stores } from './store.ts';
-import type { ImageTree } from './tree.ts';
+import type { AddPackagesCommand } from './build-packages.ts';
+import { updateStore, type StoreOptions } from './in-store.ts';
+import { getPackageLock } from './package-lock.ts';
+import { parseBuiltInName } from './recipes.ts';
+import {
+  manifestFileName,
+  layerDirectory,
+  formatImageName,
+  readManifests,
+  imageStorePaths,
+} from './store.ts';
+import type { ImageManifest } from './tree.ts';
 
 /**
  * The tree of an image of ours with packages beside its own, with the locked versions; what is not there is made first, which
@@ -23,30 +29,30 @@ import type { ImageTree } from './tree.ts';
  * @param isRenewed the archive is asked, whatever is there
  * @throws ChaosError 'cannot-run-here' where the archive has no such versions, 'invalid' for a package that it never had
  */
-export async function ensureWithPackages(
-  wanted: WantedPackages,
+export async function ensureImageWithPackages(
+  request: AddedPackagesRequest,
   locked: LockedPackages,
   options: StoreOptions,
-  isRenewed = false,
-): Promise<ImageTree> {
-  const find = (): ImageTree | undefined => lastMade(wanted, locked, options);
-  const there = isRenewed ? undefined : find();
-  if (there !== undefined) return there;
+  refresh = false,
+): Promise<ImageManifest> {
+  const find = (): ImageManifest | undefined => findLatestBuild(request, locked, options);
+  const existing = refresh ? undefined : find();
+  if (existing !== undefined) return existing;
   // another process may make it meanwhile
-  const isDone = (): boolean => !isRenewed && find() !== undefined;
-  const decide = (): PackagesOrder | undefined => {
+  const isDone = (): boolean => !refresh && find() !== undefined;
+  const chooseCommand = (): AddPackagesCommand | undefined => {
     if (isDone()) return undefined;
-    const directories = wanted.below.layers.flatMap(
+    const directories = request.below.layers.flatMap(
       (digest) => layerDirectory(digest, options.environment) ?? [],
     );
-    return { act: 'packages', ...wanted, directories, locked };
+    return { act: 'packages', ...request, directories, locked };
   };
-  await inStore(options, decide, isDone);
-  const made = find();
-  if (made !== undefined) return made;
+  await updateStore(options, chooseCommand, isDone);
+  const built = find();
+  if (built !== undefined) return built;
   throw new ChaosError(
     'cannot-run-here',
-    `the image ${nameWith(wanted)} was removed right after it was built`,
+    `the image ${extendedImageName(request)} was removed right after it was built`,
     {
       hint: 'chaos images list',
     },
@@ -54,26 +60,35 @@ export async function ensureWithPackages(
 }
 
 /** Without a lock there may be several, with other versions. */
-function lastMade(
-  wanted: WantedPackages,
+function findLatestBuild(
+  request: AddedPackagesRequest,
   locked: LockedPackages,
-  { environment, seenBy }: StoreOptions,
-): ImageTree | undefined {
-  const isThere = (digest: string): boolean =>
+  { environment, kernel: seenBy }: StoreOptions,
+): ImageManifest | undefined {
+  const hasLayer = (digest: string): boolean =>
     layerDirectory(digest, environment, seenBy) !== undefined;
   const isExact = snapshotServer(environment) !== undefined;
-  const fits = (tree: ImageTree): boolean =>
+  const matches = (manifest: ImageManifest): boolean =>
     isExact
-      ? isMadeOf(tree, wanted, locked) && keepsBuiltInLock(tree, wanted, locked)
-      : isMadeOf(tree, wanted, requiredIn(locked));
-  const found = stores(environment, seenBy).flatMap((store) => {
+      ? matchesAddedPackages(manifest, request, locked) &&
+        keepsBuiltInLock(manifest, request, locked)
+      : matchesAddedPackages(manifest, request, requiredPackages(locked));
+  const found = imageStorePaths(environment, seenBy).flatMap((store) => {
     const images = join(store, 'images');
-    return readTrees(images)
-      .filter(({ tree }) => fits(tree) && tree.layers.every(isThere))
-      .map(({ file, tree }) => ({ tree, madeMs: madeAt(join(images, file)) }));
+    return readManifests(images)
+      .filter(({ tree: manifest }) => matches(manifest) && manifest.layers.every(hasLayer))
+      .map(({ file, tree: manifest }) => ({
+        tree: manifest,
+        madeMs: modifiedAtMs(join(images, file)),
+      }));
   });
-  const newestFirst = found.sort((a, b) => b.madeMs - a.madeMs).map(({ tree }) => tree);
-  return newestFirst.find((tree) => isMadeOf(tree, wanted, locked)) ?? newestFirst[0];
+  const newestFirst = found
+    .sort((a, b) => b.madeMs - a.madeMs)
+    .map(({ tree: manifest }) => manifest);
+  return (
+    newestFirst.find((manifest) => matchesAddedPackages(manifest, request, locked)) ??
+    newestFirst[0]
+  );
 }
 
 /**
@@ -81,23 +96,29 @@ function lastMade(
  * itself, or for another package of its source, which has the same version.
  */
 function keepsBuiltInLock(
-  { added = {} }: ImageTree,
-  { below }: WantedPackages,
+  { added = {} }: ImageManifest,
+  { below }: AddedPackagesRequest,
   locked: LockedPackages,
 ): boolean {
-  const own = ownNameOf(nameOf(below));
-  const builtIn = own === undefined ? {} : packageLock(own.release, own.name).packages;
+  const builtInName = parseBuiltInName(formatImageName(below));
+  const builtIn =
+    builtInName === undefined ? {} : getPackageLock(builtInName.release, builtInName.name).packages;
   const labVersions = new Set(Object.values(locked).map(({ version }) => version));
-  return differencesOf(added, builtIn).every(({ found }) => labVersions.has(found.version));
+  return findLockDifferences(added, builtIn).every(({ found }) => labVersions.has(found.version));
 }
 
 /** When the image was stored on this machine, or now if it is not here. */
-export function storedAtMs(tree: ImageTree, environment: StoreOptions['environment']): number {
-  const times = stores(environment).map((store) => madeAt(join(store, 'images', fileOfTree(tree))));
+export function storedAtMs(
+  manifest: ImageManifest,
+  environment: StoreOptions['environment'],
+): number {
+  const times = imageStorePaths(environment).map((store) =>
+    modifiedAtMs(join(store, 'images', manifestFileName(manifest))),
+  );
   return times.find((ms) => ms > 0) ?? Date.now();
 }
 
 /** An image may be removed while others are looked at. */
-function madeAt(file: string): number {
+function modifiedAtMs(file: string): number {
   return existsSync(file) ? statSync(file).mtimeMs : 0;
 }

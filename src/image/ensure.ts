@@ -1,38 +1,43 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { prebuilt } from '../host/prebuilt.ts';
-import type { BuildOrder } from './build-layers.ts';
-import { hasOldLayers, inStore, type StoreOptions } from './in-store.ts';
-import { recipeDigest } from './recipe-digest.ts';
-import { BASE, ownNameOf, RECIPES, type OwnName } from './recipes.ts';
-import type { Release } from '../service/release.ts';
-import { CONTENTS, ownStore, storedTrees, usableTreesIn } from './store.ts';
-import type { ImageTree } from './tree.ts';
+import { findPrebuiltDirectories } from '../host/prebuilt.ts';
+import type { BuildImagesCommand } from './build-layers.ts';
+import { hasLegacyLayers, updateStore, type StoreOptions } from './in-store.ts';
+import { imageRecipeDigest } from './recipe-digest.ts';
+import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
+import type { DebianRelease } from '../service/release.ts';
+import {
+  ARCHIVE_INDEX_FILE,
+  userStorePath,
+  listUsableImages,
+  listUsableImagesIn,
+} from './store.ts';
+import type { ImageManifest } from './tree.ts';
 
 /**
  * The trees of images of ours, in the order asked ('frr', 'frr@trixie'); those that are missing are made first, which
  * takes a minute or two each and the network.
  * @throws ChaosError 'not-found' for a name that is none of ours, 'cannot-run-here' when one cannot be made
  */
-export async function ensureTrees(
+export async function ensureBuiltInImages(
   names: readonly string[],
   options: StoreOptions,
-): Promise<readonly ImageTree[]> {
-  const asked = names.map(requireOwnName);
-  if (hasOldLayers(options)) await inStore(options, () => undefined);
-  for (const release of new Set(asked.map((one) => one.release))) {
+): Promise<readonly ImageManifest[]> {
+  const requested = names.map(requireBuiltInName);
+  if (hasLegacyLayers(options)) await updateStore(options, () => undefined);
+  for (const release of new Set(requested.map((image) => image.release))) {
     const images = [
-      ...new Set(asked.filter((one) => one.release === release).map((one) => one.name)),
+      ...new Set(requested.filter((image) => image.release === release).map((image) => image.name)),
     ];
-    await makeMissing(images, release, options);
+    await buildMissing(images, release, options);
   }
-  return asked.map((one) => {
-    const tree = currentTree(one, options) ?? anyTree(one, options);
-    if (tree !== undefined) return tree;
+  return requested.map((image) => {
+    const manifest = findCurrentBuild(image, options) ?? findAnyBuild(image, options);
+    if (manifest !== undefined) return manifest;
     throw new ChaosError(
       'cannot-run-here',
-      `the image ${one.name} was removed right after it was built`,
+      `the image ${image.name} was removed right after it was built`,
       {
         hint: 'chaos images list',
       },
@@ -40,52 +45,55 @@ export async function ensureTrees(
   });
 }
 
-async function makeMissing(
+async function buildMissing(
   images: readonly string[],
-  release: Release,
+  release: DebianRelease,
   options: StoreOptions,
 ): Promise<void> {
   const missing = (): readonly string[] =>
-    images.filter((name) => currentTree({ name, release }, options) === undefined);
+    images.filter((name) => findCurrentBuild({ name, release }, options) === undefined);
   const isDone = (): boolean => missing().length === 0;
   if (isDone()) return;
-  await takePrebuilt(missing, release, options);
-  const decide = (): BuildOrder | undefined => {
+  await importPrebuilt(missing, release, options);
+  const chooseCommand = (): BuildImagesCommand | undefined => {
     if (isDone()) return undefined;
     // that of another user's store has owners who do not exist for this one
-    const own = usableTreesIn(ownStore(options.environment), options.environment);
-    const base = own.find(isCurrent({ name: BASE, release }));
+    const userImages = listUsableImagesIn(userStorePath(options.environment), options.environment);
+    const base = userImages.find(isCurrent({ name: BASE_IMAGE, release }));
     return { act: 'build', release, names: missing(), ...(base && { base }) };
   };
   try {
-    await inStore(options, decide, isDone);
+    await updateStore(options, chooseCommand, isDone);
   } catch (error) {
-    const older = missing().every((name) => anyTree({ name, release }, options) !== undefined);
-    if (!(error instanceof ChaosError) || error.code === 'interrupted' || !older) throw error;
+    const hasOlderBuilds = missing().every(
+      (name) => findAnyBuild({ name, release }, options) !== undefined,
+    );
+    if (!(error instanceof ChaosError) || error.code === 'interrupted' || !hasOlderBuilds)
+      throw error;
     options.progress(`${error.message}; using images built by another version of chaos`);
   }
 }
 
 /** From a package that brings images ready made (docs/contributing/releasing.md), where one has any of those that are missing. */
-async function takePrebuilt(
+async function importPrebuilt(
   missing: () => readonly string[],
-  release: Release,
+  release: DebianRelease,
   options: StoreOptions,
 ): Promise<void> {
-  for (const directory of prebuilt('images')) {
-    const contents = join(directory, CONTENTS);
+  for (const directory of findPrebuiltDirectories('images')) {
+    const contents = join(directory, ARCHIVE_INDEX_FILE);
     if (!existsSync(contents)) continue;
-    const trees = JSON.parse(readFileSync(contents, 'utf8')) as readonly ImageTree[];
-    const has = (name: string): boolean => trees.some(isCurrent({ name, release }));
+    const manifests = JSON.parse(readFileSync(contents, 'utf8')) as readonly ImageManifest[];
+    const has = (name: string): boolean => manifests.some(isCurrent({ name, release }));
     if (!missing().some(has)) continue;
     options.progress(`unpacking prebuilt images from ${directory}`);
     const file = join(directory, 'images.tar');
-    await inStore(options, () => (missing().some(has) ? { act: 'import', file } : undefined));
+    await updateStore(options, () => (missing().some(has) ? { act: 'import', file } : undefined));
   }
 }
 
-function requireOwnName(text: string): OwnName {
-  const name = ownNameOf(text);
+function requireBuiltInName(text: string): BuiltInImageName {
+  const name = parseBuiltInName(text);
   if (name !== undefined) return name;
   throw new ChaosError('not-found', `unknown built-in image '${text}'`, {
     hint: `built-in images: ${Object.keys(RECIPES).join(', ')}`,
@@ -93,19 +101,25 @@ function requireOwnName(text: string): OwnName {
 }
 
 /** As this version of chaos makes it. */
-function currentTree(name: OwnName, { environment, seenBy }: StoreOptions): ImageTree | undefined {
-  return storedTrees(environment, seenBy).find(isCurrent(name));
+function findCurrentBuild(
+  name: BuiltInImageName,
+  { environment, kernel: seenBy }: StoreOptions,
+): ImageManifest | undefined {
+  return listUsableImages(environment, seenBy).find(isCurrent(name));
 }
 
-function isCurrent(name: OwnName): (tree: ImageTree) => boolean {
-  const recipe = recipeDigest(name);
-  return (tree) => isOf(tree, name) && tree.recipe === recipe;
+function isCurrent(name: BuiltInImageName): (manifest: ImageManifest) => boolean {
+  const recipe = imageRecipeDigest(name);
+  return (manifest) => isBuildOf(manifest, name) && manifest.recipe === recipe;
 }
 
-function anyTree(name: OwnName, { environment, seenBy }: StoreOptions): ImageTree | undefined {
-  return storedTrees(environment, seenBy).find((tree) => isOf(tree, name));
+function findAnyBuild(
+  name: BuiltInImageName,
+  { environment, kernel: seenBy }: StoreOptions,
+): ImageManifest | undefined {
+  return listUsableImages(environment, seenBy).find((manifest) => isBuildOf(manifest, name));
 }
 
-function isOf(tree: ImageTree, { name, release }: OwnName): boolean {
-  return tree.name === name && tree.release === release;
+function isBuildOf(manifest: ImageManifest, { name, release }: BuiltInImageName): boolean {
+  return manifest.name === name && manifest.release === release;
 }

@@ -10,10 +10,10 @@ import {
   type Stats,
 } from 'node:fs';
 import { join } from 'node:path';
-import { walk } from './layer-files.ts';
+import { walkDirectory } from './layer-files.ts';
 
 /** Emptied: what is in them is of the machine or of the moment. */
-const EMPTIED = [
+const EMPTIED_DIRECTORIES = [
   ...['dev', 'proc', 'run', 'sys', 'tmp', 'var/tmp'],
   // packages make a database, and no two are alike
   ...['etc/postgresql', 'var/lib/mysql', 'var/lib/postgresql'],
@@ -22,10 +22,10 @@ const EMPTIED = [
 ];
 
 /** Here directories stay, with the owners that packages gave them. */
-const WITHOUT_FILES = ['var/cache', 'var/lib/apt', 'var/lib/systemd', 'var/log'];
+const DIRECTORIES_WITHOUT_FILES = ['var/cache', 'var/lib/apt', 'var/lib/systemd', 'var/log'];
 
 /** Names of files that packages or tools leave and that differ from one time to the next. */
-const REMOVED = [
+const REMOVED_FILES = [
   'etc/.pwd.lock',
   'etc/apt/apt.conf.d/99mmdebstrap',
   'etc/apt/preferences.d/locked',
@@ -69,26 +69,27 @@ const EMPTY_FILES = ['etc/hostname', 'etc/hosts', 'etc/machine-id', 'etc/resolv.
  * readable for everybody, and with the time stamps of the packages.
  */
 export function finishLayer(root: string, startedMs: number): void {
-  for (const name of EMPTIED) {
+  for (const name of EMPTIED_DIRECTORIES) {
     const directory = join(root, name);
     if (!existsSync(directory)) continue;
     for (const entry of readdirSync(directory)) {
       rmSync(join(directory, entry), { recursive: true, force: true });
     }
   }
-  for (const name of WITHOUT_FILES) {
+  for (const name of DIRECTORIES_WITHOUT_FILES) {
     if (!existsSync(join(root, name))) continue;
-    for (const [path, stats] of walk(join(root, name))) if (!stats.isDirectory()) rmSync(path);
+    for (const [path, stats] of walkDirectory(join(root, name)))
+      if (!stats.isDirectory()) rmSync(path);
   }
-  for (const name of REMOVED) rmSync(join(root, name), { force: true });
-  removeDangling(join(root, 'etc', 'ssl', 'certs'));
+  for (const name of REMOVED_FILES) rmSync(join(root, name), { force: true });
+  removeDanglingLinks(join(root, 'etc', 'ssl', 'certs'));
   // a whole tree, not one over another
   if (existsSync(join(root, 'etc', 'passwd')) && existsSync(join(root, 'proc'))) {
     for (const name of EMPTY_FILES) {
       if (!existsSync(join(root, name))) writeFileSync(join(root, name), '');
     }
   }
-  const paths = [...walk(root)];
+  const paths = [...walkDirectory(root)];
   // what was made here has the time of the newest file that came with a package
   const packagedMs = paths.map(([, stats]) => stats.mtimeMs).filter((ms) => ms < startedMs);
   const newestSeconds = Math.floor(packagedMs.reduce((a, b) => Math.max(a, b), 0) / 1000);
@@ -99,7 +100,7 @@ export function finishLayer(root: string, startedMs: number): void {
 }
 
 /** Links by which openssl finds certificates, to one that was removed. */
-function removeDangling(directory: string): void {
+function removeDanglingLinks(directory: string): void {
   if (!existsSync(directory)) return;
   for (const name of readdirSync(directory)) {
     const path = join(directory, name);
@@ -109,7 +110,8 @@ function removeDangling(directory: string): void {
 }
 
 function makeReadable(path: string, stats: Stats): void {
-  const wanted = stats.mode | (stats.isDirectory() || (stats.mode & 0o111) !== 0 ? 0o555 : 0o444);
-  if (stats.isCharacterDevice() || wanted === stats.mode) return;
-  chmodSync(path, wanted & 0o7777);
+  const readableMode =
+    stats.mode | (stats.isDirectory() || (stats.mode & 0o111) !== 0 ? 0o555 : 0o444);
+  if (stats.isCharacterDevice() || readableMode === stats.mode) return;
+  chmodSync(path, readableMode & 0o7777);
 }

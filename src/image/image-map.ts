@@ -1,6 +1,6 @@
 import { ChaosError } from '../errors.ts';
-import { nearName } from '../scenario/near-name.ts';
-import { canonicalReference, parseReference } from '../service/reference.ts';
+import { suggestName } from '../scenario/near-name.ts';
+import { canonicalReference, parseImageReference } from '../service/reference.ts';
 
 /** What the images of a lab are taken for: by their names as the lab file has them, with or without a tag. */
 export class ImageMap {
@@ -16,7 +16,7 @@ export class ImageMap {
   readonly map = (image: string): string => {
     this.#seen.add(image);
     for (const [from, to] of this.#entries) {
-      if (!isMeant(from, image)) continue;
+      if (!matchesImage(from, image)) continue;
       this.#used.add(from);
       return to;
     }
@@ -27,7 +27,7 @@ export class ImageMap {
   requireUsed(file: string): void {
     const unused = [...this.#entries.keys()].find((from) => !this.#used.has(from));
     if (unused === undefined) return;
-    const near = nearName(unused, this.#seen);
+    const near = suggestName(unused, this.#seen);
     throw new ChaosError('usage', `no node in ${file} uses the image '${unused}'`, {
       hint:
         near === undefined ? `the lab uses ${[...this.#seen].join(', ')}` : `did you mean ${near}?`,
@@ -36,9 +36,9 @@ export class ImageMap {
 }
 
 /** A name without a tag means every tag. */
-function isMeant(from: string, image: string): boolean {
+function matchesImage(from: string, image: string): boolean {
   if (from === image || canonicalReference(from) === canonicalReference(image)) return true;
-  const [a, b] = [parseReference(from), parseReference(image)];
+  const [a, b] = [parseImageReference(from), parseImageReference(image)];
   const isBare = !/[:@]/.test(from.split('/').at(-1) ?? '');
   return isBare && a.registry === b.registry && a.repository === b.repository;
 }

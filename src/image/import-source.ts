@@ -2,11 +2,11 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { ChaosError } from '../errors.ts';
-import { isReference } from '../service/reference.ts';
-import type { ImportOrder } from './exchange.ts';
-import type { FileSource, PulledImage, PullOrder } from './pull.ts';
-import { ownNameOf } from './recipes.ts';
-import { CONTENTS } from './store.ts';
+import { isImageReference } from '../service/reference.ts';
+import type { ImportImagesCommand } from './exchange.ts';
+import type { ImageFileSource, ImageToPull, PullImagesCommand } from './pull.ts';
+import { parseBuiltInName } from './recipes.ts';
+import { ARCHIVE_INDEX_FILE } from './store.ts';
 
 /** What `docker save` writes for each image. */
 interface SavedImage {
@@ -17,24 +17,24 @@ interface LayoutIndex {
   readonly manifests?: readonly { readonly annotations?: Readonly<Record<string, string>> }[];
 }
 
-const REFERENCE = 'org.opencontainers.image.ref.name';
+const REFERENCE_ANNOTATION = 'org.opencontainers.image.ref.name';
 /** containerd's and Docker's: the whole name, where the other one is a tag */
-const FULL_NAME = 'io.containerd.image.name';
+const FULL_NAME_ANNOTATION = 'io.containerd.image.name';
 
 /**
  * What there is to take from a file or directory: an archive of `chaos images export`, of `docker save`, or an OCI layout.
  * @param name what the image is called here; default: as it is called there
  * @throws ChaosError 'not-found', 'invalid', or 'usage' for a name that cannot be given
  */
-export async function importOrder(
+export async function createImportCommand(
   path: string,
   name: string | undefined,
-): Promise<ImportOrder | PullOrder> {
-  const images = await imagesIn(path);
+): Promise<ImportImagesCommand | PullImagesCommand> {
+  const images = await listImagesInFile(path);
   if (name === undefined) {
     return images === 'ours' ? { act: 'import', file: path } : { act: 'pull', images };
   }
-  if (!isReference(name) || ownNameOf(name) !== undefined) {
+  if (!isImageReference(name) || parseBuiltInName(name) !== undefined) {
     throw new ChaosError('usage', `--as: '${name}' is not a valid name for a third-party image`, {
       hint: 'for example: --as acme/router:7',
     });
@@ -44,20 +44,20 @@ export async function importOrder(
   if (first !== undefined && others.every(({ source }) => source === first.source)) {
     return { act: 'pull', images: [{ ...first, name }] };
   }
-  const there =
+  const contents =
     images === 'ours' ? 'images exported by chaos' : images.map((image) => image.name).join(', ');
-  throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${there}`, {
+  throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${contents}`, {
     hint: `chaos images import ${path}`,
   });
 }
 
-async function imagesIn(path: string): Promise<readonly PulledImage[] | 'ours'> {
+async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 'ours'> {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new ChaosError('not-found', `${path} does not exist`);
   if (stats.isDirectory()) {
     const index = join(path, 'index.json');
-    if (!existsSync(index)) throw noImages(path);
-    return ofLayout({ transport: 'oci', path }, readFileSync(index, 'utf8'));
+    if (!existsSync(index)) throw noImagesError(path);
+    return parseOciLayout({ transport: 'oci', path }, readFileSync(index, 'utf8'));
   }
   // a colon in its name would make it a file of another machine
   const archive = ['--force-local', '--file', path];
@@ -65,48 +65,56 @@ async function imagesIn(path: string): Promise<readonly PulledImage[] | 'ours'> 
   const members = new Map(
     stdout.split('\n').map((member) => [member.replace(/^\.\//, ''), member] as const),
   );
-  if (exitCode !== 0) throw noImages(path);
-  if (members.has(CONTENTS)) return 'ours';
+  if (exitCode !== 0) throw noImagesError(path);
+  if (members.has(ARCHIVE_INDEX_FILE)) return 'ours';
   const read = async (member: string): Promise<string> => {
     const argv = ['--extract', '--to-stdout', ...archive, members.get(member) ?? member];
     return (await execa('tar', argv)).stdout;
   };
   if (members.has('manifest.json')) {
-    return ofDockerArchive(path, JSON.parse(await read('manifest.json')) as readonly SavedImage[]);
+    return parseDockerArchive(
+      path,
+      JSON.parse(await read('manifest.json')) as readonly SavedImage[],
+    );
   }
-  if (!members.has('index.json')) throw noImages(path);
-  return ofLayout({ transport: 'oci-archive', path }, await read('index.json'));
+  if (!members.has('index.json')) throw noImagesError(path);
+  return parseOciLayout({ transport: 'oci-archive', path }, await read('index.json'));
 }
 
-function ofDockerArchive(path: string, saved: readonly SavedImage[]): readonly PulledImage[] {
+function parseDockerArchive(path: string, saved: readonly SavedImage[]): readonly ImageToPull[] {
   return saved.flatMap(({ RepoTags }, index) => {
-    const source: FileSource = { transport: 'docker-archive', path, which: `@${String(index)}` };
+    const source: ImageFileSource = {
+      transport: 'docker-archive',
+      path,
+      which: `@${String(index)}`,
+    };
     const tags = RepoTags ?? [];
-    return (tags.length === 0 ? [nameOfFile(path)] : tags).map((name) => ({ name, source }));
+    return (tags.length === 0 ? [imageNameFromPath(path)] : tags).map((name) => ({ name, source }));
   });
 }
 
-function ofLayout(source: FileSource, text: string): readonly PulledImage[] {
+function parseOciLayout(source: ImageFileSource, text: string): readonly ImageToPull[] {
   const { manifests = [] } = JSON.parse(text) as LayoutIndex;
-  if (manifests.length === 0) throw noImages(source.path);
+  if (manifests.length === 0) throw noImagesError(source.path);
   return manifests.map(({ annotations = {} }) => {
-    const reference = annotations[REFERENCE];
-    const own = annotations[FULL_NAME] ?? (reference?.includes('/') ? reference : undefined);
+    const reference = annotations[REFERENCE_ANNOTATION];
+    const fullName =
+      annotations[FULL_NAME_ANNOTATION] ?? (reference?.includes('/') ? reference : undefined);
     return {
-      name: own ?? `${nameOfFile(source.path)}:${reference ?? 'latest'}`,
+      name: fullName ?? `${imageNameFromPath(source.path)}:${reference ?? 'latest'}`,
       source: { ...source, ...(reference !== undefined && { which: reference }) },
     };
   });
 }
 
 /** 'my-router' of `My router.tar.gz` */
-function nameOfFile(path: string): string {
+function imageNameFromPath(path: string): string {
   const name = basename(path).replace(/\.(?:tar|tgz|txz)\b.*$/, '');
   const words = name.toLowerCase().match(/[a-z\d]+/g) ?? ['image'];
   return words.join('-');
 }
 
-function noImages(path: string): ChaosError {
+function noImagesError(path: string): ChaosError {
   return new ChaosError('invalid', `${path} contains no images`, {
     hint: 'pass an archive from chaos images export or docker save, or an OCI layout',
   });

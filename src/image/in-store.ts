@@ -11,21 +11,21 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChaosError, messageOf } from '../errors.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
 import { makeCacheDirectory } from '../host/cache-directory.ts';
 import { tryLock } from '../host/file-lock.ts';
-import type { ExportOrder } from './exchange.ts';
-import { lockUnused } from './in-use.ts';
-import type { Act } from './order.ts';
-import type { Place } from './place.ts';
-import { oldLayers } from './renew.ts';
-import { runAct, stopped, type StoreOptions } from './run-act.ts';
-import { storeSandbox } from './store-sandbox.ts';
-import { ownStore } from './store.ts';
+import type { ExportImagesCommand } from './exchange.ts';
+import { lockUnusedLayers } from './in-use.ts';
+import type { StoreCommand } from './order.ts';
+import type { StoreWorkspace } from './place.ts';
+import { findLegacyLayers } from './renew.ts';
+import { runStoreCommand, imageInterruptedError, type StoreOptions } from './run-act.ts';
+import { storeSandboxArgv } from './store-sandbox.ts';
+import { userStorePath } from './store.ts';
 
 export type { StoreOptions };
 
-const WORK = 'work-';
+const WORK_PREFIX = 'work-';
 const RETRY_MS = 200;
 
 /**
@@ -34,31 +34,32 @@ const RETRY_MS = 200;
  * @param isDone looked at while another process has the store: who wants one image does not wait for all that are made there
  * @throws ChaosError 'cannot-run-here' when it fails; the store is then as it was. 'invalid' for a file that is not right
  */
-export async function inStore(
+export async function updateStore(
   options: StoreOptions,
-  decide: () => Act | undefined,
+  chooseCommand: () => StoreCommand | undefined,
   isDone = (): boolean => false,
 ): Promise<void> {
-  const store = ownStore(options.environment);
+  const store = userStorePath(options.environment);
   for (const name of ['layers', 'images']) makeCacheDirectory(join(store, name));
   const lock = await lockStore(store, options, isDone);
   if (lock === undefined) return;
   try {
     // of a process that was killed: it would hold the lock
-    const dead = readdirSync(store).filter((name) => name.startsWith(WORK));
-    if (dead.length > 0) await removeAll(storeSandbox('remove'), store, dead);
-    await renewOldLayers(store, options);
-    const act = decide();
-    if (act !== undefined) await actIn(store, act, options);
+    const staleDirectories = readdirSync(store).filter((name) => name.startsWith(WORK_PREFIX));
+    if (staleDirectories.length > 0)
+      await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
+    await convertLegacyLayers(store, options);
+    const command = chooseCommand();
+    if (command !== undefined) await runInStore(store, command, options);
   } finally {
     closeSync(lock);
   }
 }
 
 /** Whether the store of this user has layers of an earlier version, which the next act on it makes plain. */
-export function hasOldLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
-  const layers = join(ownStore(environment), 'layers');
-  return isWritable(layers) && oldLayers(layers).length > 0;
+export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
+  const layers = join(userStorePath(environment), 'layers');
+  return isWritable(layers) && findLegacyLayers(layers).length > 0;
 }
 
 /** It may not be there, or be on a file system that nobody writes to. */
@@ -72,13 +73,13 @@ function isWritable(directory: string): boolean {
 }
 
 /** Those that somebody stands on keep until another time; and so do all where it fails, for they still do. */
-async function renewOldLayers(store: string, options: StoreOptions): Promise<void> {
+async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
   const layers = join(store, 'layers');
-  const old = oldLayers(layers);
-  if (old.length === 0) return;
-  const { directories, free } = lockUnused(
+  const legacyLayers = findLegacyLayers(layers);
+  if (legacyLayers.length === 0) return;
+  const { directories, release } = lockUnusedLayers(
     [],
-    old.map((digest) => join(layers, digest)),
+    legacyLayers.map((digest) => join(layers, digest)),
   );
   try {
     if (directories.length === 0) return;
@@ -86,28 +87,32 @@ async function renewOldLayers(store: string, options: StoreOptions): Promise<voi
       'converting layers from an earlier version so that all users can use them safely',
     );
     const digests = directories.map((path) => basename(path));
-    await actIn(store, { act: 'renew', layers: digests }, options);
+    await runInStore(store, { act: 'renew', layers: digests }, options);
   } catch (error) {
     if (error instanceof ChaosError && error.code === 'interrupted') throw error;
-    options.progress(messageOf(error));
+    options.progress(errorMessage(error));
   } finally {
-    free();
+    release();
   }
 }
 
-async function actIn(store: string, act: Act, options: StoreOptions): Promise<void> {
-  const enter = storeSandbox(act.act, options.seenBy);
-  const work = mkdtempSync(join(store, WORK));
+async function runInStore(
+  store: string,
+  command: StoreCommand,
+  options: StoreOptions,
+): Promise<void> {
+  const sandboxArgv = storeSandboxArgv(command.act, options.kernel);
+  const work = mkdtempSync(join(store, WORK_PREFIX));
   try {
-    await runAct(enter, placeIn(store, work, enter), act, options);
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
   } finally {
-    await removeAll(enter, store, [work]);
+    await removeAll(sandboxArgv, store, [work]);
   }
 }
 
 /** Runs an act on the file system of this user's store. The store is not created, locked or changed. */
-export async function besideStore(act: Act, options: StoreOptions): Promise<void> {
-  const store = ownStore(options.environment);
+export async function runNextToStore(command: StoreCommand, options: StoreOptions): Promise<void> {
+  const store = userStorePath(options.environment);
   let parent = store;
   while (!existsSync(parent)) parent = dirname(parent);
   if (!isWritable(parent)) {
@@ -115,20 +120,24 @@ export async function besideStore(act: Act, options: StoreOptions): Promise<void
       hint: 'choose another cache directory: XDG_CACHE_HOME=/DIRECTORY chaos …',
     });
   }
-  const enter = storeSandbox(act.act, options.seenBy);
+  const sandboxArgv = storeSandboxArgv(command.act, options.kernel);
   const work = mkdtempSync(join(parent, '.chaos-trial-'));
   try {
-    await runAct(enter, placeIn(store, work, enter), act, options);
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
   } finally {
-    await removeAll(enter, parent, [work]);
+    await removeAll(sandboxArgv, parent, [work]);
   }
 }
 
-function placeIn(store: string, work: string, enter: readonly string[]): Place {
+function createWorkspace(
+  store: string,
+  work: string,
+  sandboxArgv: readonly string[],
+): StoreWorkspace {
   const isRoot = process.getuid?.() === 0;
   return {
     ...{ work, layers: join(store, 'layers'), images: join(store, 'images') },
-    ...{ isRoot, ownsAll: isRoot || enter.length > 0 },
+    ...{ isRoot, ownsAll: isRoot || sandboxArgv.length > 0 },
   };
 }
 
@@ -136,17 +145,17 @@ function placeIn(store: string, work: string, enter: readonly string[]): Place {
  * Has images of a store read, by one who sees the owners of their files as the images have them.
  * @param beside the directory in which a work directory may be made
  */
-export async function readStore(
+export async function exportFromStore(
   store: string,
-  beside: string,
-  act: ExportOrder,
+  workParent: string,
+  command: ExportImagesCommand,
   options: StoreOptions,
 ): Promise<void> {
-  const isOwn = store === ownStore(options.environment);
-  const enter = isOwn ? storeSandbox(act.act) : [];
-  const work = mkdtempSync(join(beside, '.chaos-export-'));
+  const isOwn = store === userStorePath(options.environment);
+  const sandboxArgv = isOwn ? storeSandboxArgv(command.act) : [];
+  const work = mkdtempSync(join(workParent, '.chaos-export-'));
   try {
-    await runAct(enter, placeIn(store, work, enter), act, options);
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }
@@ -173,19 +182,19 @@ async function lockStore(
     const isStopped = signal?.aborted === true;
     if (!isStopped && !isDone()) continue;
     closeSync(fd);
-    if (isStopped) throw stopped();
+    if (isStopped) throw imageInterruptedError();
     return undefined;
   }
 }
 
 /** Files in there may belong to users that only exist inside. */
 async function removeAll(
-  enter: readonly string[],
+  sandboxArgv: readonly string[],
   store: string,
   names: readonly string[],
 ): Promise<void> {
   if (names.length === 0) return;
   const { execa } = await import('execa');
-  const [program, ...argv] = [...enter, 'rm', '-rf', '--', ...names];
+  const [program, ...argv] = [...sandboxArgv, 'rm', '-rf', '--', ...names];
   await execa(program ?? '', argv, { cwd: store });
 }

@@ -1,31 +1,32 @@
 import { closeSync, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { shareLock, tryLock } from '../host/file-lock.ts';
-import { argvOf } from '../host/processes.ts';
+import { trySharedLock, tryLock } from '../host/file-lock.ts';
+import { readArgv } from '../host/processes.ts';
 
 /**
  * Until this is disposed of, or this process ends, nobody removes these layers: a lab stands on them.
  * @throws ChaosError 'cannot-run-here' for one that somebody removes at this moment
  */
 export function holdLayers(directories: readonly string[]): Disposable {
-  const held: number[] = [];
-  const letGo = (): void => {
-    for (const fd of held.splice(0)) closeSync(fd);
+  const fds: number[] = [];
+  const release = (): void => {
+    for (const fd of fds.splice(0)) closeSync(fd);
   };
   for (const directory of directories) {
-    const fd = openIfThere(directory);
-    if (fd !== undefined) held.push(fd);
-    if (fd !== undefined && shareLock(fd) !== 'taken' && isStillThere(directory, fd)) continue;
-    letGo();
+    const fd = openIfExists(directory);
+    if (fd !== undefined) fds.push(fd);
+    if (fd !== undefined && trySharedLock(fd) !== 'taken' && isSameDirectory(directory, fd))
+      continue;
+    release();
     throw new ChaosError('cannot-run-here', 'an image that the lab needs is being removed', {
       hint: 'try again when the removal has finished; built-in images are rebuilt automatically',
     });
   }
-  return { [Symbol.dispose]: letGo };
+  return { [Symbol.dispose]: release };
 }
 
-function openIfThere(directory: string): number | undefined {
+function openIfExists(directory: string): number | undefined {
   try {
     return openSync(directory, 'r');
   } catch (error) {
@@ -35,14 +36,14 @@ function openIfThere(directory: string): number | undefined {
 }
 
 /** It may have been moved away between its opening and its lock. */
-function isStillThere(directory: string, fd: number): boolean {
+function isSameDirectory(directory: string, fd: number): boolean {
   return statSync(directory, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino;
 }
 
 /** Layers that were locked to be removed. */
-export interface Unused {
+export interface LockedLayers {
   readonly directories: readonly string[];
-  readonly free: () => void;
+  readonly release: () => void;
 }
 
 /**
@@ -50,8 +51,11 @@ export interface Unused {
  * @param others are left where they are while somebody uses them
  * @throws ChaosError 'cannot-run-here' with those who use the first ones
  */
-export function lockUnused(directories: readonly string[], others: readonly string[]): Unused {
-  const opened = [...directories, ...others].map((directory) => ({
+export function lockUnusedLayers(
+  directories: readonly string[],
+  optional: readonly string[],
+): LockedLayers {
+  const opened = [...directories, ...optional].map((directory) => ({
     directory,
     fd: openSync(directory, 'r'),
   }));
@@ -59,10 +63,12 @@ export function lockUnused(directories: readonly string[], others: readonly stri
     for (const { fd } of opened) closeSync(fd);
   };
   const used = opened.filter(({ fd }) => tryLock(fd) === 'taken').map((each) => each.directory);
-  const users = new Set(used.filter((one) => directories.includes(one)).flatMap(usersOf));
-  if (!used.some((one) => directories.includes(one))) {
-    const unused = opened.map((each) => each.directory).filter((one) => !used.includes(one));
-    return { directories: unused, free };
+  const users = new Set(
+    used.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
+  );
+  if (!used.some((path) => directories.includes(path))) {
+    const unused = opened.map((each) => each.directory).filter((path) => !used.includes(path));
+    return { directories: unused, release: free };
   }
   free();
   throw new ChaosError(
@@ -75,17 +81,17 @@ export function lockUnused(directories: readonly string[], others: readonly stri
 }
 
 /** 'chaos run a.yml (pid 7)', 'the lab pair (pid 9)': whoever has a lock on it, as /proc/locks says. */
-function usersOf(directory: string): readonly string[] {
+function describeLockHolders(directory: string): readonly string[] {
   const { ino } = statSync(directory);
   const lock = new RegExp(`^\\d+: FLOCK +\\S+ +READ +(\\d+) \\S+:${String(ino)} `, 'gm');
   return [...readFileSync('/proc/locks', 'utf8').matchAll(lock)].map(([, pid = '']) => {
-    const argv = argvOf(Number(pid));
+    const argv = readArgv(Number(pid));
     const program = argv.findIndex((word) => /(?:main\.js|chaos|chaoslab)$/.test(word));
     const words = argv.slice(program + 1);
     const [first = ''] = words;
     // what holds a lab in the background is given the lab's directory, and nothing else
     const isLab = words.length === 1 && first.startsWith('/');
-    const what = isLab ? `the lab ${basename(first)}` : ['chaos', ...words].join(' ');
-    return `${program < 0 ? 'another process' : what} (pid ${pid})`;
+    const description = isLab ? `the lab ${basename(first)}` : ['chaos', ...words].join(' ');
+    return `${program < 0 ? 'another process' : description} (pid ${pid})`;
   });
 }

@@ -2,22 +2,29 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { libc } from '../host/libc.ts';
-import { MNT_DETACH, MS } from '../host/mount.ts';
-import { HURRY, runApt, type Apt } from './apt.ts';
+import { MNT_DETACH, MOUNT_FLAG } from '../host/mount.ts';
+import { DPKG_UNSAFE_IO, runApt, type Apt } from './apt.ts';
 import { runInChroot } from './chroot.ts';
-import { STATUS } from './dpkg-status.ts';
+import { DPKG_STATUS_PATH } from './dpkg-status.ts';
 import { architecture } from './package-lock.ts';
 
 const ARCHIVES = 'var/cache/apt/archives';
 
 /** What no image has: people read it elsewhere. */
-const LEFT_OUT = ['doc', 'doc-base', 'groff', 'info', 'linda', 'lintian', 'locale', 'man'].map(
-  (name) => `/usr/share/${name}/*`,
-);
+const EXCLUDED_PATHS = [
+  'doc',
+  'doc-base',
+  'groff',
+  'info',
+  'linda',
+  'lintian',
+  'locale',
+  'man',
+].map((name) => `/usr/share/${name}/*`);
 
 /** For dpkg in every image; who may use the packages stays said. */
 const DPKG_OPTIONS = [
-  ...LEFT_OUT.map((path) => `path-exclude=${path}`),
+  ...EXCLUDED_PATHS.map((path) => `path-exclude=${path}`),
   'path-include=/usr/share/doc/*/copyright',
 ];
 
@@ -32,26 +39,26 @@ const DIRECTORIES = [
 ];
 
 /** Makes a root directory of what Debian calls essential, and of these packages; all are downloaded. */
-export async function bootstrap(
+export async function bootstrapRoot(
   root: string,
   apt: Apt,
   packages: readonly string[],
 ): Promise<void> {
-  const at = (...names: string[]): string => join(root, ...names);
-  for (const name of DIRECTORIES) mkdirSync(at(name), { recursive: true });
-  writeFileSync(at(STATUS), '');
-  writeFileSync(at('var/lib/dpkg/arch'), `${architecture}\n`);
-  writeFileSync(at('etc/dpkg/dpkg.cfg.d/99mmdebstrap'), `${DPKG_OPTIONS.join('\n')}\n`);
-  writeFileSync(at('etc/fstab'), '# UNCONFIGURED FSTAB FOR BASE SYSTEM\n');
-  const essential = await essentialFiles(apt);
+  const pathTo = (...names: string[]): string => join(root, ...names);
+  for (const name of DIRECTORIES) mkdirSync(pathTo(name), { recursive: true });
+  writeFileSync(pathTo(DPKG_STATUS_PATH), '');
+  writeFileSync(pathTo('var/lib/dpkg/arch'), `${architecture}\n`);
+  writeFileSync(pathTo('etc/dpkg/dpkg.cfg.d/99mmdebstrap'), `${DPKG_OPTIONS.join('\n')}\n`);
+  writeFileSync(pathTo('etc/fstab'), '# UNCONFIGURED FSTAB FOR BASE SYSTEM\n');
+  const essential = await listEssentialFiles(apt);
   // dpkg needs a system to run in, and unpacks all of it again
-  await execa('bash', ['-c', UNPACK, 'unpack', root, ...essential], { stdin: 'ignore' });
+  await execa('bash', ['-c', UNPACK_SCRIPT, 'unpack', root, ...essential], { stdin: 'ignore' });
   // with it go the mounts in it
-  libc.mount(root, root, null, MS.BIND, null);
+  libc.mount(root, root, null, MOUNT_FLAG.BIND, null);
   try {
-    mountIn(root, apt);
+    mountChrootFileSystems(root, apt);
     const files = essential.map((path) => join('/', ARCHIVES, basename(path)));
-    const dpkg = ['dpkg', '--install', '--force-depends', `--${HURRY}`, ...files];
+    const dpkg = ['dpkg', '--install', '--force-depends', `--${DPKG_UNSAFE_IO}`, ...files];
     await runInChroot(root, dpkg);
     await runAptIn(root, apt, packages);
   } finally {
@@ -60,15 +67,15 @@ export async function bootstrap(
 }
 
 /** No `dpkg-deb --extract`: it puts directories in the place of links. */
-const UNPACK = `set -euo pipefail
+const UNPACK_SCRIPT = `set -euo pipefail
 root=$1; shift
 for deb; do
   dpkg-deb --fsys-tarfile "$deb" |
-    tar -C "$root" --keep-directory-symlink -x ${LEFT_OUT.map((path) => `--exclude='.${path}'`).join(' ')}
+    tar -C "$root" --keep-directory-symlink -x ${EXCLUDED_PATHS.map((path) => `--exclude='.${path}'`).join(' ')}
 done`;
 
 /** In the order in which apt would install them. */
-async function essentialFiles(apt: Apt): Promise<readonly string[]> {
+async function listEssentialFiles(apt: Apt): Promise<readonly string[]> {
   const list = join(apt.archives, '..', 'essential');
   // apt does all but call dpkg
   const options = ['Debug::pkgDpkgPm=1', 'Debug::NoLocking=1', 'Dir::Log=/dev/null'];
@@ -81,37 +88,37 @@ async function essentialFiles(apt: Apt): Promise<readonly string[]> {
 }
 
 /** Installs packages, which are downloaded, in a mount. */
-export async function installIn(
+export async function installPackages(
   root: string,
   apt: Apt,
   packages: readonly string[],
 ): Promise<void> {
-  mountIn(root, apt);
+  mountChrootFileSystems(root, apt);
   await runAptIn(root, apt, packages);
 }
 
 /** What scripts of packages look for, and nothing of the machine's. */
-export function mountIn(root: string, apt: Pick<Apt, 'archives'>): void {
-  const at = (...names: string[]): string => join(root, ...names);
-  libc.mount('proc', at('proc'), 'proc', 0, null);
-  libc.mount('dev', at('dev'), 'tmpfs', 0, 'mode=755');
+export function mountChrootFileSystems(root: string, apt: Pick<Apt, 'archives'>): void {
+  const pathTo = (...names: string[]): string => join(root, ...names);
+  libc.mount('proc', pathTo('proc'), 'proc', 0, null);
+  libc.mount('dev', pathTo('dev'), 'tmpfs', 0, 'mode=755');
   for (const device of ['full', 'null', 'random', 'tty', 'urandom', 'zero']) {
-    writeFileSync(at('dev', device), '');
-    libc.mount(`/dev/${device}`, at('dev', device), null, MS.BIND, null);
+    writeFileSync(pathTo('dev', device), '');
+    libc.mount(`/dev/${device}`, pathTo('dev', device), null, MOUNT_FLAG.BIND, null);
   }
-  symlinkSync('/proc/self/fd', at('dev', 'fd'));
-  libc.mount('run', at('run'), 'tmpfs', 0, 'mode=755');
-  libc.mount('tmp', at('tmp'), 'tmpfs', 0, 'mode=1777');
+  symlinkSync('/proc/self/fd', pathTo('dev', 'fd'));
+  libc.mount('run', pathTo('run'), 'tmpfs', 0, 'mode=755');
+  libc.mount('tmp', pathTo('tmp'), 'tmpfs', 0, 'mode=1777');
   // dpkg runs inside and reads the packages there
-  mkdirSync(at(ARCHIVES), { recursive: true });
-  libc.mount(apt.archives, at(ARCHIVES), null, MS.BIND, null);
+  mkdirSync(pathTo(ARCHIVES), { recursive: true });
+  libc.mount(apt.archives, pathTo(ARCHIVES), null, MOUNT_FLAG.BIND, null);
   // packages must not start what they install; it does not stay (finish-layer.ts)
-  writeFileSync(at('usr', 'sbin', 'policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+  writeFileSync(pathTo('usr', 'sbin', 'policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
 }
 
 async function runAptIn(root: string, apt: Apt, packages: readonly string[]): Promise<void> {
   const options = [
-    `Dir::State::status=${join(root, STATUS)}`,
+    `Dir::State::status=${join(root, DPKG_STATUS_PATH)}`,
     `Dir::Cache::archives=${join(root, ARCHIVES)}`,
     `DPkg::Chroot-Directory=${root}`,
   ].flatMap((option) => ['-o', option]);

@@ -2,13 +2,13 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { makePlain } from './make-plain.ts';
-import type { Place, Say } from './place.ts';
-import { fileOfTree, nameOf } from './store.ts';
-import type { ImageTree } from './tree.ts';
+import type { StoreWorkspace, StoreProgress } from './place.ts';
+import { manifestFileName, formatImageName } from './store.ts';
+import type { ImageManifest } from './tree.ts';
 
 /** Takes a directory into the store, plain, as the layer of that digest. */
-export async function keepLayer(
-  { layers, ownsAll }: Place,
+export async function storeLayer(
+  { layers, ownsAll }: StoreWorkspace,
   root: string,
   digest: string,
 ): Promise<void> {
@@ -24,12 +24,20 @@ export async function keepLayer(
 }
 
 /** Writes down an image whose layers are all there: from then on it can be taken. */
-export function keepTree({ images, work }: Place, tree: ImageTree, say: Say): void {
-  const file = join(images, fileOfTree(tree));
-  const before = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ImageTree) : tree;
-  writeFileSync(join(work, 'tree.json'), `${JSON.stringify(tree, null, 2)}\n`);
+export function storeManifest(
+  { images, work }: StoreWorkspace,
+  manifest: ImageManifest,
+  report: StoreProgress,
+): void {
+  const file = join(images, manifestFileName(manifest));
+  const previous = existsSync(file)
+    ? (JSON.parse(readFileSync(file, 'utf8')) as ImageManifest)
+    : manifest;
+  writeFileSync(join(work, 'tree.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   renameSync(join(work, 'tree.json'), file);
-  const replaced = before.layers.at(-1) ?? '';
-  const isAnother = before.layers.join() !== tree.layers.join();
-  say(`${nameOf(tree)} is ready${isAnother ? ` and replaces ${replaced}` : ''}`);
+  const replaced = previous.layers.at(-1) ?? '';
+  const isReplacement = previous.layers.join() !== manifest.layers.join();
+  report(
+    `${formatImageName(manifest)} is ready${isReplacement ? ` and replaces ${replaced}` : ''}`,
+  );
 }

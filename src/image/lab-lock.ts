@@ -1,14 +1,14 @@
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, messageOf } from '../errors.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
 import { exists } from '../host/absent.ts';
-import { readTextFileIfAny } from '../host/text-file.ts';
+import { readTextFileIfExists } from '../host/text-file.ts';
 import { readYaml } from '../scenario/yaml.ts';
 import type { LockedPackages } from './added-packages.ts';
-import { epochMsOf, snapshotTime } from './lock-times.ts';
+import { parseSnapshotTime, formatSnapshotTime } from './lock-times.ts';
 import { architecture, type LockedPackage } from './package-lock.ts';
-import type { ImageTree } from './tree.ts';
+import type { ImageManifest } from './tree.ts';
 import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
 /** The packages that a lab adds to its nodes, as everybody who has the lab is to get them. */
@@ -36,7 +36,7 @@ const schema = z.strictObject({
         lockedAt: z
           .string()
           .refine(
-            (time) => !Number.isNaN(epochMsOf(time)),
+            (time) => !Number.isNaN(parseSnapshotTime(time)),
             'expected a time such as 20261201T000000Z',
           )
           .exactOptional(),
@@ -46,7 +46,7 @@ const schema = z.strictObject({
 });
 
 /** 'pair.clab.lock.json' of 'pair.clab.yml'; undefined where the lab is in no file. */
-export function lockFileOf(labFile: string): string | undefined {
+export function packageLockPathFor(labFile: string): string | undefined {
   if (labFile === '-' || !exists(labFile)) return undefined;
   return `${labFile.replace(/\.ya?ml$/i, '')}.lock.json`;
 }
@@ -57,9 +57,9 @@ export function lockFileOf(labFile: string): string | undefined {
  * @throws ChaosError 'invalid' for a file that is not as `writeLabLock` writes it
  */
 export function readLabLock(labFile: string): LabLock {
-  const lock = readLockFile(lockFileOf(labFile));
+  const lock = readLockFile(packageLockPathFor(labFile));
   if (lock.file === undefined || !isBundled(labFile)) return lock;
-  const packages = mapPackages(lock.packages, (one) => ({ ...one, isReplaceable: true }));
+  const packages = mapPackages(lock.packages, (entry) => ({ ...entry, isReplaceable: true }));
   return { file: undefined, packages };
 }
 
@@ -71,7 +71,7 @@ function isBundled(labFile: string): boolean {
 
 function mapPackages(
   packages: LabLock['packages'],
-  change: (one: LockedPackage) => LockedPackage,
+  change: (entry: LockedPackage) => LockedPackage,
 ): LabLock['packages'] {
   const mapValues = <T>(map: Readonly<Record<string, T>>, to: (value: T) => T): Record<string, T> =>
     Object.fromEntries(Object.entries(map).map(([key, value]) => [key, to(value)]));
@@ -83,12 +83,12 @@ export function withGuessedTimes(lock: LabLock): LabLock {
   const stats =
     lock.file === undefined ? undefined : statSync(lock.file, { throwIfNoEntry: false });
   if (stats === undefined) return lock;
-  const lockedAt = snapshotTime(stats.mtimeMs);
-  return { ...lock, packages: mapPackages(lock.packages, (one) => ({ lockedAt, ...one })) };
+  const lockedAt = formatSnapshotTime(stats.mtimeMs);
+  return { ...lock, packages: mapPackages(lock.packages, (entry) => ({ lockedAt, ...entry })) };
 }
 
 function readLockFile(file: string | undefined): LabLock {
-  const text = file === undefined ? undefined : readTextFileIfAny(file);
+  const text = file === undefined ? undefined : readTextFileIfExists(file);
   if (file === undefined || text === undefined) return { file, packages: {} };
   const document = readYaml(text, file);
   const result = schema.safeParse(document.value, PLAIN_MESSAGES);
@@ -104,16 +104,16 @@ function readLockFile(file: string | undefined): LabLock {
 }
 
 /** What a run had. */
-export function lockOfTrees(trees: readonly ImageTree[]): LabLock {
+export function lockFromManifests(manifests: readonly ImageManifest[]): LabLock {
   const packages: Record<string, LockedPackages> = {};
-  for (const { release, added = {} } of trees) {
-    packages[keyOf(release)] = { ...packages[keyOf(release)], ...added };
+  for (const { release, added = {} } of manifests) {
+    packages[lockKey(release)] = { ...packages[lockKey(release)], ...added };
   }
   return { file: undefined, packages };
 }
 
-export function lockedIn({ packages }: LabLock, release: string): LockedPackages {
-  const key = keyOf(release);
+export function getLockedPackages({ packages }: LabLock, release: string): LockedPackages {
+  const key = lockKey(release);
   return (Object.hasOwn(packages, key) ? packages[key] : undefined) ?? {};
 }
 
@@ -121,20 +121,20 @@ export function lockedIn({ packages }: LabLock, release: string): LockedPackages
  * Adds the packages of a tree that are not locked yet. Returns the same object if there are none.
  * @param builtMs when the tree was built
  */
-export function withAdded(
+export function addToLabLock(
   lock: LabLock,
-  { release, added = {} }: ImageTree,
+  { release, added = {} }: ImageManifest,
   builtMs?: number,
 ): LabLock {
-  const before = lockedIn(lock, release);
-  const fresh = Object.entries(added).filter(([name]) => !Object.hasOwn(before, name));
+  const existing = getLockedPackages(lock, release);
+  const fresh = Object.entries(added).filter(([name]) => !Object.hasOwn(existing, name));
   if (fresh.length === 0) return lock;
-  const time = builtMs === undefined ? {} : { lockedAt: snapshotTime(builtMs) };
-  const dated = Object.fromEntries(fresh.map(([name, one]) => [name, { ...one, ...time }]));
-  return { ...lock, packages: { ...lock.packages, [keyOf(release)]: { ...before, ...dated } } };
+  const time = builtMs === undefined ? {} : { lockedAt: formatSnapshotTime(builtMs) };
+  const dated = Object.fromEntries(fresh.map(([name, entry]) => [name, { ...entry, ...time }]));
+  return { ...lock, packages: { ...lock.packages, [lockKey(release)]: { ...existing, ...dated } } };
 }
 
-function keyOf(release: string): string {
+function lockKey(release: string): string {
   return `${release}-${architecture}`;
 }
 
@@ -144,7 +144,7 @@ function keyOf(release: string): string {
  */
 export function writeLabLock(
   { file, packages }: LabLock,
-  say: (line: string) => void,
+  report: (line: string) => void,
   isRequired = false,
 ): void {
   if (file === undefined) return;
@@ -152,25 +152,25 @@ export function writeLabLock(
   try {
     writeFileSync(
       temporary,
-      `${JSON.stringify({ format: FORMAT, packages: sorted(packages) }, null, 2)}\n`,
+      `${JSON.stringify({ format: FORMAT, packages: sortPackages(packages) }, null, 2)}\n`,
     );
     renameSync(temporary, file);
-    say(
+    report(
       `locked the package versions in ${file}; commit it so that every machine uses the same versions`,
     );
   } catch (error) {
     if (exists(temporary)) rmSync(temporary);
-    const failure = `cannot write ${file} (${(error as NodeJS.ErrnoException).code ?? messageOf(error)})`;
+    const failure = `cannot write ${file} (${(error as NodeJS.ErrnoException).code ?? errorMessage(error)})`;
     if (isRequired) {
       throw new ChaosError('cannot-run-here', failure, {
         hint: 'copy the lab to a writable directory',
       });
     }
-    say(`${failure}, so the package versions are not locked`);
+    report(`${failure}, so the package versions are not locked`);
   }
 }
 
-function sorted(packages: LabLock['packages']): LabLock['packages'] {
+function sortPackages(packages: LabLock['packages']): LabLock['packages'] {
   const byName = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
   return byName(

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
-import { layerFiles, typeOf, type LayerFile } from './layer-files.ts';
+import { listLayerFiles, getFileType, type LayerFile } from './layer-files.ts';
 
 /**
  * The name of a layer: 16 hex digits of what is in it (paths, types, modes, owners, capabilities, contents), as the image has it
@@ -8,21 +8,21 @@ import { layerFiles, typeOf, type LayerFile } from './layer-files.ts';
  */
 export function layerDigest(root: string): string {
   const digest = createHash('sha256');
-  for (const file of layerFiles(root)) {
+  for (const file of listLayerFiles(root)) {
     const { mode, uid, gid, capability } = file.attributes;
-    const about = [file.name, mode.toString(8), uid, gid];
-    if (capability !== undefined) about.push(capability);
-    digest.update(`${about.join('\0')}\0${contentOf(file)}\n`);
+    const fields = [file.name, mode.toString(8), uid, gid];
+    if (capability !== undefined) fields.push(capability);
+    digest.update(`${fields.join('\0')}\0${describeContent(file)}\n`);
   }
   return digest.digest('hex').slice(0, 16);
 }
 
-function contentOf({ path, attributes }: LayerFile): string {
-  switch (typeOf(attributes)) {
+function describeContent({ path, attributes }: LayerFile): string {
+  switch (getFileType(attributes)) {
     case 'link':
       return readlinkSync(path);
     case 'file':
-      return digestOfFile(path);
+      return hashFile(path);
     case 'directory':
       return '';
     case 'special':
@@ -31,16 +31,16 @@ function contentOf({ path, attributes }: LayerFile): string {
 }
 
 /** By parts: node reads no file of more than 2 GiB at once. */
-const PART = Buffer.allocUnsafe(1 << 20);
+const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 
-function digestOfFile(path: string): string {
+function hashFile(path: string): string {
   const digest = createHash('sha256');
   const fd = openSync(path, 'r');
   try {
     for (;;) {
-      const bytes = readSync(fd, PART, 0, PART.length, null);
+      const bytes = readSync(fd, chunkBuffer, 0, chunkBuffer.length, null);
       if (bytes === 0) return digest.digest('hex');
-      digest.update(PART.subarray(0, bytes));
+      digest.update(chunkBuffer.subarray(0, bytes));
     }
   } finally {
     closeSync(fd);

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, type Stats } from 'node:fs';
 import { join, relative } from 'node:path';
-import { attributeOf } from '../host/file-attributes.ts';
+import { getXattr } from '../host/file-attributes.ts';
 
 /**
  * A layer on the disk is plain: whoever has made the store owns all of it, everybody may read it, and nobody else may change
@@ -32,15 +32,15 @@ export interface LayerFile {
 }
 
 /** Types of files in st_mode. */
-const TYPE = { link: 0o120000, file: 0o100000, directory: 0o040000 } as const;
+const FILE_TYPES = { link: 0o120000, file: 0o100000, directory: 0o040000 } as const;
 export const TYPE_MASK = 0o170000;
 
 /** 'special': devices, whiteouts, sockets, pipes */
-export type FileType = keyof typeof TYPE | 'special';
+export type FileType = keyof typeof FILE_TYPES | 'special';
 
-export function typeOf({ mode }: { readonly mode: number }): FileType {
-  const types = Object.keys(TYPE) as (keyof typeof TYPE)[];
-  return types.find((type) => TYPE[type] === (mode & TYPE_MASK)) ?? 'special';
+export function getFileType({ mode }: { readonly mode: number }): FileType {
+  const types = Object.keys(FILE_TYPES) as (keyof typeof FILE_TYPES)[];
+  return types.find((type) => FILE_TYPES[type] === (mode & TYPE_MASK)) ?? 'special';
 }
 
 /** What says in an overlay that something of a layer below is gone (Documentation/filesystems/overlayfs.rst). */
@@ -49,29 +49,31 @@ export function isWhiteout(stats: Stats): boolean {
 }
 
 /** Every path below, and the directory itself first; a directory comes before what is in it. */
-export function* walk(directory: string): Generator<readonly [path: string, stats: Stats]> {
+export function* walkDirectory(
+  directory: string,
+): Generator<readonly [path: string, stats: Stats]> {
   yield [directory, lstatSync(directory)];
   for (const name of readdirSync(directory).sort()) {
     const path = join(directory, name);
     const stats = lstatSync(path);
-    if (stats.isDirectory()) yield* walk(path);
+    if (stats.isDirectory()) yield* walkDirectory(path);
     else yield [path, stats];
   }
 }
 
 /** Every file of a layer, plain or not, in the same order. */
-export function* layerFiles(root: string): Generator<LayerFile> {
+export function* listLayerFiles(root: string): Generator<LayerFile> {
   const listed = readAttributes(root);
-  const list = join(root, ATTRIBUTES_FILE);
-  for (const [path, stats] of walk(root)) {
-    if (path === list) continue;
+  const attributesPath = join(root, ATTRIBUTES_FILE);
+  for (const [path, stats] of walkDirectory(root)) {
+    if (path === attributesPath) continue;
     const name = relative(root, path);
     const attributes =
       listed === undefined
         ? attributesOnDisk(path, stats)
         : (listed.get(name) ?? { mode: stats.mode, uid: 0, gid: 0 });
-    const type = typeOf(attributes);
-    if (type !== typeOf(stats) && !(type === 'special' && stats.isFile())) {
+    const type = getFileType(attributes);
+    if (type !== getFileType(stats) && !(type === 'special' && stats.isFile())) {
       throw new Error(
         `${ATTRIBUTES_FILE}: ${JSON.stringify(name)} has a different file type on disk`,
       );
@@ -82,7 +84,7 @@ export function* layerFiles(root: string): Generator<LayerFile> {
 
 function attributesOnDisk(path: string, stats: Stats): FileAttributes {
   const { mode, uid, gid } = stats;
-  const capability = stats.isFile() ? attributeOf(path, 'security.capability') : undefined;
+  const capability = stats.isFile() ? getXattr(path, 'security.capability') : undefined;
   const isDevice = stats.isCharacterDevice() || stats.isBlockDevice();
   return {
     ...{ mode, uid, gid },
@@ -99,7 +101,7 @@ export function readAttributes(root: string): ReadonlyMap<string, FileAttributes
 }
 
 /** One line a file; the mode is octal. */
-export function attributesText(listed: ReadonlyMap<string, FileAttributes>): string {
+export function formatAttributes(listed: ReadonlyMap<string, FileAttributes>): string {
   const lines = [...listed].map(([name, { mode, ...others }]) => {
     return `${JSON.stringify(name)}: ${JSON.stringify({ mode: mode.toString(8), ...others })}`;
   });
@@ -112,7 +114,7 @@ export function parseAttributes(text: string): ReadonlyMap<string, FileAttribute
   return new Map(
     entries.map(([name, value]) => {
       const { mode, ...others } = (value ?? {}) as Readonly<Record<string, unknown>>;
-      if (!isPathInside(name) || !isMode(mode) || !Object.entries(others).every(isOther)) {
+      if (!isPathInside(name) || !isMode(mode) || !Object.entries(others).every(isValidAttribute)) {
         throw new Error(`${ATTRIBUTES_FILE}: invalid entry ${JSON.stringify(name)}`);
       }
       return [name, { ...others, mode: Number.parseInt(mode, 8) } as FileAttributes];
@@ -128,7 +130,7 @@ function isMode(value: unknown): value is string {
   return typeof value === 'string' && /^[0-7]{5,6}$/.test(value);
 }
 
-function isOther([key, value]: readonly [string, unknown]): boolean {
+function isValidAttribute([key, value]: readonly [string, unknown]): boolean {
   if (key === 'capability') return typeof value === 'string' && /^(?:[\da-f]{2})+$/.test(value);
   const isNumber = Number.isInteger(value) && Number(value) >= 0 && Number(value) < 2 ** 32;
   return ['uid', 'gid', 'device'].includes(key) && isNumber;

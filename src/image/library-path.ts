@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { runInChroot } from './chroot.ts';
-import { walk } from './layer-files.ts';
+import { walkDirectory } from './layer-files.ts';
 
 /** Numbers of elf(5), for 64 bits, the lowest byte first: every processor that we make images for. */
 const HEADER = { magic: '\x7fELF\x02\x01', programs: 32, programBytes: 54, programCount: 56 };
@@ -9,7 +9,7 @@ const SEGMENT = { load: 1, dynamic: 2 };
 const TAG = { end: 0n, strings: 5n, rpath: 15n, runpath: 29n };
 const ENTRY_BYTES = 16;
 
-interface Segment {
+interface ElfSegment {
   readonly type: number;
   readonly offset: number;
   readonly address: number;
@@ -17,19 +17,21 @@ interface Segment {
 }
 
 /** ld.so.conf(5) reads every file of that directory. */
-const CONFIGURATION = 'etc/ld.so.conf.d/chaos.conf';
+const LD_CONFIG_PATH = 'etc/ld.so.conf.d/chaos.conf';
 
 /**
  * Has the programs below `installed` find their libraries the same way on every CPU. `root` is the image that they are run in,
  * where they are too, and may be written to.
  */
-export async function shareLibraryPaths(root: string, installed: string): Promise<void> {
-  const files = [...walk(installed)].filter(([path, stats]) => stats.isFile() && isElf(path));
+export async function moveRunpathsToLdConfig(root: string, installed: string): Promise<void> {
+  const files = [...walkDirectory(installed)].filter(
+    ([path, stats]) => stats.isFile() && isElf(path),
+  );
   const paths = files.map(([path]) => join(root, relative(installed, path)));
-  const directories = new Set(paths.flatMap((path) => takeLibraryPath(path) ?? []));
+  const directories = new Set(paths.flatMap((path) => removeRunpath(path) ?? []));
   if (directories.size === 0) return;
   mkdirSync(join(root, 'etc/ld.so.conf.d'), { recursive: true });
-  writeFileSync(join(root, CONFIGURATION), `${[...directories].sort().join('\n')}\n`);
+  writeFileSync(join(root, LD_CONFIG_PATH), `${[...directories].sort().join('\n')}\n`);
   await runInChroot(root, ['/sbin/ldconfig']);
 }
 
@@ -52,9 +54,9 @@ function isElf(path: string): boolean {
  * so many system calls more on a newer CPU, which take lab time. What ld.so.conf(5) names is found in its cache, on every
  * CPU alike.
  */
-export function takeLibraryPath(path: string): string | undefined {
+export function removeRunpath(path: string): string | undefined {
   const file = readFileSync(path);
-  const found = findLibraryPath(file);
+  const found = findRunpath(file);
   if (found === undefined) return undefined;
   // the entries behind it move up; the last one, which ends the table, is there twice then
   file.copy(file, found.entry, found.entry + ENTRY_BYTES, found.end);
@@ -62,11 +64,11 @@ export function takeLibraryPath(path: string): string | undefined {
   return found.directory;
 }
 
-function findLibraryPath(
+function findRunpath(
   file: Buffer,
 ): { readonly directory: string; readonly entry: number; readonly end: number } | undefined {
   if (file.toString('latin1', 0, HEADER.magic.length) !== HEADER.magic) return undefined;
-  const segments = segmentsOf(file);
+  const segments = readSegments(file);
   const dynamic = segments.find(({ type }) => type === SEGMENT.dynamic);
   if (dynamic === undefined) return undefined;
   const entries = new Map<bigint, number>();
@@ -79,29 +81,29 @@ function findLibraryPath(
   const entry = entries.get(TAG.runpath) ?? entries.get(TAG.rpath);
   const strings = entries.get(TAG.strings);
   if (entry === undefined || strings === undefined) return undefined;
-  const valueOf = (at: number): number => Number(file.readBigUInt64LE(at + 8));
-  const table = valueOf(strings);
-  const holder = segments.find(
+  const readValue = (position: number): number => Number(file.readBigUInt64LE(position + 8));
+  const table = readValue(strings);
+  const segment = segments.find(
     ({ type, address, bytes }) =>
       type === SEGMENT.load && address <= table && table < address + bytes,
   );
-  if (holder === undefined) return undefined;
-  const start = table - holder.address + holder.offset + valueOf(entry);
+  if (segment === undefined) return undefined;
+  const start = table - segment.address + segment.offset + readValue(entry);
   const directory = file.toString('utf8', start, file.indexOf(0, start));
   if (!/^\/[^:$]*$/.test(directory)) return undefined;
   return { directory, entry, end: end + ENTRY_BYTES };
 }
 
-function segmentsOf(file: Buffer): readonly Segment[] {
+function readSegments(file: Buffer): readonly ElfSegment[] {
   const start = Number(file.readBigUInt64LE(HEADER.programs));
   const bytes = file.readUInt16LE(HEADER.programBytes);
   return Array.from({ length: file.readUInt16LE(HEADER.programCount) }, (_, index) => {
-    const at = start + index * bytes;
+    const position = start + index * bytes;
     return {
-      type: file.readUInt32LE(at),
-      offset: Number(file.readBigUInt64LE(at + 8)),
-      address: Number(file.readBigUInt64LE(at + 16)),
-      bytes: Number(file.readBigUInt64LE(at + 32)),
+      type: file.readUInt32LE(position),
+      offset: Number(file.readBigUInt64LE(position + 8)),
+      address: Number(file.readBigUInt64LE(position + 16)),
+      bytes: Number(file.readBigUInt64LE(position + 32)),
     };
   });
 }

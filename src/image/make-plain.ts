@@ -1,18 +1,18 @@
 import { chmodSync, lchownSync, lutimesSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { attributeNames, removeAttribute } from '../host/file-attributes.ts';
+import { listXattrs, removeXattr } from '../host/file-attributes.ts';
 import {
   ATTRIBUTES_FILE,
-  attributesText,
+  formatAttributes,
   isWhiteout,
-  layerFiles,
-  typeOf,
+  listLayerFiles,
+  getFileType,
   type FileAttributes,
   type LayerFile,
 } from './layer-files.ts';
 
 /** Extended attributes that give rights (capabilities, access lists), or mean something in an overlay. */
-const GIVING = /^(?:security\.capability$|system\.posix_acl_|trusted\.|user\.)/;
+const PRIVILEGED_XATTRS = /^(?:security\.capability$|system\.posix_acl_|trusted\.|user\.)/;
 
 /**
  * Makes a layer plain (layer-files.ts), in a directory that nobody else may enter: until it has ended, a program of the layer may
@@ -21,19 +21,20 @@ const GIVING = /^(?:security\.capability$|system\.posix_acl_|trusted\.|user\.)/;
  */
 export function makePlain(root: string, ownsAll: boolean): void {
   // one file may have several names: what it is has to be known before it is changed
-  const files = [...layerFiles(root)];
+  const files = [...listLayerFiles(root)];
   const listed = new Map<string, FileAttributes>();
   for (const file of files) {
     const mode = plainMode(file);
-    if (!isSaidByDisk(file.attributes, mode)) listed.set(file.name, file.attributes);
+    if (!matchesDisk(file.attributes, mode)) listed.set(file.name, file.attributes);
     makeFilePlain(file, mode, ownsAll);
   }
-  const list = join(root, ATTRIBUTES_FILE);
-  rmSync(list, { force: true });
-  writeFileSync(list, attributesText(listed));
-  chmodSync(list, 0o644);
-  const [top] = files;
-  if (top !== undefined) lutimesSync(list, top.stats.atime, top.stats.mtime);
+  const attributesPath = join(root, ATTRIBUTES_FILE);
+  rmSync(attributesPath, { force: true });
+  writeFileSync(attributesPath, formatAttributes(listed));
+  chmodSync(attributesPath, 0o644);
+  const [rootEntry] = files;
+  if (rootEntry !== undefined)
+    lutimesSync(attributesPath, rootEntry.stats.atime, rootEntry.stats.mtime);
   for (const { path, stats } of files) {
     if (stats.isDirectory()) lutimesSync(path, stats.atime, stats.mtime);
   }
@@ -41,7 +42,7 @@ export function makePlain(root: string, ownsAll: boolean): void {
 
 function makeFilePlain({ path, stats }: LayerFile, mode: number, ownsAll: boolean): void {
   if (stats.isFile() || stats.isDirectory()) {
-    for (const name of attributeNames(path)) if (GIVING.test(name)) removeAttribute(path, name);
+    for (const name of listXattrs(path)) if (PRIVILEGED_XATTRS.test(name)) removeXattr(path, name);
   } else if (!stats.isSymbolicLink() && !isWhiteout(stats)) {
     rmSync(path);
     writeFileSync(path, '');
@@ -54,7 +55,7 @@ function makeFilePlain({ path, stats }: LayerFile, mode: number, ownsAll: boolea
 /** st_mode on the disk. */
 function plainMode({ stats, attributes }: LayerFile): number {
   const { mode } = attributes;
-  switch (typeOf(attributes)) {
+  switch (getFileType(attributes)) {
     case 'directory':
       return 0o040755;
     case 'file':
@@ -66,6 +67,6 @@ function plainMode({ stats, attributes }: LayerFile): number {
   }
 }
 
-function isSaidByDisk({ mode, uid, gid, capability }: FileAttributes, onDisk: number): boolean {
+function matchesDisk({ mode, uid, gid, capability }: FileAttributes, onDisk: number): boolean {
   return mode === onDisk && uid === 0 && gid === 0 && capability === undefined;
 }

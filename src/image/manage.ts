@@ -1,57 +1,62 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { importOrder } from './import-source.ts';
-import { inStore, readStore, type StoreOptions } from './in-store.ts';
-import { lockUnused } from './in-use.ts';
-import type { PulledImage } from './pull.ts';
-import { ownNameOf } from './recipes.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { createImportCommand } from './import-source.ts';
+import { updateStore, exportFromStore, type StoreOptions } from './in-store.ts';
+import { lockUnusedLayers } from './in-use.ts';
+import type { ImageToPull } from './pull.ts';
+import { parseBuiltInName } from './recipes.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import {
   canonicalReference,
-  isOnLoopback,
-  isReference,
-  withoutTagOfDigest,
+  isLoopbackRegistry,
+  isImageReference,
+  dropTagIfDigest,
 } from '../service/reference.ts';
 import { DEFAULT_RELEASE } from '../service/release.ts';
-import { removalOf } from './remove.ts';
-import { nameOf, ownStore, stores, treesIn } from './store.ts';
-import type { ImageTree } from './tree.ts';
+import { planRemoval } from './remove.ts';
+import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store.ts';
+import type { ImageManifest } from './tree.ts';
 
 /** An image and the store that has it. */
-export interface StoredTree {
-  readonly tree: ImageTree;
+export interface StoredImage {
+  readonly manifest: ImageManifest;
   readonly store: string;
 }
 
 type Environment = StoreOptions['environment'];
 
 /** Every image that is here, this user's own first; the same one in two stores once. */
-export function listTrees(environment: Environment): readonly StoredTree[] {
-  const all = stores(environment).flatMap((store) =>
-    treesIn(store).map((tree): StoredTree => ({ tree, store })),
+export function listStoredImages(environment: Environment): readonly StoredImage[] {
+  const all = imageStorePaths(environment).flatMap((store) =>
+    listImagesIn(store).map((manifest): StoredImage => ({ manifest, store })),
   );
   return all.filter(
-    ({ tree }, at) => all.findIndex((one) => nameOf(one.tree) === nameOf(tree)) === at,
+    ({ manifest }, index) =>
+      all.findIndex((entry) => formatImageName(entry.manifest) === formatImageName(manifest)) ===
+      index,
   );
 }
 
 /** @throws ChaosError 'not-found' with the nearest name */
-export function findTrees(
+export function findStoredImages(
   names: readonly string[],
-  trees: readonly StoredTree[],
-): readonly StoredTree[] {
+  stored: readonly StoredImage[],
+): readonly StoredImage[] {
   return names.map((name) => {
-    const own = ownNameOf(name);
-    const wanted = own === undefined ? canonicalReference(name) : nameOf(own);
+    const builtIn = parseBuiltInName(name);
+    const canonicalName =
+      builtIn === undefined ? canonicalReference(name) : formatImageName(builtIn);
     // with packages beside its own: 'keepalived+haproxy'
-    const ours = [wanted, name, nameOf({ name, release: DEFAULT_RELEASE })];
-    const found = trees.find(({ tree }) =>
-      tree.release === '' ? canonicalReference(tree.name) === wanted : ours.includes(nameOf(tree)),
+    const builtInNames = [canonicalName, name, formatImageName({ name, release: DEFAULT_RELEASE })];
+    const found = stored.find(({ manifest }) =>
+      manifest.release === ''
+        ? canonicalReference(manifest.name) === canonicalName
+        : builtInNames.includes(formatImageName(manifest)),
     );
     if (found !== undefined) return found;
-    const there = trees.flatMap(({ tree }) => [nameOf(tree), tree.name]);
-    const near = nearName(name, there);
+    const knownNames = stored.flatMap(({ manifest }) => [formatImageName(manifest), manifest.name]);
+    const near = suggestName(name, knownNames);
     throw new ChaosError('not-found', `the image ${name} was not found on this machine`, {
       hint: near === undefined ? 'chaos images list' : `did you mean ${near}?`,
     });
@@ -63,40 +68,40 @@ export async function pullImages(
   references: readonly string[],
   options: StoreOptions,
 ): Promise<void> {
-  const images = references.map(pulledImage);
-  await inStore(options, () => ({ act: 'pull', images }));
-  await sweep(options);
+  const images = references.map(parsePullReference);
+  await updateStore(options, () => ({ act: 'pull', images }));
+  await removeOrphanedLayers(options);
 }
 
-const DOCKER = 'docker-daemon:';
+const DOCKER_TRANSPORT = 'docker-daemon:';
 
-function pulledImage(reference: string): PulledImage {
-  const isOfDocker = reference.startsWith(DOCKER);
+function parsePullReference(reference: string): ImageToPull {
+  const isFromDocker = reference.startsWith(DOCKER_TRANSPORT);
   const name = reference.replace(/^(?:docker-daemon:|docker:\/\/)/, '');
-  if (isReference(name) && ownNameOf(name) === undefined) {
-    const asked = withoutTagOfDigest(name);
-    if (isOfDocker) return { name, source: `${DOCKER}${asked}` };
-    return { name, source: `docker://${asked}`, isLocal: isOnLoopback(name) };
+  if (isImageReference(name) && parseBuiltInName(name) === undefined) {
+    const target = dropTagIfDigest(name);
+    if (isFromDocker) return { name, source: `${DOCKER_TRANSPORT}${target}` };
+    return { name, source: `docker://${target}`, isLocal: isLoopbackRegistry(name) };
   }
   const [transport, path = ''] = reference.split(/:(.*)/s);
   throw new ChaosError('usage', `'${reference}' is not a registry image reference`, {
     hint: FILE_TRANSPORTS.includes(transport ?? '')
       ? `chaos images import ${path}`
-      : cureOfName(name),
+      : hintForInvalidName(name),
   });
 }
 
 /** containers-transports(5): what they name lies in files */
 const FILE_TRANSPORTS: readonly string[] = ['docker-archive', 'oci', 'oci-archive', 'dir'];
 
-function cureOfName(name: string): string {
-  if (ownNameOf(name) !== undefined) {
-    const [own = '', release] = name.split('@');
-    return `chaos images build ${own}${release === undefined ? '' : ` --release ${release}`}`;
+function hintForInvalidName(name: string): string {
+  if (parseBuiltInName(name) !== undefined) {
+    const [imageName = '', release] = name.split('@');
+    return `chaos images build ${imageName}${release === undefined ? '' : ` --release ${release}`}`;
   }
   if (existsSync(name)) return `chaos images import ${name}`;
-  const small = name.toLowerCase();
-  return `chaos images pull ${isReference(small) ? small : 'quay.io/frrouting/frr:10.2.1'}`;
+  const lowercase = name.toLowerCase();
+  return `chaos images pull ${isImageReference(lowercase) ? lowercase : 'quay.io/frrouting/frr:10.2.1'}`;
 }
 
 /** Takes the images of an archive or an OCI layout, ours or other people's. */
@@ -105,9 +110,9 @@ export async function importImages(
   name: string | undefined,
   options: StoreOptions,
 ): Promise<void> {
-  const order = await importOrder(resolve(path), name);
-  await inStore(options, () => order);
-  await sweep(options);
+  const command = await createImportCommand(resolve(path), name);
+  await updateStore(options, () => command);
+  await removeOrphanedLayers(options);
 }
 
 /** Writes images into one archive, for a machine without network or a CI's cache. */
@@ -116,12 +121,12 @@ export async function exportImages(
   names: readonly string[],
   options: StoreOptions,
 ): Promise<void> {
-  const all = listTrees(options.environment);
-  const chosen = names.length === 0 ? all : findTrees(names, all);
+  const all = listStoredImages(options.environment);
+  const chosen = names.length === 0 ? all : findStoredImages(names, all);
   if (chosen.length === 0) {
     throw new ChaosError('not-found', 'this machine has no images', { hint: 'chaos images build' });
   }
-  const [store = '', another] = new Set(chosen.map((one) => one.store));
+  const [store = '', another] = new Set(chosen.map((entry) => entry.store));
   if (another !== undefined) {
     throw new ChaosError(
       'usage',
@@ -135,47 +140,55 @@ export async function exportImages(
   if (!existsSync(dirname(file))) {
     throw new ChaosError('not-found', `the directory ${dirname(file)} does not exist`);
   }
-  const trees = chosen.map(({ tree }) => tree);
-  await readStore(store, dirname(file), { act: 'export', file, trees }, options);
+  const manifests = chosen.map(({ manifest }) => manifest);
+  await exportFromStore(store, dirname(file), { act: 'export', file, trees: manifests }, options);
 }
 
 /** Takes images of this user's store away. */
 export async function removeImages(names: readonly string[], options: StoreOptions): Promise<void> {
-  const own = ownStore(options.environment);
-  const trees = findTrees(names, listTrees(options.environment)).map(({ tree, store }) => {
-    if (store === own) return tree;
-    throw new ChaosError(
-      'cannot-run-here',
-      `cannot remove ${nameOf(tree)}: it is in the system-wide cache ${dirname(store)}`,
-      {
-        hint: `sudo chaos images remove ${nameOf(tree)}`,
-      },
-    );
-  });
-  await removeTrees(trees, options);
+  const userStore = userStorePath(options.environment);
+  const manifests = findStoredImages(names, listStoredImages(options.environment)).map(
+    ({ manifest, store }) => {
+      if (store === userStore) return manifest;
+      throw new ChaosError(
+        'cannot-run-here',
+        `cannot remove ${formatImageName(manifest)}: it is in the system-wide cache ${dirname(store)}`,
+        {
+          hint: `sudo chaos images remove ${formatImageName(manifest)}`,
+        },
+      );
+    },
+  );
+  await removeManifests(manifests, options);
 }
 
 /** Takes away what a tag was before. Images that have come are there: a signal does not change that any more. */
-function sweep(options: StoreOptions): Promise<void> {
-  return removeTrees([], { ...options, signal: undefined });
+function removeOrphanedLayers(options: StoreOptions): Promise<void> {
+  return removeManifests([], { ...options, signal: undefined });
 }
 
 /** With them go layers that no image has and nobody uses. */
-async function removeTrees(trees: readonly ImageTree[], options: StoreOptions): Promise<void> {
-  const own = ownStore(options.environment);
-  const layers = join(own, 'layers');
-  let free = (): void => undefined;
+async function removeManifests(
+  manifests: readonly ImageManifest[],
+  options: StoreOptions,
+): Promise<void> {
+  const userStore = userStorePath(options.environment);
+  const layers = join(userStore, 'layers');
+  let release = (): void => undefined;
   try {
-    await inStore(options, () => {
-      const removal = removalOf({ layers, images: join(own, 'images') }, trees);
-      const pathOf = (digest: string): string => join(layers, digest);
-      const unused = lockUnused(removal.layers.map(pathOf), removal.orphans.map(pathOf));
-      free = unused.free;
+    await updateStore(options, () => {
+      const removal = planRemoval({ layers, images: join(userStore, 'images') }, manifests);
+      const layerPath = (digest: string): string => join(layers, digest);
+      const unused = lockUnusedLayers(
+        removal.layers.map(layerPath),
+        removal.orphans.map(layerPath),
+      );
+      release = unused.release;
       const digests = unused.directories.map((path) => basename(path));
       if (removal.files.length + digests.length === 0) return undefined;
       return { act: 'remove', files: removal.files, layers: digests };
     });
   } finally {
-    free();
+    release();
   }
 }

@@ -14,11 +14,11 @@ export interface OciConfig {
 }
 
 /** What is empty there is not said here. */
-export function configOf({ config = {} }: OciConfig): ImageConfig {
+export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
   const { Entrypoint, Cmd, Env, User, WorkingDir } = config;
   const env = (Env ?? []).map((line): [string, string] => {
-    const at = line.indexOf('=');
-    return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)];
+    const separator = line.indexOf('=');
+    return separator < 0 ? [line, ''] : [line.slice(0, separator), line.slice(separator + 1)];
   });
   return {
     ...(hasAny(Entrypoint) && { entrypoint: Entrypoint }),

@@ -3,40 +3,42 @@ import { join } from 'node:path';
 import type { Apt } from './apt.ts';
 import type { PackageLock } from './package-lock.ts';
 
-type Lists = Pick<Apt, 'lists'>;
+type AptLists = Pick<Apt, 'lists'>;
 
 /** Versions by package name. */
-export type Versions = Readonly<Record<string, string>>;
+export type PackageVersions = Readonly<Record<string, string>>;
 
 /** apt's package lists, each as deb822(5) paragraphs that begin with the package's name. */
-function* packageLists({ lists }: Lists): Generator<readonly [file: string, paragraphs: string[]]> {
-  for (const name of readdirSync(lists).filter((one) => one.endsWith('_Packages'))) {
+function* packageLists({
+  lists,
+}: AptLists): Generator<readonly [file: string, paragraphs: string[]]> {
+  for (const name of readdirSync(lists).filter((entry) => entry.endsWith('_Packages'))) {
     const file = join(lists, name);
     const paragraphs = readFileSync(file, 'utf8').split('\n\n');
     yield [file, paragraphs.filter((paragraph) => paragraph.trim() !== '')];
   }
 }
 
-function paragraphsOf(apt: Lists): readonly string[] {
+function readParagraphs(apt: AptLists): readonly string[] {
   return [...packageLists(apt)].flatMap(([, paragraphs]) => paragraphs);
 }
 
-function nameIn(paragraph: string): string {
+function parseName(paragraph: string): string {
   return paragraph.slice('Package: '.length, paragraph.indexOf('\n'));
 }
 
-function versionIn(paragraph: string): string {
+function parseVersion(paragraph: string): string {
   return /\nVersion: (\S+)/.exec(paragraph)?.[1] ?? '';
 }
 
 /** 'name version' */
-function idOf(paragraph: string): string {
-  return `${nameIn(paragraph)} ${versionIn(paragraph)}`;
+function parseId(paragraph: string): string {
+  return `${parseName(paragraph)} ${parseVersion(paragraph)}`;
 }
 
 /** Names of all packages that the archive has. */
-export function namesInLists(apt: Lists): ReadonlySet<string> {
-  return new Set(paragraphsOf(apt).map(nameIn));
+export function listPackageNames(apt: AptLists): ReadonlySet<string> {
+  return new Set(readParagraphs(apt).map(parseName));
 }
 
 /** Each package of these locks as 'name version'. */
@@ -48,8 +50,8 @@ export function lockedIds(locks: readonly Pick<PackageLock, 'packages'>[]): read
 }
 
 /** The ids ('name version') that are in none of the lists. */
-export function missingFromLists(apt: Lists, ids: readonly string[]): readonly string[] {
-  const listed = new Set(paragraphsOf(apt).map(idOf));
+export function missingFromLists(apt: AptLists, ids: readonly string[]): readonly string[] {
+  const listed = new Set(readParagraphs(apt).map(parseId));
   return ids.filter((id) => !listed.has(id));
 }
 
@@ -57,17 +59,17 @@ export function missingFromLists(apt: Lists, ids: readonly string[]): readonly s
  * Adds the packages that were built from the same source at the same version. They often depend on each other's exact
  * version, as python3.11-venv does on python3.11.
  */
-export function withSameSource(apt: Lists, versions: Versions): Versions {
+export function withSameSource(apt: AptLists, versions: PackageVersions): PackageVersions {
   if (Object.keys(versions).length === 0) return versions;
-  const buildOf = (paragraph: string): string =>
-    `${/\nSource: (\S+)/.exec(paragraph)?.[1] ?? nameIn(paragraph)} ${versionIn(paragraph)}`;
-  const all = paragraphsOf(apt);
+  const sourceId = (paragraph: string): string =>
+    `${/\nSource: (\S+)/.exec(paragraph)?.[1] ?? parseName(paragraph)} ${parseVersion(paragraph)}`;
+  const all = readParagraphs(apt);
   const builds = new Set(
-    all.filter((one) => versions[nameIn(one)] === versionIn(one)).map(buildOf),
+    all.filter((entry) => versions[parseName(entry)] === parseVersion(entry)).map(sourceId),
   );
-  const related = all.filter((one) => builds.has(buildOf(one)));
+  const related = all.filter((entry) => builds.has(sourceId(entry)));
   return {
-    ...Object.fromEntries(related.map((one) => [nameIn(one), versionIn(one)])),
+    ...Object.fromEntries(related.map((entry) => [parseName(entry), parseVersion(entry)])),
     ...versions,
   };
 }
@@ -76,14 +78,15 @@ export function withSameSource(apt: Lists, versions: Versions): Versions {
  * Removes everything but the locked packages from the lists, which makes each call of apt a second faster. If a locked
  * version is missing, the lists stay complete because another version must replace it.
  */
-export function leaveLocked(apt: Lists, locks: readonly PackageLock[]): void {
+export function pruneListsToLocked(apt: AptLists, locks: readonly PackageLock[]): void {
   const locked = new Set(lockedIds(locks));
-  const left = [...packageLists(apt)].map(
-    ([file, paragraphs]) => [file, paragraphs.filter((one) => locked.has(idOf(one)))] as const,
+  const kept = [...packageLists(apt)].map(
+    ([file, paragraphs]) =>
+      [file, paragraphs.filter((entry) => locked.has(parseId(entry)))] as const,
   );
-  const found = new Set(left.flatMap(([, paragraphs]) => paragraphs.map(idOf)));
+  const found = new Set(kept.flatMap(([, paragraphs]) => paragraphs.map(parseId)));
   if (locked.size === 0 || found.size < locked.size) return;
-  for (const [file, paragraphs] of left) {
+  for (const [file, paragraphs] of kept) {
     writeFileSync(file, paragraphs.map((paragraph) => `${paragraph}\n\n`).join(''));
   }
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RECIPES } from './recipes.ts';
-import type { Release } from '../service/release.ts';
+import type { DebianRelease } from '../service/release.ts';
 
 /** Which packages our images are made of, so that every machine makes the same ones; scripts/lock-images.mjs writes it. */
 export interface PackageLock {
@@ -30,36 +30,36 @@ export const architecture: string = NODE_ARCHITECTURES[process.arch] ?? process.
  * The lock of a release for this machine; without packages where there is none for its architecture. An image with a lock
  * of its own (`lockedAlone` of its recipe) has what stands in that one on top.
  */
-export function packageLock(release: Release, image?: string): PackageLock {
-  const shared = readOnce(release);
+export function getPackageLock(release: DebianRelease, image?: string): PackageLock {
+  const shared = readLockCached(release);
   if (image === undefined || RECIPES[image]?.lockedAlone !== true) return shared;
-  const { packages } = readOnce(release, image);
+  const { packages } = readLockCached(release, image);
   return { ...shared, packages: { ...shared.packages, ...packages } };
 }
 
 const locks = new Map<string, PackageLock>();
 
-function readOnce(release: Release, image?: string): PackageLock {
-  const file = lockFile(release, image);
+function readLockCached(release: DebianRelease, image?: string): PackageLock {
+  const file = lockFileName(release, image);
   let lock = locks.get(file);
   if (lock === undefined) locks.set(file, (lock = readLock(release, file)));
   return lock;
 }
 
 /** 'bookworm-amd64.lock.json', 'bookworm-amd64.etcd.lock.json' */
-export function lockFile(release: Release, image?: string): string {
-  const own = image === undefined ? '' : `.${image}`;
-  return `${release}-${architecture}${own}.lock.json`;
+export function lockFileName(release: DebianRelease, image?: string): string {
+  const suffix = image === undefined ? '' : `.${image}`;
+  return `${release}-${architecture}${suffix}.lock.json`;
 }
 
-function readLock(release: Release, file: string): PackageLock {
+function readLock(release: DebianRelease, file: string): PackageLock {
   const path = join(dirname(fileURLToPath(import.meta.url)), file);
   if (!existsSync(path)) return { release, architecture, packages: {} };
   return JSON.parse(readFileSync(path, 'utf8')) as PackageLock;
 }
 
 /** apt_preferences(5) that pin these versions, by package name. A pin has no effect if apt does not know its version. */
-export function preferencesOf(versions: Readonly<Record<string, string>>): string {
+export function formatAptPreferences(versions: Readonly<Record<string, string>>): string {
   return Object.entries(versions)
     .map(([name, version]) => `Package: ${name}\nPin: version ${version}\nPin-Priority: 1001\n`)
     .join('\n');
@@ -72,16 +72,19 @@ export interface PackageFile {
 }
 
 /** What apt calls a package's file says both. */
-export function versionOfFile(file: string): { readonly name: string; readonly version: string } {
+export function parsePackageFileName(file: string): {
+  readonly name: string;
+  readonly version: string;
+} {
   const [name = '', version = ''] = file.replaceAll('%3a', ':').split('_');
   return { name, version };
 }
 
 export interface LockComparison {
   /** the archive had another version than the locked one */
-  readonly others: readonly string[];
+  readonly otherVersions: readonly string[];
   /** the locked version, but not the locked file */
-  readonly wrong: readonly string[];
+  readonly checksumMismatches: readonly string[];
 }
 
 /** Compares what was downloaded with what is locked; pure. */
@@ -92,9 +95,10 @@ export function compareWithLock(
   const others: string[] = [];
   const wrong: string[] = [];
   // nothing is known of another architecture's packages
-  if (Object.keys(lock.packages).length === 0) return { others, wrong };
+  if (Object.keys(lock.packages).length === 0)
+    return { otherVersions: others, checksumMismatches: wrong };
   for (const { file, sha256 } of files) {
-    const { name, version } = versionOfFile(file);
+    const { name, version } = parsePackageFileName(file);
     const locked = Object.hasOwn(lock.packages, name) ? lock.packages[name] : undefined;
     if (locked?.version !== version) {
       others.push(`${name} ${version}${locked ? ` instead of ${locked.version}` : ''}`);
@@ -102,5 +106,5 @@ export function compareWithLock(
       wrong.push(`${name} ${version}: sha256 ${sha256}, locked ${locked.sha256}`);
     }
   }
-  return { others, wrong };
+  return { otherVersions: others, checksumMismatches: wrong };
 }

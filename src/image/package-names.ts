@@ -1,51 +1,51 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import type { Place } from './place.ts';
-import { nearName } from '../scenario/near-name.ts';
-import type { Release } from '../service/release.ts';
-import { stores } from './store.ts';
+import type { StoreWorkspace } from './place.ts';
+import { suggestName } from '../scenario/near-name.ts';
+import type { DebianRelease } from '../service/release.ts';
+import { imageStorePaths } from './store.ts';
 
 /**
  * Names of all packages of a release, as the archive had them when an image was last made here; undefined where none was. A
  * stable release gets no new ones.
  */
-export function packageNames(
-  release: Release,
+export function readPackageNames(
+  release: DebianRelease,
   environment: Readonly<Record<string, string | undefined>>,
 ): ReadonlySet<string> | undefined {
-  const file = stores(environment)
-    .map((store) => join(store, fileOf(release)))
+  const file = imageStorePaths(environment)
+    .map((store) => join(store, namesFileName(release)))
     .find((path) => existsSync(path));
   return file === undefined ? undefined : new Set(readFileSync(file, 'utf8').split('\n'));
 }
 
-function fileOf(release: Release): string {
+function namesFileName(release: DebianRelease): string {
   return `packages-${release}.txt`;
 }
 
 /** Writes them down in the store, whoever is in it alone. */
-export function keepPackageNames(
-  { images, work }: Place,
+export function savePackageNames(
+  { images, work }: StoreWorkspace,
   names: ReadonlySet<string>,
-  release: Release,
+  release: DebianRelease,
 ): void {
   // No source could be read. An empty list would make every package name look wrong.
   if (names.size === 0) return;
-  const file = join(work, fileOf(release));
+  const file = join(work, namesFileName(release));
   writeFileSync(file, [...names].sort().join('\n'));
-  renameSync(file, join(dirname(images), fileOf(release)));
+  renameSync(file, join(dirname(images), namesFileName(release)));
 }
 
 /** @throws ChaosError 'invalid' for one that the archive does not have */
 export function requirePackages(
   packages: readonly string[],
   names: ReadonlySet<string>,
-  release: Release,
+  release: DebianRelease,
 ): void {
   const unknown = packages.find((name) => !names.has(name));
   if (unknown === undefined) return;
-  const near = nearName(unknown, names);
+  const near = suggestName(unknown, names);
   throw new ChaosError('invalid', `Debian ${release} has no package '${unknown}'`, {
     hint:
       near === undefined

@@ -1,5 +1,5 @@
 /** Where an act on a store takes place; every path is absolute. */
-export interface Place {
+export interface StoreWorkspace {
   /** a directory of its own in the store, gone afterwards */
   readonly work: string;
   readonly layers: string;
@@ -11,4 +11,4 @@ export interface Place {
 }
 
 /** Says what is done: few lines. */
-export type Say = (line: string) => void;
+export type StoreProgress = (line: string) => void;

@@ -9,30 +9,30 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { keepLayer, keepTree } from './keep.ts';
+import { storeLayer, storeManifest } from './keep.ts';
 import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
-import { configOf, type OciConfig } from './oci-config.ts';
+import { toImageConfig, type OciConfig } from './oci-config.ts';
 import { architecture } from './package-lock.ts';
-import type { Place, Say } from './place.ts';
-import { textOf } from './why-failed.ts';
+import type { StoreWorkspace, StoreProgress } from './place.ts';
+import { failureOutput } from './why-failed.ts';
 
-export interface PullOrder {
+export interface PullImagesCommand {
   readonly act: 'pull';
-  readonly images: readonly PulledImage[];
+  readonly images: readonly ImageToPull[];
 }
 
-export interface PulledImage {
+export interface ImageToPull {
   /** what it is called here, as `image:` of a lab has it */
   readonly name: string;
   /** containers-transports(5): docker://…, docker-daemon:…; or a file */
-  readonly source: string | FileSource;
+  readonly source: string | ImageFileSource;
   /** a registry of this machine, which may speak plain HTTP */
   readonly isLocal?: boolean;
 }
 
 /** An archive or a layout. */
-export interface FileSource {
+export interface ImageFileSource {
   readonly transport: 'docker-archive' | 'oci' | 'oci-archive';
   readonly path: string;
   /** of several images */
@@ -43,46 +43,50 @@ export interface FileSource {
 const TAG = 'image';
 
 /** What a runtime mounts in every container, and makes where an image of one program has it not. */
-const MOUNTED = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
+const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 
 /** Fetches images of other people and keeps each as one layer, as it is. */
-export async function pull(place: Place, { images }: PullOrder, say: Say): Promise<void> {
+export async function fetchForeignImages(
+  workspace: StoreWorkspace,
+  { images }: PullImagesCommand,
+  report: StoreProgress,
+): Promise<void> {
   // before anything large is fetched
   await execa('umoci', ['--version']);
   for (const [index, image] of images.entries()) {
-    const at = (part: string): string => join(place.work, `${index.toString()}-${part}`);
-    say(`${image.name}: fetching`);
+    const pathTo = (part: string): string => join(workspace.work, `${index.toString()}-${part}`);
+    report(`${image.name}: fetching`);
     await execa(
       'skopeo',
       [
-        ...['--insecure-policy', '--tmpdir', place.work, 'copy', '--quiet'],
+        ...['--insecure-policy', '--tmpdir', workspace.work, 'copy', '--quiet'],
         // umoci reads zstd since 0.5 only; what is gzip already stays as it is
         ...['--dest-compress-format', 'gzip'],
         ...(image.isLocal === true ? ['--src-tls-verify=false'] : []),
-        ...[await sourceOf(image.source, at('source')), `oci:${at('oci')}:${TAG}`],
+        ...[await toSkopeoSource(image.source, pathTo('source')), `oci:${pathTo('oci')}:${TAG}`],
       ],
       { stdin: 'ignore' },
     );
-    const config = readConfig(at('oci'));
+    const config = readConfig(pathTo('oci'));
     const platform = `${config.os ?? 'linux'}/${config.architecture ?? architecture}`;
     if (platform !== `linux/${architecture}`) {
       throw new Error(
         `${image.name} is built for ${platform}, but this machine is linux/${architecture}`,
       );
     }
-    say(`${image.name}: unpacking`);
-    await unpack(at('oci'), at('bundle'));
-    const root = join(at('bundle'), 'rootfs');
-    for (const name of MOUNTED) mkdirSync(join(root, name), { recursive: true });
+    report(`${image.name}: unpacking`);
+    await unpack(pathTo('oci'), pathTo('bundle'));
+    const root = join(pathTo('bundle'), 'rootfs');
+    for (const name of MOUNT_POINTS) mkdirSync(join(root, name), { recursive: true });
     // whoever makes an image of one of our layers brings it; these files are what they are here
     rmSync(join(root, ATTRIBUTES_FILE), { recursive: true, force: true });
     const digest = layerDigest(root);
-    await keepLayer(place, root, digest);
-    const tree = {
+    await storeLayer(workspace, root, digest);
+    const manifest = {
       ...{ name: image.name, layers: [digest], release: '', packages: {} },
-      config: configOf(config),
+      config: toImageConfig(config),
     };
-    keepTree(place, tree, say);
+    storeManifest(workspace, manifest, report);
   }
 }
 
@@ -92,14 +96,14 @@ async function unpack(layout: string, bundle: string): Promise<void> {
   try {
     await execa('umoci', argv, { stdin: 'ignore' });
   } catch (error) {
-    if (!textOf(error).includes('pgzip.(*Reader).doReadAhead')) throw error;
+    if (!failureOutput(error).includes('pgzip.(*Reader).doReadAhead')) throw error;
     rmSync(bundle, { recursive: true, force: true });
     await execa('umoci', argv, { stdin: 'ignore' });
   }
 }
 
 /** As skopeo has it: without a colon in the path, and not compressed. */
-async function sourceOf(source: string | FileSource, link: string): Promise<string> {
+async function toSkopeoSource(source: string | ImageFileSource, link: string): Promise<string> {
   if (typeof source === 'string') return source;
   const { transport, path, which } = source;
   if (transport === 'oci' || isPlainTar(path)) symlinkSync(path, link);
@@ -128,7 +132,7 @@ async function decompress(path: string, to: string): Promise<void> {
   rmSync(directory, { recursive: true });
 }
 
-interface Descriptor {
+interface OciDescriptor {
   readonly digest: string;
 }
 
@@ -136,8 +140,8 @@ interface Descriptor {
 function readConfig(layout: string): OciConfig {
   const read = (...names: string[]): unknown =>
     JSON.parse(readFileSync(join(layout, ...names), 'utf8'));
-  const blob = ({ digest }: Descriptor): unknown => read('blobs', ...digest.split(':'));
-  const [manifest] = (read('index.json') as { manifests: readonly Descriptor[] }).manifests;
+  const blob = ({ digest }: OciDescriptor): unknown => read('blobs', ...digest.split(':'));
+  const [manifest] = (read('index.json') as { manifests: readonly OciDescriptor[] }).manifests;
   if (manifest === undefined) throw new Error('the image has no manifest');
-  return blob((blob(manifest) as { config: Descriptor }).config) as OciConfig;
+  return blob((blob(manifest) as { config: OciDescriptor }).config) as OciConfig;
 }

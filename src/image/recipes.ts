@@ -1,26 +1,26 @@
 import { images } from '../service/registry.ts';
-import { DEFAULT_RELEASE, RELEASES, type Release } from '../service/release.ts';
-import type { Image } from '../service/service.ts';
+import { DEFAULT_RELEASE, RELEASES, type DebianRelease } from '../service/release.ts';
+import type { ImageDefinition } from '../service/service.ts';
 
 /** What our own images are made of: Debian packages, one layer for each image over a base that all share. */
 
 /** The name of the layer below all others; it is also the root of the embedded kernel's guest. */
-export const BASE = 'base';
+export const BASE_IMAGE = 'base';
 
 /** What the engine runs on in the embedded kernel: no image of a node. */
-export const ENGINE = 'engine';
+export const ENGINE_IMAGE = 'engine';
 
-interface Recipe {
+interface ImageRecipe {
   readonly about: string;
   /** Debian packages on top of the base; none: the image is the base */
   readonly packages: readonly string[];
-  readonly mainPackage?: Image['mainPackage'] | undefined;
-  readonly lockedAlone?: Image['lockedAlone'] | undefined;
+  readonly mainPackage?: ImageDefinition['mainPackage'] | undefined;
+  readonly lockedAlone?: ImageDefinition['lockedAlone'] | undefined;
 }
 
 /** Every file tree of ours, by name: those of src/service, and what is below them. BASE has what Debian calls essential as well. */
-export const RECIPES: Readonly<Record<string, Recipe>> = {
-  [BASE]: {
+export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
+  [BASE_IMAGE]: {
     about: 'the base of all other images, with network diagnostic tools',
     packages: [
       'bind9-dnsutils',
@@ -58,7 +58,10 @@ export const RECIPES: Readonly<Record<string, Recipe>> = {
       'wget',
     ],
   },
-  [ENGINE]: { about: 'the Node.js runtime for the engine in the embedded kernel', packages: [] },
+  [ENGINE_IMAGE]: {
+    about: 'the Node.js runtime for the engine in the embedded kernel',
+    packages: [],
+  },
   ...Object.fromEntries(
     Object.values(images).map(({ name, about, packages, mainPackage, lockedAlone }) => [
       name,
@@ -68,15 +71,16 @@ export const RECIPES: Readonly<Record<string, Recipe>> = {
 };
 
 /** One of ours as people write it: 'frr', or 'frr@trixie'. */
-export interface OwnName {
+export interface BuiltInImageName {
   readonly name: string;
-  readonly release: Release;
+  readonly release: DebianRelease;
 }
 
 /** undefined for what is none of ours */
-export function ownNameOf(text: string): OwnName | undefined {
+export function parseBuiltInName(text: string): BuiltInImageName | undefined {
   const [name = '', release = DEFAULT_RELEASE, ...rest] = text.split('@');
-  const isRelease = (value: string): value is Release => RELEASES.some((one) => one === value);
+  const isRelease = (value: string): value is DebianRelease =>
+    RELEASES.some((known) => known === value);
   if (!Object.hasOwn(RECIPES, name) || !isRelease(release) || rest.length > 0) return undefined;
   return { name, release };
 }

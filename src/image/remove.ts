@@ -1,18 +1,18 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Place } from './place.ts';
-import { nameOf, readTrees } from './store.ts';
-import type { ImageTree } from './tree.ts';
+import type { StoreWorkspace } from './place.ts';
+import { formatImageName, readManifests } from './store.ts';
+import type { ImageManifest } from './tree.ts';
 
 /** Whoever gives it has locked the layers: nobody stands on them. */
-export interface RemoveOrder {
+export interface RemoveImagesCommand {
   readonly act: 'remove';
   /** of images */
   readonly files: readonly string[];
   readonly layers: readonly string[];
 }
 
-interface Removal {
+interface RemovalPlan {
   /** of every version of chaos that made it */
   readonly files: readonly string[];
   /** digests of its layers that no other image stands on */
@@ -22,27 +22,27 @@ interface Removal {
 }
 
 /** What goes with these images. */
-export function removalOf(
-  { layers, images }: Pick<Place, 'layers' | 'images'>,
-  trees: readonly ImageTree[],
-): Removal {
-  const names = new Set(trees.map(nameOf));
-  const all = readTrees(images);
-  const gone = all.filter(({ tree }) => names.has(nameOf(tree)));
-  const kept = all.filter((each) => !gone.includes(each));
-  const needed = new Set(kept.flatMap(({ tree }) => tree.layers));
-  const ofGone = new Set(gone.flatMap(({ tree }) => tree.layers));
+export function planRemoval(
+  { layers, images }: Pick<StoreWorkspace, 'layers' | 'images'>,
+  manifests: readonly ImageManifest[],
+): RemovalPlan {
+  const names = new Set(manifests.map(formatImageName));
+  const all = readManifests(images);
+  const removed = all.filter(({ tree: manifest }) => names.has(formatImageName(manifest)));
+  const kept = all.filter((each) => !removed.includes(each));
+  const needed = new Set(kept.flatMap(({ tree: manifest }) => manifest.layers));
+  const removedLayers = new Set(removed.flatMap(({ tree: manifest }) => manifest.layers));
   const unneeded = readdirSync(layers).filter((digest) => !needed.has(digest));
   return {
-    files: gone.map(({ file }) => file),
-    layers: unneeded.filter((digest) => ofGone.has(digest)),
-    orphans: unneeded.filter((digest) => !ofGone.has(digest)),
+    files: removed.map(({ file }) => file),
+    layers: unneeded.filter((digest) => removedLayers.has(digest)),
+    orphans: unneeded.filter((digest) => !removedLayers.has(digest)),
   };
 }
 
-export function remove(
-  { work, layers, images }: Place,
-  { files, layers: digests }: RemoveOrder,
+export function removeFromStore(
+  { work, layers, images }: StoreWorkspace,
+  { files, layers: digests }: RemoveImagesCommand,
 ): Promise<void> {
   for (const file of files) rmSync(join(images, file), { force: true });
   // away at once; how long the files take is nobody's business

@@ -1,12 +1,12 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../errors.ts';
-import { dieWithUs } from '../host/die-with-us.ts';
+import { dieWithParent } from '../host/die-with-us.ts';
 import { buildEnvironment } from './build-environment.ts';
-import { REFUSED, type Act, type Refusal } from './order.ts';
-import type { Place } from './place.ts';
-import type { SeenBy } from './store.ts';
-import { whyFailed } from './why-failed.ts';
+import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './order.ts';
+import type { StoreWorkspace } from './place.ts';
+import type { ImageKernel } from './store.ts';
+import { explainImageFailure } from './why-failed.ts';
 
 /** What every act on images is given. */
 export interface StoreOptions {
@@ -14,7 +14,7 @@ export interface StoreOptions {
   /** few lines, each for a step that takes seconds */
   readonly progress: (line: string) => void;
   /** where they are to be run; default: anywhere */
-  readonly seenBy?: SeenBy;
+  readonly kernel?: ImageKernel;
   /** ends the act; nothing of it stays */
   readonly signal?: AbortSignal | undefined;
 }
@@ -23,9 +23,9 @@ export interface StoreOptions {
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /** These get the environment of a build instead of the user's. */
-const INSTALLING: readonly Act['act'][] = ['build', 'packages', 'trial'];
+const INSTALLING_COMMANDS: readonly StoreCommand['act'][] = ['build', 'packages', 'trial'];
 
-export function stopped(): ChaosError {
+export function imageInterruptedError(): ChaosError {
   return new ChaosError('interrupted', 'stopped; no image was changed');
 }
 
@@ -34,34 +34,39 @@ export function stopped(): ChaosError {
  * @param enter argv before it, of the sandbox that it is in
  * @throws ChaosError with what it says when it fails
  */
-export async function runAct(
-  enter: readonly string[],
-  place: Place,
-  act: Act,
+export async function runStoreCommand(
+  sandboxArgv: readonly string[],
+  workspace: StoreWorkspace,
+  command: StoreCommand,
   { progress, signal, environment }: StoreOptions,
 ): Promise<void> {
   const program = join(packageRoot, 'dist', 'image', 'store-main.js');
-  const orders = [place, act].map((value) => JSON.stringify(value));
-  const [file, ...argv] = dieWithUs([...enter, process.execPath, program, ...orders]);
+  const jsonArgs = [workspace, command].map((value) => JSON.stringify(value));
+  const [file, ...argv] = dieWithParent([...sandboxArgv, process.execPath, program, ...jsonArgs]);
   const { execa } = await import('execa');
   const child = execa(file, argv, {
     ...{ stdin: 'ignore', reject: false },
-    ...(INSTALLING.includes(act.act) && { env: buildEnvironment(environment), extendEnv: false }),
+    ...(INSTALLING_COMMANDS.includes(command.act) && {
+      env: buildEnvironment(environment),
+      extendEnv: false,
+    }),
     ...(signal && { cancelSignal: signal }),
   });
   for await (const line of child) progress(line);
   const { exitCode, stderr, isCanceled } = await child;
-  if (isCanceled) throw stopped();
+  if (isCanceled) throw imageInterruptedError();
   if (exitCode === 0) return;
-  if (exitCode === REFUSED) {
-    const { code, message, hint } = JSON.parse(stderr.split('\n').at(-1) ?? '') as Refusal;
-    throw new ChaosError(code, `${FAILED[act.act]}: ${message}`, { hint });
+  if (exitCode === CHAOS_ERROR_EXIT_CODE) {
+    const { code, message, hint } = JSON.parse(
+      stderr.split('\n').at(-1) ?? '',
+    ) as StoreCommandError;
+    throw new ChaosError(code, `${FAILURE_MESSAGES[command.act]}: ${message}`, { hint });
   }
-  const { reason, hint } = whyFailed(stderr);
-  throw new ChaosError('cannot-run-here', `${FAILED[act.act]}: ${reason}`, { hint });
+  const { reason, hint } = explainImageFailure(stderr);
+  throw new ChaosError('cannot-run-here', `${FAILURE_MESSAGES[command.act]}: ${reason}`, { hint });
 }
 
-const FAILED = {
+const FAILURE_MESSAGES = {
   build: 'the images could not be built',
   export: 'the archive could not be written',
   import: 'the images could not be imported',
@@ -70,4 +75,4 @@ const FAILED = {
   remove: 'the images could not be removed',
   renew: 'the layers from an earlier version could not be converted',
   trial: 'images cannot be built',
-} as const satisfies Record<Act['act'], string>;
+} as const satisfies Record<StoreCommand['act'], string>;

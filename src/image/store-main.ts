@@ -2,51 +2,57 @@ import { ChaosError } from '../errors.ts';
 import { buildLayers } from './build-layers.ts';
 import { buildPackages } from './build-packages.ts';
 import { buildTrial } from './build-trial.ts';
-import { exportTrees, importTrees } from './exchange.ts';
-import { REFUSED, type Act, type Refusal } from './order.ts';
-import type { Place, Say } from './place.ts';
-import { pull } from './pull.ts';
-import { remove } from './remove.ts';
-import { renewLayers } from './renew.ts';
-import { textOf } from './why-failed.ts';
+import { writeExportArchive, importExportArchive } from './exchange.ts';
+import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './order.ts';
+import type { StoreWorkspace, StoreProgress } from './place.ts';
+import { fetchForeignImages } from './pull.ts';
+import { removeFromStore } from './remove.ts';
+import { convertLayers } from './renew.ts';
+import { failureOutput } from './why-failed.ts';
 
 /**
  * The program that writes to a store, inside the sandbox of in-store.ts and as root of it: who owns a file is part of an
  * image. Gets a place and an act as arguments, and says on standard output what it does.
  */
-async function main(place: Place, act: Act): Promise<void> {
-  const say: Say = (line) => void process.stdout.write(`${line}\n`);
-  switch (act.act) {
+async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<void> {
+  const report: StoreProgress = (line) => void process.stdout.write(`${line}\n`);
+  switch (command.act) {
     case 'build':
-      return buildLayers(place, act, say);
+      return buildLayers(workspace, command, report);
     case 'export':
-      return exportTrees(place, act);
+      return writeExportArchive(workspace, command);
     case 'import':
-      return importTrees(place, act, say);
+      return importExportArchive(workspace, command, report);
     case 'packages':
-      return buildPackages(place, act, say);
+      return buildPackages(workspace, command, report);
     case 'pull':
-      return pull(place, act, say);
+      return fetchForeignImages(workspace, command, report);
     case 'remove':
-      return remove(place, act);
+      return removeFromStore(workspace, command);
     case 'renew':
-      return renewLayers(place, act, say);
+      return convertLayers(workspace, command, report);
     case 'trial':
-      return buildTrial(place);
+      return buildTrial(workspace);
   }
 }
 
 // what packages make must not depend on who installs them, nor who may read a store that is for every user
 process.umask(0o022);
-const [place = '', act = ''] = process.argv.slice(2);
-main(JSON.parse(place) as Place, JSON.parse(act) as Act).catch((error: unknown) => {
-  if (error instanceof ChaosError) {
-    const { code, message, hint } = error;
-    const refusal: Refusal = { code, message, ...(hint !== undefined && { hint }) };
-    process.stderr.write(`${JSON.stringify(refusal)}\n`);
-    process.exitCode = REFUSED;
-    return;
-  }
-  process.stderr.write(`${textOf(error)}\n`);
-  process.exitCode = 1;
-});
+const [workspaceJson = '', commandJson = ''] = process.argv.slice(2);
+main(JSON.parse(workspaceJson) as StoreWorkspace, JSON.parse(commandJson) as StoreCommand).catch(
+  (error: unknown) => {
+    if (error instanceof ChaosError) {
+      const { code, message, hint } = error;
+      const commandError: StoreCommandError = {
+        code,
+        message,
+        ...(hint !== undefined && { hint }),
+      };
+      process.stderr.write(`${JSON.stringify(commandError)}\n`);
+      process.exitCode = CHAOS_ERROR_EXIT_CODE;
+      return;
+    }
+    process.stderr.write(`${failureOutput(error)}\n`);
+    process.exitCode = 1;
+  },
+);

@@ -1,28 +1,28 @@
 import { spawnSync } from 'node:child_process';
 import { ChaosError } from '../errors.ts';
-import type { Act } from './order.ts';
-import type { SeenBy } from './store.ts';
+import type { StoreCommand } from './order.ts';
+import type { ImageKernel } from './store.ts';
 
 /** Mounts and processes of its own: all of it is gone when it ends. The network is the machine's, for packages. */
-const SANDBOX = ['--mount', '--pid', '--fork', '--mount-proc', '--propagation', 'private'];
-const AS_ROOT_OF_OWN_USERS = ['--user', '--map-root-user', '--map-auto'];
-const DIES_WITH_US = ['--kill-child=KILL', '--'];
+const NAMESPACE_ARGS = ['--mount', '--pid', '--fork', '--mount-proc', '--propagation', 'private'];
+const USER_NAMESPACE_ARGS = ['--user', '--map-root-user', '--map-auto'];
+const KILL_CHILD_ARGS = ['--kill-child=KILL', '--'];
 
 /** For a container without privileges, as runners of CI are: what was made is run there. */
-export const ELSEWHERE =
+export const BUILD_ELSEWHERE_HINT =
   'run chaos images build and chaos images export FILE on another machine, then chaos images import FILE here';
 
 /** They unpack what belongs to several users; the others do with files of one, as plain layers are. */
-const NEEDS_USERS: readonly Act['act'][] = ['build', 'packages', 'pull', 'trial'];
+const MULTI_USER_COMMANDS: readonly StoreCommand['act'][] = ['build', 'packages', 'pull', 'trial'];
 
-function sandbox(): readonly string[] {
-  const users = process.getuid?.() === 0 ? [] : AS_ROOT_OF_OWN_USERS;
-  return [...users, ...SANDBOX, ...DIES_WITH_US];
+function unshareArgs(): readonly string[] {
+  const users = process.getuid?.() === 0 ? [] : USER_NAMESPACE_ARGS;
+  return [...users, ...NAMESPACE_ARGS, ...KILL_CHILD_ARGS];
 }
 
 /** Why this user gets no sandbox here, as unshare(1) says it; undefined: he does. */
-export function sandboxRefusal(): string | undefined {
-  const { status, stderr } = spawnSync('unshare', [...sandbox(), 'true'], { encoding: 'utf8' });
+export function findStoreSandboxProblem(): string | undefined {
+  const { status, stderr } = spawnSync('unshare', [...unshareArgs(), 'true'], { encoding: 'utf8' });
   return status === 0 ? undefined : (stderr.trim().split('\n')[0] ?? '');
 }
 
@@ -31,23 +31,26 @@ export function sandboxRefusal(): string | undefined {
  * whom this machine does not let, where the act can do without.
  * @throws ChaosError 'cannot-run-here' where it cannot
  */
-export function storeSandbox(act: Act['act'], seenBy?: SeenBy): readonly string[] {
-  const refusal = sandboxRefusal();
-  if (refusal === undefined) return ['unshare', ...sandbox()];
+export function storeSandboxArgv(
+  commandName: StoreCommand['act'],
+  kernel?: ImageKernel,
+): readonly string[] {
+  const problem = findStoreSandboxProblem();
+  if (problem === undefined) return ['unshare', ...unshareArgs()];
   if (process.getuid?.() === 0) {
     // who is root has the users of an image anyway, but packages are installed in mounts
-    if (act !== 'build' && act !== 'trial') return [];
-    throw new ChaosError('cannot-run-here', `images cannot be built on this machine (${refusal})`, {
-      hint: ELSEWHERE,
+    if (commandName !== 'build' && commandName !== 'trial') return [];
+    throw new ChaosError('cannot-run-here', `images cannot be built on this machine (${problem})`, {
+      hint: BUILD_ELSEWHERE_HINT,
     });
   }
-  if (!NEEDS_USERS.includes(act)) return [];
+  if (!MULTI_USER_COMMANDS.includes(commandName)) return [];
   throw new ChaosError(
     'cannot-run-here',
-    `this user lacks the privileges to build images (${refusal})`,
+    `this user lacks the privileges to build images (${problem})`,
     {
       hint:
-        seenBy === 'host'
+        kernel === 'host'
           ? 'chaos run --kernel embedded, or give this user subordinate UIDs and GIDs: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER'
           : 'all users can use images that root builds, pulls or imports: sudo env "PATH=$PATH" npx chaos images build',
     },

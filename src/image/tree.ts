@@ -2,7 +2,7 @@
  * The file tree of an image: what the root directory of a node is made of, on both kernels. Plain JSON; it travels in
  * run.json and engine.json, so there is no path of a machine in it.
  */
-export interface ImageTree {
+export interface ImageManifest {
   /** one of ours ('frr'), or somebody's as its reference is written ('quay.io/frrouting/frr:10.5.1') */
   readonly name: string;
   /** digests, lowest first; each is a directory of that name in a store */
@@ -36,7 +36,7 @@ export interface ImageConfig {
 /** What the nodes of a lab run on. */
 export interface LabImages {
   /** by key: the digest of the uppermost layer */
-  readonly trees: Readonly<Record<string, ImageTree>>;
+  readonly trees: Readonly<Record<string, ImageManifest>>;
   /** key of its tree by node */
   readonly ofNode: Readonly<Record<string, string>>;
 }

@@ -1,6 +1,6 @@
 import { ChaosError } from '../errors.ts';
-import { besideStore, type StoreOptions } from './in-store.ts';
-import type { Failure } from './why-failed.ts';
+import { runNextToStore, type StoreOptions } from './in-store.ts';
+import type { ImageFailure } from './why-failed.ts';
 
 /**
  * Tries what an image build needs, in the sandbox and the environment of a real build: its programs, chroot, file owners
@@ -9,9 +9,9 @@ import type { Failure } from './why-failed.ts';
  */
 export async function tryImageBuild(
   environment: StoreOptions['environment'],
-): Promise<Failure | undefined> {
+): Promise<ImageFailure | undefined> {
   try {
-    await besideStore({ act: 'trial' }, { environment, progress: () => undefined });
+    await runNextToStore({ act: 'trial' }, { environment, progress: () => undefined });
     return undefined;
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;

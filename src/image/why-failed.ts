@@ -1,22 +1,22 @@
-import { NEWER_KEYS } from '../host/debian-keyring.ts';
-import { dpkgErrors } from './dpkg-errors.ts';
+import { NEWER_KEYS_HINT } from '../host/debian-keyring.ts';
+import { extractDpkgErrors } from './dpkg-errors.ts';
 
 /** What went wrong in an act on images, and what to do about it. */
-export interface Failure {
+export interface ImageFailure {
   readonly reason: string;
   readonly hint?: string;
 }
 
 /** Programs of an act that a machine may lack, by the Debian package that has them. */
-const PACKAGES: Readonly<Record<string, string>> = {
+const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
   npm: 'npm',
   skopeo: 'skopeo',
   umoci: 'umoci',
 };
 
 /** By what apt, skopeo and umoci say. */
-const CURES: readonly (readonly [RegExp, string])[] = [
-  [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS],
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS_HINT],
   [
     /no space left/i,
     'free some disk space, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …',
@@ -49,42 +49,49 @@ const CURES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-const ELSEWHERE =
+const NOT_DEBIAN_HINT =
   'building images needs Debian or Ubuntu: run chaos images export FILE on such a machine, then chaos images import FILE here';
 
-const LINES = 12;
+const MAX_LINES = 12;
 
 /** Of a program that failed, what it said; of anything else, its message. */
-export function textOf(error: unknown): string {
+export function failureOutput(error: unknown): string {
   const { stdout, stderr, message } = error as Partial<
     Record<'stdout' | 'stderr' | 'message', string>
   >;
   if (stderr === undefined || stderr === '') return message ?? String(error);
   // apt-get passes the errors of dpkg to its standard output. They come last because only the end of the text is shown.
-  return [stderr.trimEnd(), ...dpkgErrors(typeof stdout === 'string' ? stdout : '')].join('\n');
+  return [stderr.trimEnd(), ...extractDpkgErrors(typeof stdout === 'string' ? stdout : '')].join(
+    '\n',
+  );
 }
 
 /** Of what the program wrote on its standard error: pure. */
-export function whyFailed(said: string): Failure {
-  const [, program] = /spawn (\S+) ENOENT/.exec(said) ?? [];
+export function explainImageFailure(stderr: string): ImageFailure {
+  const [, program] = /spawn (\S+) ENOENT/.exec(stderr) ?? [];
   if (program !== undefined) {
     if (program.startsWith('apt-'))
-      return { reason: `${program} is not installed`, hint: ELSEWHERE };
-    const install = `apt-get install --no-install-recommends ${PACKAGES[program] ?? program}`;
+      return { reason: `${program} is not installed`, hint: NOT_DEBIAN_HINT };
+    const install = `apt-get install --no-install-recommends ${PACKAGE_BY_PROGRAM[program] ?? program}`;
     return { reason: `${program} is not installed`, hint: install };
   }
-  const lines = said.trimEnd().split('\n').filter(isMeant).map(messageOfLog).slice(-LINES);
+  const lines = stderr
+    .trimEnd()
+    .split('\n')
+    .filter(isRelevant)
+    .map(extractLogMessage)
+    .slice(-MAX_LINES);
   const reason = lines.join('\n  ');
-  const hint = CURES.find(([pattern]) => pattern.test(reason))?.[1];
+  const hint = HINTS.find(([pattern]) => pattern.test(reason))?.[1];
   return { reason, ...(hint !== undefined && { hint }) };
 }
 
-function isMeant(line: string): boolean {
+function isRelevant(line: string): boolean {
   return !/ level=(?:warning|info) /.test(line);
 }
 
 /** `time="…" level=fatal msg="no \"x\""` → `no "x"` */
-function messageOfLog(line: string): string {
+function extractLogMessage(line: string): string {
   const quoted = /^time=.* msg=("(?:[^"\\]|\\.)*")/.exec(line)?.[1];
   if (quoted === undefined) return line;
   try {

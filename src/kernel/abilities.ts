@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { SYSTEM_PATH } from './find-program.ts';
-import { hostIsolation, type Isolation } from './host-isolation.ts';
+import { detectHostIsolation, type Isolation } from './host-isolation.ts';
 
 /** Something that a kernel may have or not: a type of `ip link add`, or a queueing discipline of `tc`. */
-export interface KernelPart {
+export interface KernelFeature {
   readonly type: 'link' | 'qdisc';
   readonly name: string;
 }
 
 /** What the host's kernel lets this user do. Each is tried, in a namespace of its own: versions say nothing. */
-export interface Abilities {
+export interface HostFeatures {
   /** how namespaces can be had; null where they can't */
   readonly namespaces: Isolation['who'] | null;
   readonly veth: boolean;
@@ -19,12 +19,12 @@ export interface Abilities {
   /** nftables at a device's ingress, with forwarding to another: what every wire is made of */
   readonly nftNetdev: boolean;
   /** of the parts that were asked for */
-  readonly lacking?: readonly KernelPart[];
+  readonly missing?: readonly KernelFeature[];
   /** why a try failed, as the tool said it */
-  readonly said: Readonly<Record<string, string>>;
+  readonly errors: Readonly<Record<string, string>>;
 }
 
-const TRIES = ['veth', 'bridge', 'netem', 'nftNetdev'] as const;
+const BASIC_FEATURES = ['veth', 'bridge', 'netem', 'nftNetdev'] as const;
 
 /** Names of two letters and a digit: shorter ones abbreviate keywords of ip(8). */
 const SCRIPT = `
@@ -38,7 +38,7 @@ for part; do attempt $part; done
 `;
 
 /** What ip(8) and tc(8) want to be told before they ask the kernel. */
-const ARGUMENTS: Readonly<Record<string, string>> = {
+const REQUIRED_ARGUMENTS: Readonly<Record<string, string>> = {
   vlan: 'id 7',
   vxlan: 'id 7 dstport 4789',
   geneve: 'id 7 remote 192.0.2.1',
@@ -47,57 +47,74 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
 };
 
 /** On top of another device. */
-const STACKED: readonly string[] = ['vlan', 'macvlan', 'macvtap', 'ipvlan', 'ipvtap', 'macsec'];
+const STACKED_DEVICES: readonly string[] = [
+  'vlan',
+  'macvlan',
+  'macvtap',
+  'ipvlan',
+  'ipvtap',
+  'macsec',
+];
 
 /** How the kernel refuses what it has not; a device that only lacks arguments is there. */
-const UNKNOWN =
+const UNSUPPORTED_ERROR =
   /unknown device type|qdisc kind is unknown|operation not supported|qdisc.*not found|no such file/i;
 
 /** Takes about 30 ms. */
-export function abilities(parts: readonly KernelPart[] = []): Abilities {
-  const isolation = hostIsolation();
-  const answers = isolation === undefined ? new Map<string, string>() : attempts(isolation, parts);
-  const lacking = parts.filter((part) => UNKNOWN.test(answers.get(keyOf(part)) ?? ''));
-  const yes = (name: string): boolean => answers.get(name) === 'yes';
-  const said = TRIES.filter((name) => !yes(name)).map((name) => {
-    const answer = answers.get(name) ?? 'not tested: cannot create a namespace';
-    return [name, answer.replace(/^no /, '').trim()] as const;
+export function detectHostFeatures(features: readonly KernelFeature[] = []): HostFeatures {
+  const isolation = detectHostIsolation();
+  const results =
+    isolation === undefined ? new Map<string, string>() : runAttempts(isolation, features);
+  const lacking = features.filter((feature) =>
+    UNSUPPORTED_ERROR.test(results.get(featureKey(feature)) ?? ''),
+  );
+  const works = (name: string): boolean => results.get(name) === 'yes';
+  const errors = BASIC_FEATURES.filter((name) => !works(name)).map((name) => {
+    const result = results.get(name) ?? 'not tested: cannot create a namespace';
+    return [name, result.replace(/^no /, '').trim()] as const;
   });
   return {
     namespaces: isolation?.who ?? null,
-    veth: yes('veth'),
-    bridge: yes('bridge'),
-    netem: yes('netem'),
-    nftNetdev: yes('nftNetdev'),
-    lacking,
-    said: Object.fromEntries(said),
+    veth: works('veth'),
+    bridge: works('bridge'),
+    netem: works('netem'),
+    nftNetdev: works('nftNetdev'),
+    missing: lacking,
+    errors: Object.fromEntries(errors),
   };
 }
 
-function keyOf({ type, name }: KernelPart): string {
+function featureKey({ type, name }: KernelFeature): string {
   return `${type}-${name}`;
 }
 
 /** Words for `attempt`: its name, then the command. */
-function tryOf(part: KernelPart, index: number): string {
-  const { type, name } = part;
-  const rest = `${name} ${ARGUMENTS[name] ?? ''}`.trim();
-  const on = STACKED.includes(name) ? 'link cw1 ' : '';
+function toAttemptArguments(feature: KernelFeature, index: number): string {
+  const { type, name } = feature;
+  const rest = `${name} ${REQUIRED_ARGUMENTS[name] ?? ''}`.trim();
+  const parent = STACKED_DEVICES.includes(name) ? 'link cw1 ' : '';
   const command =
     type === 'link'
-      ? `ip link add ${on}name cp${String(index)} type ${rest}`
+      ? `ip link add ${parent}name cp${String(index)} type ${rest}`
       : `tc qdisc replace dev cw1 ${['ingress', 'clsact'].includes(name) ? '' : 'root '}${rest}`;
-  return `${keyOf(part)} ${command}`;
+  return `${featureKey(feature)} ${command}`;
 }
 
-function attempts(isolation: Isolation, parts: readonly KernelPart[]): Map<string, string> {
-  const [program, ...argv] = isolation.enter;
-  const result = spawnSync(program, [...argv, 'sh', '-c', SCRIPT, 'sh', ...parts.map(tryOf)], {
-    encoding: 'utf8',
-    env: { PATH: SYSTEM_PATH, LC_ALL: 'C' },
-    timeout: 20_000,
-    killSignal: 'SIGKILL',
-  });
+function runAttempts(
+  isolation: Isolation,
+  features: readonly KernelFeature[],
+): Map<string, string> {
+  const [program, ...argv] = isolation.prefix;
+  const result = spawnSync(
+    program,
+    [...argv, 'sh', '-c', SCRIPT, 'sh', ...features.map(toAttemptArguments)],
+    {
+      encoding: 'utf8',
+      env: { PATH: SYSTEM_PATH, LC_ALL: 'C' },
+      timeout: 20_000,
+      killSignal: 'SIGKILL',
+    },
+  );
   const lines = result.stdout.split('\n').filter((line) => line.includes(' '));
   return new Map(lines.map((line) => [line.split(' ', 1)[0] ?? '', line.replace(/^\S+ /, '')]));
 }

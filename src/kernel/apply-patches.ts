@@ -11,7 +11,7 @@ export interface FileDiff {
   readonly text: string;
 }
 
-export function fileDiffs(patch: string): readonly FileDiff[] {
+export function splitFileDiffs(patch: string): readonly FileDiff[] {
   return patch.split(/^(?=--- \S.*\n\+\+\+ b\/)/m).flatMap((text) => {
     const file = /^--- .*\n\+\+\+ b\/(\S+)/.exec(text)?.[1];
     return file === undefined ? [] : [{ file, text }];
@@ -29,7 +29,7 @@ export function fileDiffs(patch: string): readonly FileDiff[] {
 export function applyPatches(tree: string, patches: readonly string[]): readonly string[] {
   const fuzzy: string[] = [];
   for (const path of patches) {
-    for (const { file, text } of fileDiffs(readFileSync(path, 'utf8'))) {
+    for (const { file, text } of splitFileDiffs(readFileSync(path, 'utf8'))) {
       const fuzz = hasSpareContext(text) ? 1 : 0;
       const options = ['-p1', '--force', `--fuzz=${fuzz}`, '--no-backup-if-mismatch', '-r', '-'];
       const { status, signal, stdout, stderr, error } = spawnSync('patch', options, {

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
-import { dieWithUs } from '../host/die-with-us.ts';
-import { eachLine } from './sandbox-process.ts';
-import { memoryDirectory } from './memory-directory.ts';
+import { dieWithParent } from '../host/die-with-us.ts';
+import { onEachLine } from './sandbox-process.ts';
+import { requireMemoryDirectory } from './memory-directory.ts';
 
-const HERE = 'chaos-kernel-boots';
-const PATIENCE_MS = 20_000;
+const BOOT_MARKER = 'chaos-kernel-boots';
+const DEFAULT_TIMEOUT_MS = 20_000;
 const MEMORY_MB = 128;
 
-export interface Booted {
+export interface BootResult {
   /** what it said when it did not boot */
   readonly problem: string | undefined;
   /** why its process has more of this machine than it should; undefined: it has not */
@@ -22,15 +22,15 @@ interface BootOptions {
 
 /** @throws ChaosError 'cannot-run-here' if `bootCheck` would find no directory for the guest's memory */
 export function requireBootMemory(): void {
-  memoryDirectory(MEMORY_MB);
+  requireMemoryDirectory(MEMORY_MB);
 }
 
 /** Boots the kernel as far as a shell. */
 export async function bootCheck(
   kernel: string,
-  { parameters = [], timeoutMs = PATIENCE_MS }: BootOptions = {},
-): Promise<Booted> {
-  const [starter, ...argv] = dieWithUs([
+  { parameters = [], timeoutMs = DEFAULT_TIMEOUT_MS }: BootOptions = {},
+): Promise<BootResult> {
+  const [starter, ...argv] = dieWithParent([
     kernel,
     `mem=${MEMORY_MB}M`,
     'root=/dev/root',
@@ -46,37 +46,37 @@ export async function bootCheck(
     'init=/bin/sh',
     '--',
     '-c',
-    `"echo ${HERE}; while :; do :; done"`,
+    `"echo ${BOOT_MARKER}; while :; do :; done"`,
   ]);
   const child = spawn(starter, argv, {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
     cwd: '/',
-    env: { TMPDIR: memoryDirectory(MEMORY_MB), UML_CONFINED_TO: 'r/ w/dev/null' },
+    env: { TMPDIR: requireMemoryDirectory(MEMORY_MB), UML_CONFINED_TO: 'r/ w/dev/null' },
   });
-  const said: string[] = [];
+  const output: string[] = [];
   const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
   for (const stream of [child.stdout, child.stderr])
-    eachLine(stream, (line) => {
-      said.push(line);
-      if (line === HERE) child.kill('SIGKILL');
+    onEachLine(stream, (line) => {
+      output.push(line);
+      if (line === BOOT_MARKER) child.kill('SIGKILL');
     });
   await new Promise<void>((resolve) => {
     child.once('error', (error) => {
-      said.push(error.message);
+      output.push(error.message);
       resolve();
     });
     child.once('close', () => resolve());
   });
   clearTimeout(timer);
   return {
-    problem: said.includes(HERE) ? undefined : said.slice(-5).join(' | '),
-    unconfined: unconfinedBy(said),
+    problem: output.includes(BOOT_MARKER) ? undefined : output.slice(-5).join(' | '),
+    unconfined: findConfinementProblem(output),
   };
 }
 
 /** Of the lines of a kernel with patch 0014. */
-export function unconfinedBy(lines: readonly string[]): string | undefined {
+export function findConfinementProblem(lines: readonly string[]): string | undefined {
   const found = lines.filter((line) => line.includes(' not confined: '));
   return found.length === 0 ? undefined : found.join('; ');
 }

@@ -22,7 +22,7 @@ export interface BuildCommandOptions {
 }
 
 /** Runs one command of a kernel build. If it fails, the error has the end of its output. */
-export async function buildCommand(
+export async function runBuildCommand(
   argv: readonly [string, ...string[]],
   options: BuildCommandOptions,
 ): Promise<void> {

@@ -1,11 +1,11 @@
 import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ifThere } from '../host/absent.ts';
-import { cpuMsBelow, isAlive, readProcess } from '../host/processes.ts';
-import { BuildPace } from './build-pace.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { processTreeCpuMs, isAlive, readProcess } from '../host/processes.ts';
+import { BuildTimeEstimator } from './build-pace.ts';
 import { kernelCaches } from './places.ts';
-import { recipeDigest, type KernelConfig } from './recipe.ts';
+import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 
 const SCHEMA = 'chaos.kernel-progress/1';
 
@@ -14,7 +14,7 @@ export interface BuildListener {
   /** one line for people about what is being done */
   readonly progress: (line: string) => void;
   /** how much of the longest step is done, 0 to 1, and how long the rest will take; about once a second */
-  readonly share?: (done: number, leftMs?: number) => void;
+  readonly fraction?: (done: number, leftMs?: number) => void;
 }
 
 /** The file beside the lock of a cache, while a build goes on there; also of one that was killed. */
@@ -31,33 +31,33 @@ export interface BuildProgress {
   readonly beat: number;
 }
 
-export interface BuildGoingOn {
+export interface RunningBuild {
   readonly cache: string;
   readonly progress: BuildProgress;
 }
 
 const FILE = 'progress.json';
-const BEAT_MS = 1000;
+const HEARTBEAT_MS = 1000;
 
 /** One that says nothing for so long is stopped or hangs, and no run waits for it. */
-const SILENT_BEATS = 60;
+const MAX_MISSED_HEARTBEATS = 60;
 
 /** Writes down what a build says of itself, adds how long it will take, and tells the listener. */
 export class BuildReporter implements Disposable {
   readonly #path: string;
   readonly #listener: BuildListener;
-  readonly #pace = new BuildPace();
+  readonly #estimator = new BuildTimeEstimator();
   readonly #timer: NodeJS.Timeout;
-  #written: BuildProgress;
+  #state: BuildProgress;
 
   constructor(cache: string, recipe: string, listener: BuildListener) {
     this.#path = join(cache, FILE);
     this.#listener = listener;
     const { pid } = process;
     const startTicks = readProcess(pid)?.startTicks ?? '';
-    this.#written = { schema: SCHEMA, recipe, pid, startTicks, doing: 'starting', beat: 0 };
+    this.#state = { schema: SCHEMA, recipe, pid, startTicks, doing: 'starting', beat: 0 };
     this.#write({});
-    this.#timer = setInterval(() => this.#beat(), BEAT_MS);
+    this.#timer = setInterval(() => this.#beat(), HEARTBEAT_MS);
     this.#timer.unref();
   }
 
@@ -66,8 +66,8 @@ export class BuildReporter implements Disposable {
     this.#listener.progress(doing);
   };
 
-  readonly share = (share: number): void => {
-    this.#written = { ...this.#written, share };
+  readonly fraction = (share: number): void => {
+    this.#state = { ...this.#state, share };
     if (share === 1) this.#beat();
   };
 
@@ -77,25 +77,29 @@ export class BuildReporter implements Disposable {
   }
 
   #beat(): void {
-    const { share } = this.#written;
+    const { share } = this.#state;
     if (share === undefined) {
       this.#write({});
       return;
     }
-    this.#pace.add({ atMs: performance.now(), cpuMs: cpuMsBelow(process.pid), share });
-    const { leftMs } = this.#pace;
+    this.#estimator.add({
+      atMs: performance.now(),
+      cpuMs: processTreeCpuMs(process.pid),
+      fraction: share,
+    });
+    const { remainingMs: leftMs } = this.#estimator;
     this.#write(leftMs === undefined ? {} : { leftMs });
-    this.#listener.share?.(share, leftMs);
+    this.#listener.fraction?.(share, leftMs);
   }
 
   /** In one step, and for every user to read: whoever runs a scenario wants to know. */
-  #write(news: Partial<BuildProgress>): void {
-    this.#written = { ...this.#written, ...news, beat: this.#written.beat + 1 };
-    const fresh = `${this.#path}.new`;
+  #write(update: Partial<BuildProgress>): void {
+    this.#state = { ...this.#state, ...update, beat: this.#state.beat + 1 };
+    const temporary = `${this.#path}.new`;
     try {
-      writeFileSync(fresh, JSON.stringify(this.#written));
-      chmodSync(fresh, 0o644);
-      renameSync(fresh, this.#path);
+      writeFileSync(temporary, JSON.stringify(this.#state));
+      chmodSync(temporary, 0o644);
+      renameSync(temporary, this.#path);
     } catch {
       // what keeps it from being written (a full disk) ends the build as well, in the words of the step that meets it
     }
@@ -103,17 +107,17 @@ export class BuildReporter implements Disposable {
 }
 
 /** The build that goes on in this cache; undefined also where one was killed. */
-export function buildIn(cache: string): BuildProgress | undefined {
-  const text = ifThere('null', () => readFileSync(join(cache, FILE), 'utf8'));
+export function readBuildProgress(cache: string): BuildProgress | undefined {
+  const text = readOrDefault('null', () => readFileSync(join(cache, FILE), 'utf8'));
   const progress = JSON.parse(text) as BuildProgress | null;
   return progress?.schema === SCHEMA && isAlive(progress) ? progress : undefined;
 }
 
 /** The build of this version's kernel that goes on where kernels are looked for, and the cache that it is in. */
-export function buildGoingOn(config?: KernelConfig): BuildGoingOn | undefined {
-  const recipe = recipeDigest(config);
+export function findRunningBuild(config?: KernelConfig): RunningBuild | undefined {
+  const recipe = kernelRecipeDigest(config);
   for (const cache of kernelCaches()) {
-    const progress = buildIn(cache);
+    const progress = readBuildProgress(cache);
     if (progress?.recipe === recipe) return { cache, progress };
   }
   return undefined;
@@ -125,10 +129,10 @@ export async function followBuilds(
   listener: BuildListener,
   signal: AbortSignal,
 ): Promise<void> {
-  const tell = tellerTo(listener);
+  const report = createProgressForwarder(listener);
   while (!signal.aborted) {
-    tell(buildIn(cache));
-    await sleep(BEAT_MS, undefined, { ref: false });
+    report(readBuildProgress(cache));
+    await sleep(HEARTBEAT_MS, undefined, { ref: false });
   }
 }
 
@@ -137,25 +141,28 @@ export async function awaitBuild(
   cache: string,
   listener: BuildListener,
 ): Promise<'ended' | 'silent'> {
-  const tell = tellerTo(listener);
+  const report = createProgressForwarder(listener);
   let beat = -1;
-  for (let silent = 0; silent < SILENT_BEATS; silent++) {
-    const now = buildIn(cache);
-    if (now === undefined) return 'ended';
-    tell(now);
-    if (now.beat !== beat) silent = 0;
-    beat = now.beat;
-    await sleep(BEAT_MS);
+  for (let missed = 0; missed < MAX_MISSED_HEARTBEATS; missed++) {
+    const current = readBuildProgress(cache);
+    if (current === undefined) return 'ended';
+    report(current);
+    if (current.beat !== beat) missed = 0;
+    beat = current.beat;
+    await sleep(HEARTBEAT_MS);
   }
   return 'silent';
 }
 
-function tellerTo({ progress, share }: BuildListener): (now: BuildProgress | undefined) => void {
+function createProgressForwarder({
+  progress,
+  fraction: share,
+}: BuildListener): (current: BuildProgress | undefined) => void {
   let doing = '';
-  return (now) => {
-    if (now === undefined) return;
-    if (now.doing !== doing) progress(now.doing);
-    doing = now.doing;
-    if (now.share !== undefined) share?.(now.share, now.leftMs);
+  return (current) => {
+    if (current === undefined) return;
+    if (current.doing !== doing) progress(current.doing);
+    doing = current.doing;
+    if (current.share !== undefined) share?.(current.share, current.leftMs);
   };
 }

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError, messageOf } from '../errors.ts';
-import { ifThere } from '../host/absent.ts';
-import { namesIn } from '../host/names-in.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { listDirectory } from '../host/names-in.ts';
 import type { BuildListener } from './build-progress.ts';
 import {
-  failureSummary,
+  summarizeSeriesFailure,
   noKernelError,
   type BuildStage,
   type SeriesFailure,
@@ -13,7 +13,7 @@ import {
 import type { KernelSeries } from './series.ts';
 
 /** The files of the build of one series. All paths are inside `directory`. */
-export interface SeriesWork {
+export interface SeriesWorkspace {
   readonly series: KernelSeries;
   readonly directory: string;
   /** the source tree */
@@ -26,15 +26,15 @@ export interface SeriesWork {
 /** Each step throws if it fails. */
 export interface BuildSteps {
   /** Replaces `tree` with the unpatched source. Returns the version of the source package. */
-  readonly download: (work: SeriesWork) => Promise<string>;
-  readonly patch: (work: SeriesWork) => Promise<void> | void;
+  readonly download: (work: SeriesWorkspace) => Promise<string>;
+  readonly patch: (work: SeriesWorkspace) => Promise<void> | void;
   /** Continues with the objects in `out`. */
-  readonly compile: (work: SeriesWork) => Promise<void>;
-  readonly boot: (work: SeriesWork) => Promise<void>;
+  readonly compile: (work: SeriesWorkspace) => Promise<void>;
+  readonly boot: (work: SeriesWorkspace) => Promise<void>;
 }
 
 export interface BuiltSeries {
-  readonly work: SeriesWork;
+  readonly work: SeriesWorkspace;
   readonly version: string;
   /** the series that were tried before */
   readonly failures: readonly SeriesFailure[];
@@ -61,9 +61,9 @@ export async function buildFirstSeries<T>(
   const { cache, recipe, candidates } = build;
   const root = join(cache, 'build');
   const failures: SeriesFailure[] = [];
-  const directoryOf = ({ name }: KernelSeries): string => join(root, `${recipe}-${name}`);
+  const seriesDirectory = ({ name }: KernelSeries): string => join(root, `${recipe}-${name}`);
   for (const [index, series] of candidates.entries()) {
-    const work = workIn(directoryOf(series), series);
+    const work = toWorkspace(seriesDirectory(series), series);
     const keptLog = join(cache, `failed-${series.name}.log`);
     const next = candidates[index + 1];
     const earlier = next === undefined ? undefined : readFailure(work);
@@ -76,23 +76,33 @@ export async function buildFirstSeries<T>(
     const failure = earlier ?? discard(work, result, keptLog);
     failures.push(failure);
     if (next === undefined) break;
-    if (failure.stage === 'compile' || failure.stage === 'boot') build.share?.(0);
-    const when = earlier === undefined ? '' : 'before the last build was interrupted, ';
-    build.progress(`${when}${failureSummary(failure)}`);
+    if (failure.stage === 'compile' || failure.stage === 'boot') build.fraction?.(0);
+    const prefix = earlier === undefined ? '' : 'before the last build was interrupted, ';
+    build.progress(`${prefix}${summarizeSeriesFailure(failure)}`);
     build.progress(`trying Linux ${next.name} instead`);
   }
-  for (const series of candidates) rmSync(directoryOf(series), { recursive: true, force: true });
-  if (namesIn(root).length === 0) rmSync(root, { recursive: true, force: true });
+  for (const series of candidates)
+    rmSync(seriesDirectory(series), { recursive: true, force: true });
+  if (listDirectory(root).length === 0) rmSync(root, { recursive: true, force: true });
   throw noKernelError(failures);
 }
 
-function workIn(directory: string, series: KernelSeries): SeriesWork {
-  const at = (name: string): string => join(directory, name);
-  return { series, directory, tree: at('source'), out: at('out'), log: at('build.log') };
+function toWorkspace(directory: string, series: KernelSeries): SeriesWorkspace {
+  const resolveName = (name: string): string => join(directory, name);
+  return {
+    series,
+    directory,
+    tree: resolveName('source'),
+    out: resolveName('out'),
+    log: resolveName('build.log'),
+  };
 }
 
 /** Returns the source version if the kernel boots. */
-async function trySeries(work: SeriesWork, steps: BuildSteps): Promise<string | SeriesFailure> {
+async function trySeries(
+  work: SeriesWorkspace,
+  steps: BuildSteps,
+): Promise<string | SeriesFailure> {
   // This file exists once the tree is fully patched.
   const versionFile = join(work.directory, 'version');
   let stage: BuildStage = 'download';
@@ -114,13 +124,13 @@ async function trySeries(work: SeriesWork, steps: BuildSteps): Promise<string | 
     const known = error instanceof ChaosError ? error : undefined;
     if (known?.code === 'interrupted') throw error;
     const hint = known?.hint;
-    const message = messageOf(error);
+    const message = errorMessage(error);
     return { series: work.series.name, stage, message, ...(hint !== undefined && { hint }) };
   }
 }
 
 /** Removes the files of a failed series. Records an expensive failure, so that an interrupted fallback does not repeat it. */
-function discard(work: SeriesWork, failure: SeriesFailure, keptLog: string): SeriesFailure {
+function discard(work: SeriesWorkspace, failure: SeriesFailure, keptLog: string): SeriesFailure {
   const hasLog = existsSync(work.log);
   if (hasLog) renameSync(work.log, keptLog);
   // The version file goes first: a half-removed tree must not look complete after an interruption.
@@ -134,12 +144,12 @@ function discard(work: SeriesWork, failure: SeriesFailure, keptLog: string): Ser
   return kept;
 }
 
-function failureFile({ directory }: SeriesWork): string {
+function failureFile({ directory }: SeriesWorkspace): string {
   return join(directory, 'failure.json');
 }
 
-function readFailure(work: SeriesWork): SeriesFailure | undefined {
-  return ifThere(
+function readFailure(work: SeriesWorkspace): SeriesFailure | undefined {
+  return readOrDefault(
     undefined,
     () => JSON.parse(readFileSync(failureFile(work), 'utf8')) as SeriesFailure,
   );

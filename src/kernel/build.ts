@@ -11,27 +11,27 @@ import {
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { makeCacheDirectory } from '../host/cache-directory.ts';
-import { debianMirror, type DebianMirror } from '../host/debian-mirror.ts';
+import { resolveDebianMirror, type DebianMirror } from '../host/debian-mirror.ts';
 import { applyPatches } from './apply-patches.ts';
 import { bootCheck, requireBootMemory } from './boot-check.ts';
-import { buildCommand, type BuildCommandOptions } from './build-command.ts';
+import { runBuildCommand, type BuildCommandOptions } from './build-command.ts';
 import { lockDirectory } from './build-lock.ts';
 import { BuildReporter, followBuilds } from './build-progress.ts';
-import { buildFirstSeries, type BuildSteps, type SeriesWork } from './build-series.ts';
+import { buildFirstSeries, type BuildSteps, type SeriesWorkspace } from './build-series.ts';
 import { compileKernel, STRIPPED_KERNEL, type CompileOptions } from './compile.ts';
 import {
-  builtKernels,
-  kernelOf,
-  usualKernels,
+  listBuiltKernels,
+  toEmbeddedKernel,
+  listDefaultKernels,
   type EmbeddedKernel,
   type KernelInfo,
 } from './find-kernel.ts';
 import { findSource, unpackSource } from './kernel-source.ts';
 import { kernelCache } from './places.ts';
-import { buildDigest, recipeDigest, recipePatches } from './recipe.ts';
-import { failureSummary } from './series-failure.ts';
+import { buildDigest, kernelRecipeDigest, listRecipePatches } from './recipe.ts';
+import { summarizeSeriesFailure } from './series-failure.ts';
 import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';
-import { dyingWithUs, requireToolchain } from './toolchain.ts';
+import { getDieWithParentPrefix, requireToolchain } from './toolchain.ts';
 
 export interface BuildKernelOptions extends CompileOptions {
   /** Build this series only. Default: CHAOS_KERNEL_SERIES, or else the first supported series that works. */
@@ -47,7 +47,7 @@ export interface BuildKernelOptions extends CompileOptions {
 const SOURCE_ARCHIVE = 'source.tar.xz';
 
 /** The same source is the same archive. */
-const SAME_ARCHIVE = [
+const REPRODUCIBLE_TAR_OPTIONS = [
   ...['-I', 'xz -T0 -3', '--sort=name', '--mtime=@0'],
   ...['--owner=0', '--group=0', '--numeric-owner'],
 ];
@@ -61,36 +61,36 @@ const BOOT_TIMEOUT_MS = 120_000;
  */
 export async function buildKernel(options: BuildKernelOptions): Promise<EmbeddedKernel> {
   const series = options.series ?? selectedSeries();
-  const found = (): EmbeddedKernel | undefined =>
-    options.into === undefined ? builtKernels(options.config, series)[0] : undefined;
-  const done = found();
-  if (done !== undefined) {
-    const directory = dirname(done.path);
-    if (dirname(directory) === kernelCache()) shareKernel(directory);
-    return done;
+  const findExisting = (): EmbeddedKernel | undefined =>
+    options.into === undefined ? listBuiltKernels(options.config, series)[0] : undefined;
+  const existingKernel = findExisting();
+  if (existingKernel !== undefined) {
+    const directory = dirname(existingKernel.path);
+    if (dirname(directory) === kernelCache()) makeWorldReadable(directory);
+    return existingKernel;
   }
-  const mirror = debianMirror(process.env);
+  const mirror = resolveDebianMirror(process.env);
   requireToolchain();
   requireBootMemory();
   const cache = options.into ?? kernelCache();
   makeCacheDirectory(cache);
-  const waited = new AbortController();
+  const waiting = new AbortController();
   const lock = await lockDirectory(cache, (holder) => {
     options.progress(`waiting for another build to finish (pid ${holder})`);
-    void followBuilds(cache, options, waited.signal);
+    void followBuilds(cache, options, waiting.signal);
   });
-  waited.abort();
+  waiting.abort();
   try {
-    using reporter = new BuildReporter(cache, recipeDigest(options.config), options);
-    const { progress, share } = reporter;
-    const reported = { ...options, progress, share, ...(series && { series }) };
-    return found() ?? (await buildLocked(cache, reported, mirror, lock.fd));
+    using reporter = new BuildReporter(cache, kernelRecipeDigest(options.config), options);
+    const { progress, fraction: share } = reporter;
+    const reported = { ...options, progress, fraction: share, ...(series && { series }) };
+    return findExisting() ?? (await buildLocked(cache, reported, mirror, lock.fd));
   } finally {
     lock.release();
   }
 }
 
-type CommandFor = (work: SeriesWork) => BuildCommandOptions;
+type CommandOptionsFactory = (work: SeriesWorkspace) => BuildCommandOptions;
 
 function buildLocked(
   cache: string,
@@ -100,11 +100,16 @@ function buildLocked(
 ): Promise<EmbeddedKernel> {
   const started = Date.now();
   const { config, series, into } = options;
-  const recipe = recipeDigest(config);
-  const prefix = dyingWithUs();
-  const commandFor: CommandFor = ({ directory, log }) => ({ cwd: directory, log, lock, prefix });
+  const recipe = kernelRecipeDigest(config);
+  const prefix = getDieWithParentPrefix();
+  const commandFor: CommandOptionsFactory = ({ directory, log }) => ({
+    cwd: directory,
+    log,
+    lock,
+    prefix,
+  });
   // A build for publication does not depend on the kernels in the cache.
-  const existing = into === undefined ? usualKernels().map(({ version }) => version) : [];
+  const existing = into === undefined ? listDefaultKernels().map(({ version }) => version) : [];
   const candidates = series === undefined ? seriesToBuild(existing) : [series];
   const steps = buildSteps(options, mirror, commandFor);
   const build = { ...options, cache, recipe, candidates, steps };
@@ -119,26 +124,26 @@ function buildLocked(
       seccomp: hasSeccompMode(work.tree),
       builtAt: new Date().toISOString(),
       buildSeconds: Math.round((Date.now() - started) / 1000),
-      ...(failures.length > 0 && { fallbackReasons: failures.map(failureSummary) }),
+      ...(failures.length > 0 && { fallbackReasons: failures.map(summarizeSeriesFailure) }),
     };
     const directory = join(cache, info.digest);
     install(linux, info, directory);
     if (into !== undefined) {
       options.progress('packing the source');
       const archive = join(directory, SOURCE_ARCHIVE);
-      await buildCommand(
-        ['tar', '--force-local', ...SAME_ARCHIVE, '-cf', archive, '-C', work.tree, '.'],
+      await runBuildCommand(
+        ['tar', '--force-local', ...REPRODUCIBLE_TAR_OPTIONS, '-cf', archive, '-C', work.tree, '.'],
         commandFor(work),
       );
     }
-    return kernelOf(info, directory);
+    return toEmbeddedKernel(info, directory);
   });
 }
 
 function buildSteps(
   options: BuildKernelOptions,
   mirror: DebianMirror,
-  commandFor: CommandFor,
+  commandFor: CommandOptionsFactory,
 ): BuildSteps {
   const { progress } = options;
   return {
@@ -154,7 +159,7 @@ function buildSteps(
       return source.version;
     },
     patch({ tree, series }) {
-      for (const change of applyPatches(tree, recipePatches(series.name)))
+      for (const change of applyPatches(tree, listRecipePatches(series.name)))
         progress(`warning: Debian's source has changed near ${change}; applied with fuzz`);
     },
     compile: (work) => compileKernel(work.tree, work.out, commandFor(work), options),
@@ -175,7 +180,7 @@ function hasSeccompMode(tree: string): boolean {
 }
 
 /** What root has built is for every user, whatever his umask was. */
-function shareKernel(directory: string): void {
+function makeWorldReadable(directory: string): void {
   makeCacheDirectory(dirname(directory));
   chmodSync(directory, 0o755);
   chmodSync(join(directory, 'linux'), 0o755);
@@ -184,12 +189,12 @@ function shareKernel(directory: string): void {
 
 /** Moves the kernel into the cache in one step. */
 function install(linux: string, info: KernelInfo, target: string): void {
-  const fresh = `${target}.new`;
-  rmSync(fresh, { recursive: true, force: true });
-  mkdirSync(fresh, { recursive: true });
-  copyFileSync(linux, join(fresh, 'linux'));
-  writeFileSync(join(fresh, 'info.json'), `${JSON.stringify(info, null, 2)}\n`);
-  shareKernel(fresh);
+  const temporary = `${target}.new`;
+  rmSync(temporary, { recursive: true, force: true });
+  mkdirSync(temporary, { recursive: true });
+  copyFileSync(linux, join(temporary, 'linux'));
+  writeFileSync(join(temporary, 'info.json'), `${JSON.stringify(info, null, 2)}\n`);
+  makeWorldReadable(temporary);
   rmSync(target, { recursive: true, force: true });
-  renameSync(fresh, target);
+  renameSync(temporary, target);
 }

@@ -1,14 +1,14 @@
 import type { RunFile } from '../record/run-file.ts';
 
-export function clockName(clock: RunFile['clock']): string {
+export function formatClockName(clock: RunFile['clock']): string {
   return clock === 'real' ? 'real time' : 'warp clock';
 }
 
 /** For example 'embedded kernel, warp clock: idle time is skipped'. */
-export function kernelChoiceText({
+export function formatKernelChoice({
   kernel,
   clock,
   why,
 }: Pick<RunFile, 'kernel' | 'clock' | 'why'>): string {
-  return `${kernel} kernel, ${clockName(clock)}: ${why}`;
+  return `${kernel} kernel, ${formatClockName(clock)}: ${why}`;
 }

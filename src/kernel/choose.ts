@@ -1,27 +1,33 @@
 import { ChaosError } from '../errors.ts';
 import type { ClockName, KernelName } from '../record/run-file.ts';
-import { abilities, type Abilities, type KernelPart } from './abilities.ts';
-import { shareText } from './build-pace.ts';
-import { buildGoingOn, type BuildProgress } from './build-progress.ts';
-import { buildHint, findKernel, type EmbeddedKernel } from './find-kernel.ts';
+import { detectHostFeatures, type HostFeatures, type KernelFeature } from './abilities.ts';
+import { formatBuildProgress } from './build-pace.ts';
+import { findRunningBuild, type BuildProgress } from './build-progress.ts';
+import { kernelBuildHint, findKernel, type EmbeddedKernel } from './find-kernel.ts';
 import type { KernelConfig } from './recipe.ts';
-import { limitsHere, shortages, USUAL_SIZE, type LabSize, type Shortage } from './limits.ts';
-import { noPlaceFor } from './memory-directory.ts';
+import {
+  readResourceLimits,
+  findShortages,
+  DEFAULT_LAB_SIZE,
+  type LabSize,
+  type Shortage,
+} from './limits.ts';
+import { findGuestMemoryShortage } from './memory-directory.ts';
 
 /** What a scenario and its lab need of the kernel that they run on. */
-export interface KernelNeeds {
+export interface KernelRequirements {
   readonly netem: boolean;
   /** which embedded kernel it takes */
   readonly config?: KernelConfig;
   /** absent: as small as most labs */
   readonly size?: LabSize;
   /** devices and queueing disciplines that commands of the lab make */
-  readonly parts?: readonly KernelPart[];
+  readonly features?: readonly KernelFeature[];
   /** why it cannot run there; undefined: it can */
-  readonly refuses?: (place: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
+  readonly findProblem?: (place: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
 }
 
-export interface KernelAsked {
+export interface KernelRequest {
   readonly kernel: KernelName | 'auto';
   readonly clock: ClockName | 'auto';
 }
@@ -34,24 +40,24 @@ export interface KernelChoice {
 }
 
 /** What the choice depends on; tests hand in their own. */
-export interface KernelOffers {
-  readonly host: Abilities;
+export interface KernelAvailability {
+  readonly host: HostFeatures;
   readonly embedded: EmbeddedKernel | undefined;
   /** absent: no kernel is being built */
   readonly building?: BuildProgress | undefined;
   /** why the memory of a guest has no place here; absent: it has one */
-  readonly noGuests?: Shortage | undefined;
+  readonly guestMemoryShortage?: Shortage | undefined;
   /** what this user, or the machine, has too little of for this lab on either kernel; absent: nothing */
-  readonly short?: Readonly<Record<KernelName, readonly Shortage[]>>;
+  readonly shortages?: Readonly<Record<KernelName, readonly Shortage[]>>;
 }
 
 /** Something that the host lacks, and how it can be had. */
-export interface Lack {
-  readonly what: string;
+export interface MissingHostFeature {
+  readonly name: string;
   readonly fix: string;
 }
 
-const FAST = 'idle time is skipped';
+const WARP_REASON = 'idle time is skipped';
 
 /**
  * Where a run happens: in the embedded kernel with the warp clock, wherever it is there and the scenario can run in it;
@@ -60,152 +66,176 @@ const FAST = 'idle time is skipped';
  * raises.
  */
 export async function chooseKernel(
-  needs: KernelNeeds,
-  asked: KernelAsked,
-  offers?: KernelOffers,
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  availability?: KernelAvailability,
 ): Promise<KernelChoice> {
-  const offered = offers ?? (await offersHere(needs));
-  if (asked.kernel === 'host') return onHost(needs, asked, offered);
-  if (asked.clock === 'warp') return embedded('warp', needs, offered, FAST);
-  const slow = whyNotWarp(needs, asked, offered);
-  if (slow === undefined) return embedded('warp', needs, offered, FAST);
-  if (asked.kernel === 'embedded') return embedded('real', needs, offered, slow);
-  const lacks = hostLacks(needs, offered.host);
-  if (lacks.length === 0) {
-    refuseShort(offered.short?.host ?? []);
-    return { kernel: 'host', clock: 'real', why: slow };
+  const available = availability ?? (await detectKernelAvailability(requirements));
+  if (requested.kernel === 'host') return chooseHost(requirements, requested, available);
+  if (requested.clock === 'warp')
+    return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  const realTimeReason = explainNoWarp(requirements, requested, available);
+  if (realTimeReason === undefined)
+    return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  if (requested.kernel === 'embedded')
+    return chooseEmbedded('real', requirements, available, realTimeReason);
+  const missing = findMissingHostFeatures(requirements, available.host);
+  if (missing.length === 0) {
+    rejectShortages(available.shortages?.host ?? []);
+    return { kernel: 'host', clock: 'real', why: realTimeReason };
   }
-  const why = `the host kernel has no ${namesOf(lacks)}`;
-  const { embedded: kernel, noGuests } = offered;
-  if (kernel === undefined || noGuests !== undefined)
+  const why = `the host kernel has no ${formatFeatureNames(missing)}`;
+  const { embedded: kernel, guestMemoryShortage } = available;
+  if (kernel === undefined || guestMemoryShortage !== undefined)
     throw new ChaosError(
       'cannot-run-here',
-      `${why}, and ${noGuests?.what ?? 'no embedded kernel is installed'}`,
-      { hint: [noGuests?.fix ?? buildHint(needs.config), ...lacks.map(fixOf)].join('\n  or: ') },
+      `${why}, and ${guestMemoryShortage?.message ?? 'no embedded kernel is installed'}`,
+      {
+        hint: [
+          guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config),
+          ...missing.map(getFix),
+        ].join('\n  or: '),
+      },
     );
-  return embedded('real', needs, offered, `${why}; ${slow}`);
+  return chooseEmbedded('real', requirements, available, `${why}; ${realTimeReason}`);
 }
 
-function fixOf({ fix }: Lack | Shortage): string {
+function getFix({ fix }: MissingHostFeature | Shortage): string {
   return fix;
 }
 
 /** The host is tried only when somebody asks: that takes as long as planning a run. */
-export async function offersHere(needs: KernelNeeds): Promise<KernelOffers> {
-  const kernel = await findKernel(needs.config);
-  const size = needs.size ?? USUAL_SIZE;
-  const limits = limitsHere();
-  let host: Abilities | undefined;
+export async function detectKernelAvailability(
+  requirements: KernelRequirements,
+): Promise<KernelAvailability> {
+  const kernel = await findKernel(requirements.config);
+  const size = requirements.size ?? DEFAULT_LAB_SIZE;
+  const limits = readResourceLimits();
+  let host: HostFeatures | undefined;
   return {
     get host() {
-      return (host ??= abilities(needs.parts));
+      return (host ??= detectHostFeatures(requirements.features));
     },
     embedded: kernel,
-    building: buildGoingOn(needs.config)?.progress,
-    short: {
-      host: shortages(size, 'host', limits),
-      embedded: shortages(size, 'embedded', limits),
+    building: findRunningBuild(requirements.config)?.progress,
+    shortages: {
+      host: findShortages(size, 'host', limits),
+      embedded: findShortages(size, 'embedded', limits),
     },
-    noGuests: noPlaceFor(size.guestMemoryMb),
+    guestMemoryShortage: findGuestMemoryShortage(size.guestMemoryMb),
   };
 }
 
 /** Why a run takes as long as its lab time, and how it would not; undefined: the warp clock can be had. */
-function whyNotWarp(
-  needs: KernelNeeds,
-  asked: KernelAsked,
-  { embedded: kernel, noGuests, building }: KernelOffers,
+function explainNoWarp(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  { embedded: kernel, guestMemoryShortage, building }: KernelAvailability,
 ): string | undefined {
-  if (asked.clock === 'real')
+  if (requested.clock === 'real')
     return 'requested with --clock real; the warp clock would skip idle time';
-  const build = `to skip idle time, run ${buildHint(needs.config)} once`;
+  const build = `to skip idle time, run ${kernelBuildHint(requirements.config)} once`;
   if (kernel?.warp !== true && building !== undefined)
-    return `the embedded kernel is still being built (${shareText(building.share ?? 0, building.leftMs)})`;
+    return `the embedded kernel is still being built (${formatBuildProgress(building.share ?? 0, building.leftMs)})`;
   if (kernel === undefined) return `no embedded kernel is installed (${build})`;
   if (!kernel.warp || !kernel.wires) return `${kernel.path} has no warp clock (${build})`;
-  if (noGuests !== undefined) return noGuests.what;
-  return needs.refuses?.({ kernel: 'embedded', clock: 'warp' });
+  if (guestMemoryShortage !== undefined) return guestMemoryShortage.message;
+  return requirements.findProblem?.({ kernel: 'embedded', clock: 'warp' });
 }
 
-function namesOf(lacks: readonly Lack[]): string {
-  return lacks.map((lack) => lack.what).join(', no ');
+function formatFeatureNames(missing: readonly MissingHostFeature[]): string {
+  return missing.map((feature) => feature.name).join(', no ');
 }
 
 /** What the host cannot do of what every lab (and this scenario) needs. */
-export function hostLacks(needs: KernelNeeds, host: Abilities): readonly Lack[] {
+export function findMissingHostFeatures(
+  requirements: KernelRequirements,
+  host: HostFeatures,
+): readonly MissingHostFeature[] {
   if (host.namespaces === null)
     return [
       {
-        what: 'namespaces for this user',
+        name: 'namespaces for this user',
         fix: 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
       },
     ];
   const modules = 'apt-get install linux-modules-extra-$(uname -r)';
-  const all: readonly (Lack & { readonly lacking: boolean })[] = [
-    { what: 'veth', lacking: !host.veth, fix: missingTool(host, 'veth') ?? 'modprobe veth' },
+  const all: readonly (MissingHostFeature & { readonly lacking: boolean })[] = [
+    { name: 'veth', lacking: !host.veth, fix: missingToolFix(host, 'veth') ?? 'modprobe veth' },
     {
-      what: 'bridge',
+      name: 'bridge',
       lacking: !host.bridge,
-      fix: missingTool(host, 'bridge') ?? 'modprobe bridge',
+      fix: missingToolFix(host, 'bridge') ?? 'modprobe bridge',
     },
     {
-      what: 'nftables netdev forwarding',
+      name: 'nftables netdev forwarding',
       lacking: !host.nftNetdev,
-      fix: missingTool(host, 'nftNetdev') ?? 'modprobe nft_fwd_netdev',
+      fix: missingToolFix(host, 'nftNetdev') ?? 'modprobe nft_fwd_netdev',
     },
     {
-      what: 'netem',
-      lacking: needs.netem && !host.netem,
-      fix: missingTool(host, 'netem') ?? `modprobe sch_netem (Ubuntu: ${modules})`,
+      name: 'netem',
+      lacking: requirements.netem && !host.netem,
+      fix: missingToolFix(host, 'netem') ?? `modprobe sch_netem (Ubuntu: ${modules})`,
     },
   ];
-  const common = all.filter((lack) => lack.lacking).map(({ what, fix }) => ({ what, fix }));
-  return [...common, ...(host.lacking ?? []).map(lackOfPart)];
+  const common = all.filter((feature) => feature.lacking).map(({ name, fix }) => ({ name, fix }));
+  return [...common, ...(host.missing ?? []).map(describeMissingFeature)];
 }
 
 /** Modules have the names by which the kernel asks for them. */
-function lackOfPart({ type, name }: KernelPart): Lack {
+function describeMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
   return type === 'link'
-    ? { what: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }
-    : { what: `queueing discipline ${name}`, fix: `modprobe sch_${name}` };
+    ? { name: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }
+    : { name: `queueing discipline ${name}`, fix: `modprobe sch_${name}` };
 }
 
 /** The shell's "not found" is not the kernel's fault. */
-function missingTool(host: Abilities, name: string): string | undefined {
-  const tool = /\b(ip|tc|nft): not found/.exec(host.said[name] ?? '')?.[1];
+function missingToolFix(host: HostFeatures, name: string): string | undefined {
+  const tool = /\b(ip|tc|nft): not found/.exec(host.errors[name] ?? '')?.[1];
   if (tool === undefined) return undefined;
   return `apt-get install ${tool === 'nft' ? 'nftables' : 'iproute2'}`;
 }
 
-function onHost(needs: KernelNeeds, asked: KernelAsked, offered: KernelOffers): KernelChoice {
-  if (asked.clock === 'warp')
+function chooseHost(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  available: KernelAvailability,
+): KernelChoice {
+  if (requested.clock === 'warp')
     throw new ChaosError('usage', 'the host kernel only supports real time', {
       hint: '--kernel embedded --clock warp',
     });
-  const lacks = hostLacks(needs, offered.host);
-  if (lacks.length > 0)
-    throw new ChaosError('cannot-run-here', `the host kernel has no ${namesOf(lacks)}`, {
-      hint: [...lacks.map(fixOf), '--kernel embedded'].join('\n  or: '),
-    });
-  refuseShort(offered.short?.host ?? []);
-  const fast = whyNotWarp(needs, { ...asked, clock: 'auto' }, offered) === undefined;
-  const why = fast ? 'as requested; the embedded kernel would skip idle time' : 'as requested';
+  const missing = findMissingHostFeatures(requirements, available.host);
+  if (missing.length > 0)
+    throw new ChaosError(
+      'cannot-run-here',
+      `the host kernel has no ${formatFeatureNames(missing)}`,
+      {
+        hint: [...missing.map(getFix), '--kernel embedded'].join('\n  or: '),
+      },
+    );
+  rejectShortages(available.shortages?.host ?? []);
+  const isWarpAvailable =
+    explainNoWarp(requirements, { ...requested, clock: 'auto' }, available) === undefined;
+  const why = isWarpAvailable
+    ? 'as requested; the embedded kernel would skip idle time'
+    : 'as requested';
   return { kernel: 'host', clock: 'real', why };
 }
 
-function refuseShort([first, ...others]: readonly Shortage[]): void {
+function rejectShortages([first, ...others]: readonly Shortage[]): void {
   if (first === undefined) return;
-  const hint = [first, ...others].map(fixOf).join('\n  and: ');
-  throw new ChaosError('cannot-run-here', first.what, { hint });
+  const hint = [first, ...others].map(getFix).join('\n  and: ');
+  throw new ChaosError('cannot-run-here', first.message, { hint });
 }
 
-function embedded(
+function chooseEmbedded(
   clock: ClockName,
-  { config }: KernelNeeds,
-  { embedded: kernel, noGuests, short }: KernelOffers,
+  { config }: KernelRequirements,
+  { embedded: kernel, guestMemoryShortage, shortages: resourceShortages }: KernelAvailability,
   why: string,
 ): KernelChoice {
-  const fix = { hint: buildHint(config) };
+  const fix = { hint: kernelBuildHint(config) };
   if (kernel === undefined)
     throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', fix);
   if (!kernel.wires)
@@ -216,6 +246,9 @@ function embedded(
     );
   if (clock === 'warp' && !kernel.warp)
     throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, fix);
-  refuseShort([...(noGuests === undefined ? [] : [noGuests]), ...(short?.embedded ?? [])]);
+  rejectShortages([
+    ...(guestMemoryShortage === undefined ? [] : [guestMemoryShortage]),
+    ...(resourceShortages?.embedded ?? []),
+  ]);
   return { kernel: 'embedded', clock, why };
 }

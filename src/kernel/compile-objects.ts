@@ -19,7 +19,7 @@ export interface ObjectCommand {
 }
 
 /** What `make -n` says of C files of the kernel; not of programs that only the build runs. */
-export function objectCommands(dryRun: readonly string[]): readonly ObjectCommand[] {
+export function parseObjectCommands(dryRun: readonly string[]): readonly ObjectCommand[] {
   return dryRun.flatMap((line) => {
     const [, target = '', quoted = ''] =
       /^set -e; +echo '  CC .*fixdep \S+ (\S+\.o) '(.*)' > \S+\.cmd;/.exec(line) ?? [];
@@ -31,57 +31,57 @@ export function objectCommands(dryRun: readonly string[]): readonly ObjectComman
 
 interface ObjectParts extends ObjectCommand {
   /** the compiler's arguments, but for what it reads and writes */
-  readonly all: string;
+  readonly allFlags: string;
   /** what files have in common, for which headers are precompiled: all but names and directories */
-  readonly flags: string;
+  readonly sharedFlags: string;
   /** the definitions that are the file's own, as a header */
-  readonly names: string;
+  readonly defines: string;
 }
 
 /** For fewer files than these precompiling takes longer than it saves. */
-const WORTH_A_HEADER = 20;
+const MIN_FILES_TO_PRECOMPILE = 20;
 
 /** What make gives to every file; the precompiled headers begin with them. */
-const FIRST_HEADERS = / -include \S+\/(?:compiler-version|kconfig|compiler_types)\.h/g;
-const OWN_NAMES = / -D(\w*KBUILD_\w+)=(?:'([^']*)'|(\S+))/g;
-const DIRECTORIES = / -I\S+/g;
+const FORCED_INCLUDES = / -include \S+\/(?:compiler-version|kconfig|compiler_types)\.h/g;
+const PER_FILE_DEFINES = / -D(\w*KBUILD_\w+)=(?:'([^']*)'|(\S+))/g;
+const INCLUDE_DIRECTORIES = / -I\S+/g;
 /** Warnings, and the list of headers that a file reads. */
-const NEEDLESS = / -W(?!a,)\S+/g;
+const UNNEEDED_FLAGS = / -W(?!a,)\S+/g;
 
-function partsOf(object: ObjectCommand): ObjectParts {
-  const [, text = ''] = /^\S+( .*) -c -o \S+ \S+$/.exec(expanded(object.command)) ?? [];
-  const all = text.replace(NEEDLESS, '');
-  const names = [...all.matchAll(OWN_NAMES)].map(
+function splitObjectCommand(object: ObjectCommand): ObjectParts {
+  const [, text = ''] = /^\S+( .*) -c -o \S+ \S+$/.exec(expandMakeEscapes(object.command)) ?? [];
+  const allFlags = text.replace(UNNEEDED_FLAGS, '');
+  const names = [...allFlags.matchAll(PER_FILE_DEFINES)].map(
     ([, name = '', quoted, word = '']) => `#define ${name} ${quoted ?? word}\n`,
   );
-  const flags = all.replace(OWN_NAMES, '').replace(DIRECTORIES, '');
-  return { ...object, all, flags, names: names.join('') };
+  const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(INCLUDE_DIRECTORIES, '');
+  return { ...object, allFlags, sharedFlags: flags, defines: names.join('') };
 }
 
 /** As make hands it to a shell. */
-function expanded(command: string): string {
+function expandMakeEscapes(command: string): string {
   return command.replaceAll('$(pound)', '#').replaceAll('$$', '$');
 }
 
 /** Everything that headers say but for their comments, as words. */
-export function wordsOf(headers: readonly string[]): ReadonlySet<string> {
+export function collectIdentifiers(headers: readonly string[]): ReadonlySet<string> {
   const comments = /\/\*[^]*?\*\/|\/\/.*/g;
   return new Set(headers.flatMap((text) => text.replace(comments, ' ').match(/\w+/g) ?? []));
 }
 
 /** The names of messages: each header that has them leaves them to whoever uses it. */
-const LEFT_TO_USERS = new Set(['pr_fmt', 'dev_fmt', 'KMSG_COMPONENT']);
+const MESSAGE_PREFIX_MACROS = new Set(['pr_fmt', 'dev_fmt', 'KMSG_COMPONENT']);
 
 /** A file defines something before its last include that a header looks at: parsed before, that would say something else. */
-export function definesFor(headers: ReadonlySet<string>, source: string): boolean {
+export function definesHeaderMacro(headers: ReadonlySet<string>, source: string): boolean {
   const includes = [...source.matchAll(/^[ \t]*#[ \t]*include\b/gm)];
   const before = source.slice(0, includes.at(-1)?.index ?? 0);
   const names = before.matchAll(/^[ \t]*#[ \t]*(?:define|undef)[ \t]+(\w+)/gm);
-  return [...names].some(([, name = '']) => headers.has(name) && !LEFT_TO_USERS.has(name));
+  return [...names].some(([, name = '']) => headers.has(name) && !MESSAGE_PREFIX_MACROS.has(name));
 }
 
 /** The texts of all headers that `header` includes, as the compiler finds them in `cwd`. */
-function headersOf(header: string, flags: string, cwd: string): readonly string[] {
+function readIncludedHeaders(header: string, flags: string, cwd: string): readonly string[] {
   const command = `gcc${flags} -M ${header}`;
   const { stdout } = spawnSync('sh', ['-c', command], { cwd, encoding: 'utf8' });
   const [, ...paths] = stdout.replaceAll('\\\n', ' ').trim().split(/\s+/);
@@ -99,44 +99,44 @@ export function writeObjectMakefile(
 ): void {
   const directory = dirname(path);
   const rules = [`all: ${objects.map(({ target }) => target).join(' ')}\n`];
-  const groups = groupBy(objects.map(partsOf), ({ flags }) => flags);
+  const groups = groupBy(objects.map(splitObjectCommand), ({ sharedFlags: flags }) => flags);
   for (const group of groups.values()) {
     const shared = join(directory, `headers-${rules.length}.h`);
-    const isShared = group.length >= WORTH_A_HEADER;
-    let words: ReadonlySet<string> = new Set();
+    const isShared = group.length >= MIN_FILES_TO_PRECOMPILE;
+    let identifiers: ReadonlySet<string> = new Set();
     if (isShared) {
       writeFileSync(shared, headers);
-      const [{ all }] = group as [ObjectParts];
-      const flags = all.replace(OWN_NAMES, '').replace(FIRST_HEADERS, '');
-      words = wordsOf(headersOf(shared, flags, out));
-      rules.push(rule(`${shared}.gch`, '', `${flags} -x c-header`, shared));
+      const [{ allFlags }] = group as [ObjectParts];
+      const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
+      identifiers = collectIdentifiers(readIncludedHeaders(shared, flags, out));
+      rules.push(formatRule(`${shared}.gch`, '', `${flags} -x c-header`, shared));
     }
-    for (const { target, source, command, all, names } of group) {
+    for (const { target, source, command, allFlags, defines: names } of group) {
       mkdirSync(join(out, dirname(target)), { recursive: true });
-      writeFileSync(savedCommand(out, target), `savedcmd_${target} := ${command}\n`);
-      if (!isShared || definesFor(words, readFileSync(source, 'utf8'))) {
-        rules.push(rule(target, '', `${all} -c`, source));
+      writeFileSync(savedCommandPath(out, target), `savedcmd_${target} := ${command}\n`);
+      if (!isShared || definesHeaderMacro(identifiers, readFileSync(source, 'utf8'))) {
+        rules.push(formatRule(target, '', `${allFlags} -c`, source));
         continue;
       }
-      const own = join(directory, `${target.replaceAll('/', ',')}.h`);
-      writeFileSync(own, names);
-      const flags = all.replace(OWN_NAMES, '').replace(FIRST_HEADERS, '');
-      const first = ` -include ${shared} -include ${own}`;
-      rules.push(rule(target, ` ${shared}.gch`, `${first}${flags} -c`, source));
+      const definesHeader = join(directory, `${target.replaceAll('/', ',')}.h`);
+      writeFileSync(definesHeader, names);
+      const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
+      const first = ` -include ${shared} -include ${definesHeader}`;
+      rules.push(formatRule(target, ` ${shared}.gch`, `${first}${flags} -c`, source));
     }
   }
   writeFileSync(path, rules.join(''));
 }
 
 /** Where make looks up by which command an object was made. */
-function savedCommand(out: string, target: string): string {
+function savedCommandPath(out: string, target: string): string {
   return join(out, target.replace(/[^/]+$/, '.$&.cmd'));
 }
 
 /** An object is there when it is whole. One that does not compile this way make will compile in its own. */
-function rule(target: string, needs: string, flags: string, source: string): string {
+function formatRule(target: string, prerequisites: string, flags: string, source: string): string {
   const escaped = flags.replaceAll('$', '$$$$');
-  return `${target}: |${needs}
+  return `${target}: |${prerequisites}
 \t@$(info   CC      $@)gcc${escaped} -w -o $@.new ${source} 2>/dev/null && mv $@.new $@ || :
 `;
 }

@@ -2,10 +2,15 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { buildCommand, tryBuildCommand, type BuildCommandOptions } from './build-command.ts';
+import { runBuildCommand, tryBuildCommand, type BuildCommandOptions } from './build-command.ts';
 import type { BuildListener } from './build-progress.ts';
-import { objectCommands, writeObjectMakefile } from './compile-objects.ts';
-import { COMPILER_FLAGS, recipeConfig, recipeHeaders, type KernelConfig } from './recipe.ts';
+import { parseObjectCommands, writeObjectMakefile } from './compile-objects.ts';
+import {
+  COMPILER_FLAGS,
+  readRecipeConfig,
+  readRecipeHeaders,
+  type KernelConfig,
+} from './recipe.ts';
 
 export interface CompileOptions extends BuildListener {
   readonly config: KernelConfig;
@@ -17,10 +22,10 @@ export interface CompileOptions extends BuildListener {
 export const STRIPPED_KERNEL = 'linux.stripped';
 
 /** Objects of a build for each that `writeObjectMakefile` compiles: the others are made of files that are made first. */
-const OTHERS = 1.05;
+const TOTAL_OBJECTS_FACTOR = 1.05;
 
 /** Options without which the kernel would be useless for us: a renamed one must not go unnoticed. */
-const ESSENTIAL = [
+const REQUIRED_OPTIONS = [
   'UML_TIME_TRAVEL_SUPPORT',
   'HOSTFS',
   'OVERLAY_FS',
@@ -37,7 +42,7 @@ const ESSENTIAL = [
 ];
 
 /** The same bytes on every machine with the same compiler: a guest sees these in uname(2). */
-const REPRODUCIBLE = {
+const REPRODUCIBLE_ENV = {
   KBUILD_BUILD_TIMESTAMP: 'Tue Nov 14 22:13:20 UTC 2023',
   KBUILD_BUILD_USER: 'chaos',
   KBUILD_BUILD_HOST: 'chaos',
@@ -65,7 +70,7 @@ export async function compileKernel(
   }
 }
 
-function makeIn(tree: string, out: string): readonly [string, ...string[]] {
+function makeCommand(tree: string, out: string): readonly [string, ...string[]] {
   return ['make', '-C', tree, 'ARCH=um', `O=${out}`, 'CC=gcc'];
 }
 
@@ -76,15 +81,15 @@ async function configure(
   config: KernelConfig,
 ): Promise<void> {
   const allConfig = join(out, 'chaos.config');
-  writeFileSync(allConfig, recipeConfig(config));
-  const env = { ...REPRODUCIBLE, KCONFIG_ALLCONFIG: allConfig };
-  await buildCommand([...makeIn(tree, out), 'allnoconfig'], { ...command, env });
+  writeFileSync(allConfig, readRecipeConfig(config));
+  const env = { ...REPRODUCIBLE_ENV, KCONFIG_ALLCONFIG: allConfig };
+  await runBuildCommand([...makeCommand(tree, out), 'allnoconfig'], { ...command, env });
   const result = readFileSync(join(out, '.config'), 'utf8');
-  const lost = ESSENTIAL.filter((name) => !result.includes(`\nCONFIG_${name}=y\n`));
-  if (lost.length > 0)
+  const missing = REQUIRED_OPTIONS.filter((name) => !result.includes(`\nCONFIG_${name}=y\n`));
+  if (missing.length > 0)
     throw new ChaosError(
       'cannot-run-here',
-      `this kernel source lacks required options: ${lost.join(', ')}`,
+      `this kernel source lacks required options: ${missing.join(', ')}`,
     );
 }
 
@@ -95,11 +100,11 @@ async function compileWith(
   command: BuildCommandOptions,
   options: CompileOptions,
 ): Promise<void> {
-  const make = [...makeIn(tree, out), ...flags] as const;
-  const env = REPRODUCIBLE;
+  const make = [...makeCommand(tree, out), ...flags] as const;
+  const env = REPRODUCIBLE_ENV;
   const jobs = options.jobs ?? availableParallelism();
   options.progress('compiling');
-  await buildCommand([...make, `-j${jobs}`, 'prepare'], { ...command, env });
+  await runBuildCommand([...make, `-j${jobs}`, 'prepare'], { ...command, env });
   const lines: string[] = [];
   const dryRun = { ...command, env, onLine: (line: string) => lines.push(line) };
   // One job: parallel makes share one pipe, where lines above 4 kB can interleave. The dry run always ends with an error,
@@ -107,22 +112,27 @@ async function compileWith(
   await tryBuildCommand([...make, '-j1', '--dry-run', 'linux'], dryRun);
   const makefile = join(out, 'chaos', 'objects.mk');
   mkdirSync(dirname(makefile), { recursive: true });
-  const objects = objectCommands(lines);
+  const objects = parseObjectCommands(lines);
   writeObjectMakefile(makefile, objects, {
     out,
-    headers: recipeHeaders(),
+    headers: readRecipeHeaders(),
   });
   let done = 0;
-  let said = Date.now();
+  let lastReportMs = Date.now();
   const onLine = (line: string): void => {
     if (!/^ *(CC|AS) /.test(line)) return;
     done++;
-    if (Date.now() - said < 1000) return;
-    said = Date.now();
-    options.share?.(Math.min(done / (objects.length * OTHERS), 0.99));
+    if (Date.now() - lastReportMs < 1000) return;
+    lastReportMs = Date.now();
+    options.fraction?.(Math.min(done / (objects.length * TOTAL_OBJECTS_FACTOR), 0.99));
   };
-  await buildCommand(['make', `-j${jobs}`, '-f', makefile], { ...command, env, cwd: out, onLine });
-  await buildCommand([...make, `-j${jobs}`, 'linux'], { ...command, env, onLine });
-  options.share?.(1);
-  await buildCommand(['strip', '-o', STRIPPED_KERNEL, 'linux'], { ...command, cwd: out });
+  await runBuildCommand(['make', `-j${jobs}`, '-f', makefile], {
+    ...command,
+    env,
+    cwd: out,
+    onLine,
+  });
+  await runBuildCommand([...make, `-j${jobs}`, 'linux'], { ...command, env, onLine });
+  options.fraction?.(1);
+  await runBuildCommand(['strip', '-o', STRIPPED_KERNEL, 'linux'], { ...command, cwd: out });
 }

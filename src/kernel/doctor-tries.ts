@@ -9,15 +9,15 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { messageOf } from '../errors.ts';
-import { cacheOf } from '../host/cache-directory.ts';
+import { errorMessage } from '../errors.ts';
+import { cacheDirectory } from '../host/cache-directory.ts';
 import { SYSTEM_PATH } from '../host/system-path.ts';
-import type { Booted } from './boot-check.ts';
+import type { BootResult } from './boot-check.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 import { findProgram } from './find-program.ts';
 import type { KernelName } from '../record/run-file.ts';
-import { limitsHere, shortages, type LabSize } from './limits.ts';
-import { memoryDirectory, noPlaceFor } from './memory-directory.ts';
+import { readResourceLimits, findShortages, type LabSize } from './limits.ts';
+import { requireMemoryDirectory, findGuestMemoryShortage } from './memory-directory.ts';
 import { packageRoot } from './places.ts';
 import { missingBuildPackages } from './toolchain.ts';
 import { tryProgram, type Argv, type TryOptions } from './try-program.ts';
@@ -37,7 +37,7 @@ export interface DoctorCheck {
   readonly onlyFor?: string;
 }
 
-export function node(): DoctorCheck {
+export function checkNodeVersion(): DoctorCheck {
   const file = readFileSync(join(packageRoot, 'package.json'), 'utf8');
   const { engines } = JSON.parse(file) as { readonly engines: { readonly node: string } };
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
@@ -57,7 +57,7 @@ export interface ProgramTrial extends TryOptions {
 }
 
 /** Runs every command. The fix installs the packages of the programs that were not found. */
-export function programs(name: string, trials: readonly ProgramTrial[]): DoctorCheck {
+export function checkPrograms(name: string, trials: readonly ProgramTrial[]): DoctorCheck {
   const failures = trials.flatMap((trial) => {
     const failure = tryProgram(trial.argv, trial);
     return failure === undefined ? [] : [{ ...failure, package: trial.package }];
@@ -66,7 +66,9 @@ export function programs(name: string, trials: readonly ProgramTrial[]): DoctorC
   if (failures.length === 0) {
     return { ...check, ok: true, detail: `ran ${trials.map(({ argv }) => argv[0]).join(', ')}` };
   }
-  const packages = new Set(failures.filter((one) => one.isMissing).map((one) => one.package));
+  const packages = new Set(
+    failures.filter((failure) => failure.isMissing).map((failure) => failure.package),
+  );
   return {
     ...check,
     ok: false,
@@ -76,10 +78,10 @@ export function programs(name: string, trials: readonly ProgramTrial[]): DoctorC
 }
 
 /** A run finds util-linux in the user's PATH. Inside its sandbox it uses the system's PATH. */
-export function basics(): DoctorCheck[] {
+export function checkBasicTools(): DoctorCheck[] {
   const group = (name: string, commands: readonly Argv[], options?: TryOptions): DoctorCheck => {
     const trials = commands.map((argv) => ({ argv, package: name, ...options }));
-    return { ...programs(name, trials), optional: false };
+    return { ...checkPrograms(name, trials), optional: false };
   };
   const versions = ['unshare', 'setarch', 'flock', 'taskset'].map((name): Argv => [name, '-V']);
   const inSandbox = { path: SYSTEM_PATH };
@@ -97,7 +99,7 @@ export function basics(): DoctorCheck[] {
   ];
 }
 
-const SOURCES = {
+const TEST_SOURCES = {
   'a.c': '#include <stdio.h>\n#include <linux/errno.h>\nint main(void) { return 0; }\n',
   'a.l': '%%\n',
   'a.y': '%%\nstart: ;\n',
@@ -117,7 +119,7 @@ const BUILD_STEPS: readonly (readonly [debianPackage: string, ...Argv])[] = [
 ];
 
 /** Compiles small sources with the user's PATH, as a kernel build does. */
-export function buildTools(): DoctorCheck[] {
+export function checkBuildTools(): DoctorCheck[] {
   const check = { name: 'tools for chaos kernel build', optional: true };
   const missing = missingBuildPackages();
   if (missing.length > 0) {
@@ -126,20 +128,22 @@ export function buildTools(): DoctorCheck[] {
   }
   try {
     return inScratchDirectory(tmpdir(), (cwd) => {
-      for (const [file, text] of Object.entries(SOURCES)) writeFileSync(join(cwd, file), text);
+      for (const [file, text] of Object.entries(TEST_SOURCES)) writeFileSync(join(cwd, file), text);
       const trials = BUILD_STEPS.map(([debian, ...argv]) => ({ argv, package: debian, cwd }));
-      return [programs(check.name, trials)];
+      return [checkPrograms(check.name, trials)];
     });
   } catch (error) {
-    return [{ ...check, ok: false, detail: messageOf(error) }];
+    return [{ ...check, ok: false, detail: errorMessage(error) }];
   }
 }
 
 /** Writes and runs a program where kernels and images are built. It does not create the cache. */
-export function cache(environment: NodeJS.ProcessEnv): DoctorCheck {
-  const directory = cacheOf(environment);
-  const places = new Set(['kernel', 'trees'].map((name) => nearestExisting(join(directory, name))));
-  const problem = [...places].map(tryWriteAndRun).find((one) => one !== undefined);
+export function checkCache(environment: NodeJS.ProcessEnv): DoctorCheck {
+  const directory = cacheDirectory(environment);
+  const directories = new Set(
+    ['kernel', 'trees'].map((name) => nearestExisting(join(directory, name))),
+  );
+  const problem = [...directories].map(tryWriteAndRun).find((failure) => failure !== undefined);
   const check = { name: 'cache', optional: true };
   if (problem === undefined) return { ...check, ok: true, detail: `${directory} is writable` };
   const detail = `cannot build in ${directory} (${problem}). Set XDG_CACHE_HOME to another directory`;
@@ -158,7 +162,7 @@ function tryWriteAndRun(parent: string): string | undefined {
       return tryProgram([program])?.reason;
     });
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   }
 }
 
@@ -172,24 +176,24 @@ function inScratchDirectory<T>(parent: string, use: (directory: string) => T): T
 }
 
 /** The wall between whoever breaks out of a guest and this machine (docs/concepts/security.md). */
-export function confinement(
+export function checkConfinement(
   { warp }: Pick<EmbeddedKernel, 'warp'>,
-  { unconfined }: Pick<Booted, 'unconfined'>,
+  { unconfined }: Pick<BootResult, 'unconfined'>,
 ): DoctorCheck {
-  const why = warp ? unconfined : "the distribution's kernel is not confined";
+  const reason = warp ? unconfined : "the distribution's kernel is not confined";
   return {
     name: 'confined guests',
-    ok: why === undefined,
+    ok: reason === undefined,
     optional: true,
     detail:
-      why === undefined
+      reason === undefined
         ? "the embedded kernel's process is isolated from this machine"
-        : `${why}: run only labs that you trust (confinement needs Landlock, in Linux 5.13 or later)`,
+        : `${reason}: run only labs that you trust (confinement needs Landlock, in Linux 5.13 or later)`,
   };
 }
 
 /** Without it addresses differ from run to run, and so do runs. */
-export function fixedAddresses(): DoctorCheck {
+export function checkFixedAddresses(): DoctorCheck {
   const ok = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' }).status === 0;
   return {
     name: 'setarch -R',
@@ -201,11 +205,12 @@ export function fixedAddresses(): DoctorCheck {
   };
 }
 
-export function guestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
+export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
   const check = { name: 'guest memory', optional: true };
-  const lack = noPlaceFor(guestMemoryMb);
-  if (lack !== undefined) return { ...check, ok: false, detail: `${lack.what}: ${lack.fix}` };
-  const directory = memoryDirectory(guestMemoryMb);
+  const shortage = findGuestMemoryShortage(guestMemoryMb);
+  if (shortage !== undefined)
+    return { ...check, ok: false, detail: `${shortage.message}: ${shortage.fix}` };
+  const directory = requireMemoryDirectory(guestMemoryMb);
   const problem = tryWriteAndRun(directory);
   if (problem !== undefined) return { ...check, ok: false, detail: problem };
   const slow = directory === '/dev/shm' ? '' : ' (slower: /dev/shm is too small or noexec)';
@@ -213,19 +218,19 @@ export function guestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
 }
 
 /** What users, control groups and the machine are limited in, against what labs of this size take. */
-export function limits(size: LabSize, kernel: KernelName): DoctorCheck {
-  const lacks = shortages(size, kernel, limitsHere());
-  const detail = lacks.map(({ what, fix }) => `${what}: ${fix}`).join('; ');
+export function checkLimits(size: LabSize, kernel: KernelName): DoctorCheck {
+  const found = findShortages(size, kernel, readResourceLimits());
+  const detail = found.map(({ message: what, fix }) => `${what}: ${fix}`).join('; ');
   return {
     name: kernel === 'host' ? 'limits' : 'limits of the embedded kernel',
-    ok: lacks.length === 0,
+    ok: found.length === 0,
     optional: true,
     detail: detail === '' ? 'enough memory, processes and open files' : detail,
   };
 }
 
 /** A program that a kind of fault runs on the host's kernel. */
-export interface NeededByFault {
+export interface FaultProgram {
   readonly fault: string;
   readonly path: string;
   readonly package: string;
@@ -233,14 +238,14 @@ export interface NeededByFault {
 }
 
 /** Only scenarios with these faults need the programs. */
-export function faults(needed: readonly NeededByFault[]): DoctorCheck[] {
+export function checkFaultPrograms(needed: readonly FaultProgram[]): DoctorCheck[] {
   return needed.map(({ fault, path, package: debian, trialArguments = ['--version'] }) =>
-    programs(`fault ${fault}`, [{ argv: [path, ...trialArguments], package: debian }]),
+    checkPrograms(`fault ${fault}`, [{ argv: [path, ...trialArguments], package: debian }]),
   );
 }
 
 /** Chaos Toolkit installs a program of the same name. */
-export function whichChaos(): DoctorCheck {
+export function checkChaosOnPath(): DoctorCheck {
   const found = findProgram('chaos', process.env['PATH'] ?? '');
   const check = { name: 'chaos on PATH', optional: true };
   if (found === undefined)
@@ -250,9 +255,9 @@ export function whichChaos(): DoctorCheck {
       detail: `not found; use npx chaos, or run npm link in ${packageRoot}`,
     };
   const real = realpathSync(found);
-  const ours = real === join(realpathSync(packageRoot), 'dist', 'cli', 'main.js');
-  const detail = ours
+  const isThisInstallation = real === join(realpathSync(packageRoot), 'dist', 'cli', 'main.js');
+  const detail = isThisInstallation
     ? `${found} is this installation`
     : `${real} is another program (perhaps Chaos Toolkit) or a wrapper script. If it does not start this installation, use chaoslab`;
-  return { ...check, ok: ours, detail };
+  return { ...check, ok: isThisInstallation, detail };
 }

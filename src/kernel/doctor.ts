@@ -1,14 +1,14 @@
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import type { ClockName, KernelName } from '../record/run-file.ts';
-import { abilities } from './abilities.ts';
+import { detectHostFeatures } from './abilities.ts';
 import { bootCheck } from './boot-check.ts';
-import { hostLacks } from './choose.ts';
+import { findMissingHostFeatures } from './choose.ts';
 import { findKernel } from './find-kernel.ts';
 import * as tries from './doctor-tries.ts';
-import type { DoctorCheck, NeededByFault } from './doctor-tries.ts';
+import type { DoctorCheck, FaultProgram } from './doctor-tries.ts';
 import type { LabSize } from './limits.ts';
 
-export type { DoctorCheck, NeededByFault };
+export type { DoctorCheck, FaultProgram };
 
 export interface DoctorReport {
   /** everything that is not optional is there, and a lab can run somewhere */
@@ -16,7 +16,7 @@ export interface DoctorReport {
   readonly checks: readonly DoctorCheck[];
 }
 
-export interface TrialPlace {
+export interface NodeTrialOptions {
   readonly kernel: KernelName;
   readonly clock: ClockName;
   readonly memoryMb: number;
@@ -29,42 +29,45 @@ export interface NodeTrial {
 }
 
 export interface DoctorOptions {
-  readonly faults: readonly NeededByFault[];
+  readonly faults: readonly FaultProgram[];
   /** Checks that the caller has already made. */
   readonly others: readonly DoctorCheck[];
   /** The size of the largest lab. */
   readonly size: LabSize;
   /** Absent if the labs do not run from images of chaos. */
-  readonly tryNode?: ((place: TrialPlace) => Promise<NodeTrial>) | undefined;
+  readonly tryNode?: ((place: NodeTrialOptions) => Promise<NodeTrial>) | undefined;
 }
 
 /** Tries what a run needs on this machine. Takes a few seconds. */
-export async function doctor({
+export async function checkMachine({
   faults,
   others,
   size,
   tryNode,
 }: DoctorOptions): Promise<DoctorReport> {
-  const withNode = async (verdict: Verdict, kernel: KernelName): Promise<Verdict> => {
-    if (!verdict.ok || tryNode === undefined) return verdict;
-    const { clock } = verdict;
+  const addNodeTrial = async (
+    result: KernelCheckResult,
+    kernel: KernelName,
+  ): Promise<KernelCheckResult> => {
+    if (!result.ok || tryNode === undefined) return result;
+    const { clock } = result;
     const { outcome, detail } = await tryNode({ kernel, clock, memoryMb: size.guestMemoryMb });
     const name =
       kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
     const check = { name, ok: outcome === 'passed', optional: true, detail };
-    return { clock, ok: outcome !== 'failed', checks: [...verdict.checks, check] };
+    return { clock, ok: outcome !== 'failed', checks: [...result.checks, check] };
   };
-  const host = await withNode(hostChecks(size), 'host');
-  const embedded = await withNode(await embeddedChecks(size), 'embedded');
+  const host = await addNodeTrial(checkHostKernel(size), 'host');
+  const embedded = await addNodeTrial(await checkEmbeddedKernel(size), 'embedded');
   const checks = [
-    tries.node(),
-    ...tries.basics(),
+    tries.checkNodeVersion(),
+    ...tries.checkBasicTools(),
     ...host.checks,
     ...embedded.checks,
-    ...tries.faults(faults),
+    ...tries.checkFaultPrograms(faults),
     ...others,
   ];
-  const somewhere: DoctorCheck = {
+  const anyKernelCheck: DoctorCheck = {
     name: 'a kernel for labs',
     ok: host.ok || embedded.ok,
     optional: false,
@@ -72,7 +75,7 @@ export async function doctor({
     // the first is the kernel itself
     ...(!host.ok && embedded.checks[0]?.ok === false && { fix: ['chaos', 'kernel', 'build'] }),
   };
-  const all = [...checks, somewhere];
+  const all = [...checks, anyKernelCheck];
   return { ok: all.every((check) => check.ok || check.optional), checks: all };
 }
 
@@ -92,24 +95,25 @@ export function fixCommands(
     install.every((word, i) => fix[i] === word);
   const packages = new Set(fixes.filter(isInstall).flatMap((fix) => fix.slice(install.length)));
   const others = fixes.filter((fix) => !isInstall(fix));
-  const once = [...new Map(others.map((fix) => [fix.join(' '), fix])).values()];
-  const commands = packages.size === 0 ? once : [[...install, ...[...packages].sort()], ...once];
+  const unique = [...new Map(others.map((fix) => [fix.join(' '), fix])).values()];
+  const commands =
+    packages.size === 0 ? unique : [[...install, ...[...packages].sort()], ...unique];
   const asRoot = (argv: readonly string[]): readonly string[] =>
     process.getuid?.() === 0 || argv[0] === 'chaos' ? argv : ['sudo', ...argv];
   return commands.map(asRoot);
 }
 
-interface Verdict {
+interface KernelCheckResult {
   /** The clock that a run takes on this kernel by default. */
   readonly clock: ClockName;
   readonly ok: boolean;
   readonly checks: readonly DoctorCheck[];
 }
 
-function hostChecks(size: LabSize): Verdict {
-  const limits = tries.limits(size, 'host');
-  const host = abilities();
-  const labs = hostLacks({ netem: false }, host);
+function checkHostKernel(size: LabSize): KernelCheckResult {
+  const limits = tries.checkLimits(size, 'host');
+  const host = detectHostFeatures();
+  const missingFeatures = findMissingHostFeatures({ netem: false }, host);
   const checks: DoctorCheck[] = [
     {
       name: 'namespaces',
@@ -124,7 +128,7 @@ function hostChecks(size: LabSize): Verdict {
       name: name === 'nftNetdev' ? 'nftables netdev forwarding' : name,
       ok: host[name],
       optional: true,
-      detail: host[name] ? 'works in a new namespace' : (host.said[name] ?? ''),
+      detail: host[name] ? 'works in a new namespace' : (host.errors[name] ?? ''),
     })),
     {
       name: 'netem',
@@ -132,14 +136,14 @@ function hostChecks(size: LabSize): Verdict {
       optional: true,
       detail: host.netem
         ? 'works in a new namespace'
-        : `not available in the host kernel, so scenarios with delay or burst loss run in the embedded kernel${host.said['netem'] === undefined ? '' : ` (${host.said['netem']})`}`,
+        : `not available in the host kernel, so scenarios with delay or burst loss run in the embedded kernel${host.errors['netem'] === undefined ? '' : ` (${host.errors['netem']})`}`,
     },
     limits,
   ];
-  return { clock: 'real', ok: labs.length === 0 && limits.ok, checks };
+  return { clock: 'real', ok: missingFeatures.length === 0 && limits.ok, checks };
 }
 
-async function embeddedChecks(size: LabSize): Promise<Verdict> {
+async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   const kernel = await findKernel('lab');
   const build = ['chaos', 'kernel', 'build'];
   if (kernel === undefined) {
@@ -154,29 +158,29 @@ async function embeddedChecks(size: LabSize): Promise<Verdict> {
         checks: [{ name, ok: false, optional, detail: 'needs x86-64' }],
       };
     }
-    return { clock: 'real', ok: false, checks: [check, ...tries.buildTools()] };
+    return { clock: 'real', ok: false, checks: [check, ...tries.checkBuildTools()] };
   }
   if (!kernel.wires) {
     const detail = `${kernel.path} has no nftables netdev forwarding, which lab links need`;
     const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
-    return { clock: 'real', ok: false, checks: [check, ...tries.buildTools()] };
+    return { clock: 'real', ok: false, checks: [check, ...tries.checkBuildTools()] };
   }
   const booted = await bootCheck(kernel.path).catch((error: unknown) => ({
-    problem: messageOf(error),
+    problem: errorMessage(error),
     unconfined: undefined,
   }));
   const boots = booted.problem === undefined;
   const detail = `${kernel.version}, ${kernel.warp ? 'real time and warp clock' : 'real time only'}`;
   const check = { name: 'embedded kernel', ok: boots, optional: true };
-  const room = [tries.guestMemory(size), tries.limits(size, 'embedded')];
+  const resourceChecks = [tries.checkGuestMemory(size), tries.checkLimits(size, 'embedded')];
   return {
     clock: kernel.warp ? 'warp' : 'real',
-    ok: boots && room.every(({ ok }) => ok),
+    ok: boots && resourceChecks.every(({ ok }) => ok),
     checks: [
       { ...check, detail: boots ? `${detail}; it boots` : `${detail}: ${booted.problem}` },
-      ...(boots ? [tries.confinement(kernel, booted)] : []),
-      tries.fixedAddresses(),
-      ...room,
+      ...(boots ? [tries.checkConfinement(kernel, booted)] : []),
+      tries.checkFixedAddresses(),
+      ...resourceChecks,
     ],
   };
 }

@@ -3,13 +3,18 @@ import { closeSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { ChaosError } from '../errors.ts';
-import { dieWithUs } from '../host/die-with-us.ts';
-import { confinement } from './confinement.ts';
-import { buildHint, findKernel, findKernelByDigest, type EmbeddedKernel } from './find-kernel.ts';
+import { dieWithParent } from '../host/die-with-us.ts';
+import { buildConfinementRules } from './confinement.ts';
+import {
+  kernelBuildHint,
+  findKernel,
+  findKernelByDigest,
+  type EmbeddedKernel,
+} from './find-kernel.ts';
 import { GUEST_FD, guestArguments, guestEnvironment } from './guest-command.ts';
-import { memoryDirectory } from './memory-directory.ts';
+import { requireMemoryDirectory } from './memory-directory.ts';
 import { distDirectory, kernelFiles, modulesDirectory } from './places.ts';
-import { takeCpu } from './own-cpu.ts';
+import { reserveCpu } from './own-cpu.ts';
 import { SandboxProcess } from './sandbox-process.ts';
 import type { Sandbox, SandboxOptions } from './sandbox.ts';
 import { watchForStall } from './watchdog.ts';
@@ -17,7 +22,7 @@ import { watchForStall } from './watchdog.ts';
 const ENGINE_ENDED = /^chaos-engine-ended (\d+)$/;
 
 /** What the kernel says at every start and end; `running` answers the watchdog. */
-const USUAL =
+const ROUTINE_OUTPUT =
   /^(chaos-engine-ended|Failed to initialize ubd device 0|sysrq: Power Off|reboot: Power down|running|make_umid|Failed to initialize umid|check_one_sigio failed|Can't release memory)/;
 
 /**
@@ -31,20 +36,20 @@ export async function startEmbedded(options: SandboxOptions): Promise<Sandbox> {
     options.build === undefined ? await findKernel(config) : findKernelByDigest(options.build);
   if (kernel === undefined)
     throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
-      hint: buildHint(config),
+      hint: kernelBuildHint(config),
     });
   if (options.clock === 'warp' && !kernel.warp)
     throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, {
       hint: 'chaos kernel build',
     });
-  const place = await takeCpu();
-  const sandbox = await spawnKernel(kernel, options, place.cpu).catch((error: unknown) => {
-    place.release();
+  const reservation = await reserveCpu();
+  const sandbox = await spawnKernel(kernel, options, reservation.cpu).catch((error: unknown) => {
+    reservation.release();
     throw error;
   });
-  place.started(sandbox.pid);
-  void sandbox.exited.then(place.release);
-  sandbox.onNoise((line) => {
+  reservation.started(sandbox.pid);
+  void sandbox.exited.then(reservation.release);
+  sandbox.onDiagnostic((line) => {
     const ended = ENGINE_ENDED.exec(line);
     if (ended?.[1] !== undefined) sandbox.engineCode = Number(ended[1]);
   });
@@ -65,8 +70,8 @@ async function spawnKernel(
 ): Promise<SandboxProcess> {
   const pinned = cpu === undefined ? [] : ['taskset', '--cpu-list', String(cpu)];
   const guest = guestArguments({ ...options, kernel, engine: engineCommand(options) });
-  const [starter, ...argv] = dieWithUs([...pinned, ...fixedAddresses(), kernel.path, ...guest]);
-  const directories = guestDescriptors(options);
+  const [starter, ...argv] = dieWithParent([...pinned, ...noAslrPrefix(), kernel.path, ...guest]);
+  const directories = openGuestDescriptors(options);
   try {
     const child = spawn(starter, argv, {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...directories],
@@ -77,18 +82,18 @@ async function spawnKernel(
         ...(options.realTimeAfterNs !== undefined && {
           UML_REAL_TIME_AFTER: String(options.realTimeAfterNs),
         }),
-        UML_CONFINED_TO: confinement(options),
-        TMPDIR: memoryDirectory(options.memoryMb),
+        UML_CONFINED_TO: buildConfinementRules(options),
+        TMPDIR: requireMemoryDirectory(options.memoryMb),
       },
     });
-    const pid = await started(child);
+    const pid = await waitForSpawn(child);
     const console = child.stdio[GUEST_FD.console] as Duplex;
-    const noise = [child.stdout, child.stderr].filter((stream) => stream !== null);
+    const diagnostics = [child.stdout, child.stderr].filter((stream) => stream !== null);
     return new SandboxProcess(pid, child, {
       messages: console,
       input: console,
-      noise,
-      usual: USUAL,
+      diagnostics,
+      ignoredLines: ROUTINE_OUTPUT,
     });
   } finally {
     for (const fd of directories) closeSync(fd);
@@ -98,16 +103,16 @@ async function spawnKernel(
 let setarch: readonly string[] | undefined;
 
 /** Where personality(2) is refused (Docker's default seccomp profile), runs do not repeat; `doctor` says so. */
-function fixedAddresses(): readonly string[] {
+function noAslrPrefix(): readonly string[] {
   if (setarch === undefined) {
-    const tried = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' });
-    setarch = tried.status === 0 ? ['setarch', '-R'] : [];
+    const result = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' });
+    setarch = result.status === 0 ? ['setarch', '-R'] : [];
   }
   return setarch;
 }
 
 /** Open directories and files, in the order of their numbers in GUEST_FD. */
-function guestDescriptors({
+function openGuestDescriptors({
   runDirectory,
   frames,
   docker,
@@ -117,19 +122,19 @@ function guestDescriptors({
   const paths = [kernelFiles, distDirectory(), modulesDirectory(), runDirectory, node];
   const opened = paths.map((path) => openSync(path, 'r'));
   // the numbers of those that follow are in the argument vector, so the places before them are always taken
-  opened.push(frames === undefined ? nothing() : openSync(frames, 'w'));
+  opened.push(frames === undefined ? openDevNull() : openSync(frames, 'w'));
   if (docker !== undefined) {
     opened.push(openSync(docker.programs, 'r'));
     opened.push(openSync(docker.disk, 'r'));
-  } else if (layers.length > 0) opened.push(nothing(), nothing());
+  } else if (layers.length > 0) opened.push(openDevNull(), openDevNull());
   return [...opened, ...layers.map((path) => openSync(path, 'r'))];
 }
 
-function nothing(): number {
+function openDevNull(): number {
   return openSync('/dev/null', 'r');
 }
 
-function started(child: ReturnType<typeof spawn>): Promise<number> {
+function waitForSpawn(child: ReturnType<typeof spawn>): Promise<number> {
   return new Promise((resolve, reject) => {
     child.once('spawn', () => resolve(child.pid ?? 0));
     child.once('error', (cause) =>

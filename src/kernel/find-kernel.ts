@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { prebuilt } from '../host/prebuilt.ts';
+import { findPrebuiltDirectories } from '../host/prebuilt.ts';
 import { kernelCaches } from './places.ts';
-import { recipeDigest, type KernelConfig } from './recipe.ts';
-import { selectedSeries, seriesOf, type KernelSeries } from './series.ts';
+import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
+import { selectedSeries, parseSeriesName, type KernelSeries } from './series.ts';
 
 /** A User-Mode-Linux kernel that can be started here. */
 export interface EmbeddedKernel {
@@ -40,11 +40,11 @@ export interface KernelInfo {
 }
 
 /** Where Debian's package user-mode-linux has its kernel. */
-const PACKAGED = ['/usr/bin/linux.uml'];
+const PACKAGED_KERNEL_PATHS = ['/usr/bin/linux.uml'];
 const PACKAGED_CONFIG = '/usr/share/doc/user-mode-linux/config.gz';
 
 /** The command that makes one. */
-export function buildHint(config: KernelConfig = 'lab'): string {
+export function kernelBuildHint(config: KernelConfig = 'lab'): string {
   const series = selectedSeries();
   const options = [config === 'full' ? ' --full' : '', series ? ` --series ${series.name}` : ''];
   return `chaos kernel build${options.join('')}`;
@@ -60,43 +60,45 @@ export function findKernel(
   preferred: readonly string[] = [],
 ): Promise<EmbeddedKernel | undefined> {
   return Promise.resolve(
-    allBuiltKernels(config).find(({ digest }) => preferred.includes(digest)) ??
-      builtKernels(config)[0] ??
-      (selectedSeries() === undefined ? packagedKernel() : undefined),
+    listKernelsOfRecipe(config).find(({ digest }) => preferred.includes(digest)) ??
+      listBuiltKernels(config)[0] ??
+      (selectedSeries() === undefined ? findPackagedKernel() : undefined),
   );
 }
 
 /** Of those of our recipe, the ones that runs take here. */
-export function usualKernels(): readonly EmbeddedKernel[] {
-  return [builtKernels('lab'), builtKernels('full')].flatMap((kernels) => kernels.slice(0, 1));
+export function listDefaultKernels(): readonly EmbeddedKernel[] {
+  return [listBuiltKernels('lab'), listBuiltKernels('full')].flatMap((kernels) =>
+    kernels.slice(0, 1),
+  );
 }
 
 /** The one that a run says it has. */
 export function findKernelByDigest(digest: string): EmbeddedKernel | undefined {
-  const all = [...allBuiltKernels('lab'), ...allBuiltKernels('full'), packagedKernel()];
+  const all = [...listKernelsOfRecipe('lab'), ...listKernelsOfRecipe('full'), findPackagedKernel()];
   return all.find((kernel) => kernel?.digest === digest);
 }
 
 /** The kernels of this recipe and of the selected series, if there is one. The best kernel comes first. */
-export function builtKernels(
+export function listBuiltKernels(
   config: KernelConfig = 'lab',
   series: KernelSeries | undefined = selectedSeries(),
 ): EmbeddedKernel[] {
-  return allBuiltKernels(config).filter(
-    ({ version }) => series === undefined || seriesOf(version) === series.name,
+  return listKernelsOfRecipe(config).filter(
+    ({ version }) => series === undefined || parseSeriesName(version) === series.name,
   );
 }
 
-function allBuiltKernels(config: KernelConfig): EmbeddedKernel[] {
-  const recipe = recipeDigest(config);
-  return cached()
+function listKernelsOfRecipe(config: KernelConfig): EmbeddedKernel[] {
+  const recipe = kernelRecipeDigest(config);
+  return listCachedKernels()
     .filter(({ info }) => info.recipe === recipe)
     .sort((a, b) => b.info.version.localeCompare(a.info.version, 'en', { numeric: true }))
-    .map(({ info, directory }) => kernelOf(info, directory));
+    .map(({ info, directory }) => toEmbeddedKernel(info, directory));
 }
 
 /** A kernel of our recipe, in the directory that it was put into. */
-export function kernelOf(info: KernelInfo, directory: string): EmbeddedKernel {
+export function toEmbeddedKernel(info: KernelInfo, directory: string): EmbeddedKernel {
   return {
     path: join(directory, 'linux'),
     digest: info.binary ?? info.digest,
@@ -113,11 +115,11 @@ export function kernelOf(info: KernelInfo, directory: string): EmbeddedKernel {
  * Every finished build, of this recipe or another, and the directory that it is in: of the packages that come with ours,
  * whose bytes are everybody's, then of the caches.
  */
-export function cached(): { readonly info: KernelInfo; readonly directory: string }[] {
+export function listCachedKernels(): { readonly info: KernelInfo; readonly directory: string }[] {
   const inCaches = kernelCaches()
     .filter((cache) => existsSync(cache))
     .flatMap((cache) => readdirSync(cache).map((name) => join(cache, name)));
-  return [...prebuilt('kernel'), ...inCaches]
+  return [...findPrebuiltDirectories('kernel'), ...inCaches]
     .filter((directory) => existsSync(join(directory, 'info.json')))
     .flatMap((directory) => {
       const text = readFileSync(join(directory, 'info.json'), 'utf8');
@@ -126,8 +128,8 @@ export function cached(): { readonly info: KernelInfo; readonly directory: strin
     });
 }
 
-function packagedKernel(): EmbeddedKernel | undefined {
-  const path = PACKAGED.find((candidate) => existsSync(candidate));
+function findPackagedKernel(): EmbeddedKernel | undefined {
+  const path = PACKAGED_KERNEL_PATHS.find((candidate) => existsSync(candidate));
   if (path === undefined) return undefined;
   return {
     path,
@@ -135,13 +137,13 @@ function packagedKernel(): EmbeddedKernel | undefined {
     version: 'packaged',
     source: 'packaged',
     warp: false,
-    wires: hasWires(),
+    wires: packagedKernelSupportsWires(),
     seccomp: false,
   };
 }
 
 /** The package says what its kernel was built with; Debian 12's has no wires. */
-function hasWires(): boolean {
+function packagedKernelSupportsWires(): boolean {
   if (!existsSync(PACKAGED_CONFIG)) return false;
   const config = gunzipSync(readFileSync(PACKAGED_CONFIG)).toString();
   const has = (name: string): boolean => new RegExp(`^CONFIG_${name}=[ym]$`, 'm').test(config);

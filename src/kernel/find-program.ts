@@ -9,7 +9,9 @@ export function findProgram(
   name: string,
   path: string = `${process.env['PATH'] ?? ''}:${SYSTEM_PATH}`,
 ): string | undefined {
-  const candidates = name.includes('/') ? [name] : path.split(':').map((at) => join(at, name));
+  const candidates = name.includes('/')
+    ? [name]
+    : path.split(':').map((directory) => join(directory, name));
   return candidates.find((candidate) => isExecutable(candidate));
 }
 

@@ -32,7 +32,7 @@ export const DEFAULT_LAB_DATE = '2023-11-14T22:13:20Z';
  *
  * The others are what V8 makes code for when a CPU has it: other code is other memory, and another run on another CPU.
  */
-const NODE_IN_WARP = [
+const WARP_NODE_FLAGS = [
   '--predictable',
   ...['avx', 'avx2', 'fma3', 'bmi1', 'bmi2', 'lzcnt', 'popcnt'].map(
     (name) => `--no-enable-${name}`,
@@ -98,7 +98,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
     `"mount -r -t hostfs -o ${fd(GUEST_FD.init)} none /mnt && exec unshare --net sh /mnt/guest-init.sh $@"`,
     'sh',
     '/node/node',
-    ...(clock === 'warp' ? NODE_IN_WARP : []),
+    ...(clock === 'warp' ? WARP_NODE_FLAGS : []),
     ...engine,
   ];
 }

@@ -15,23 +15,23 @@ const NAMESPACES = [
 ];
 
 /** Ways to get namespaces, best first. Only with a range of sub-ids can daemons change to a user of their own. */
-const WAYS = [
+const ISOLATION_METHODS = [
   { who: 'root', arguments: [] },
   { who: 'user with subordinate UIDs', arguments: ['--user', '--map-root-user', '--map-auto'] },
   { who: 'user', arguments: ['--user', '--map-root-user'] },
 ] as const;
 
 export interface Isolation {
-  readonly who: (typeof WAYS)[number]['who'] | 'root in a user namespace';
+  readonly who: (typeof ISOLATION_METHODS)[number]['who'] | 'root in a user namespace';
   /** argv that is put before a command, to run it in fresh namespaces of every kind that a lab needs */
-  readonly enter: readonly [string, ...string[]];
+  readonly prefix: readonly [string, ...string[]];
 }
 
 /**
  * In namespaces of the machine's processes and users, with a network and mounts of its own: for what shares processes
  * with a Docker of the machine. It is the very process that is started, so that it can die with its starter.
  */
-export const BESIDE_DOCKER: readonly string[] = [
+export const HOST_DOCKER_PREFIX: readonly string[] = [
   'unshare',
   '--mount',
   '--net',
@@ -46,7 +46,7 @@ export const BESIDE_DOCKER: readonly string[] = [
  * Root of a user namespace in which every user is who he is outside: a bounding set that has been reduced is whole in
  * there (user_namespaces(7)). unshare(1) lets newuidmap write the map, which asks for sub-ids that root has none of.
  */
-const SAME_USERS = `
+const IDENTITY_USERNS_SCRIPT = `
 unshare --user sleep 10 & holder=$!
 until [ "$(readlink /proc/$holder/ns/user)" != "$(readlink /proc/$$/ns/user)" ]; do
   [ -d /proc/$holder/ns ] || exit 1
@@ -58,19 +58,19 @@ exec nsenter --user=/proc/self/fd/9 --setuid 0 --setgid 0 -- setpriv --pdeathsig
   sh -c 'exec "$@" 9<&-' sh "$@"
 `;
 
-let found: { readonly isolation: Isolation | undefined } | undefined;
-let foundForDocker: { readonly isolation: Isolation | undefined } | undefined;
+let cachedIsolation: { readonly isolation: Isolation | undefined } | undefined;
+let cachedDockerIsolation: { readonly isolation: Isolation | undefined } | undefined;
 
 /** How namespaces can be had here, by trying (once a process). */
-export function hostIsolation(): Isolation | undefined {
-  found ??= { isolation: tryWays() };
-  return found.isolation;
+export function detectHostIsolation(): Isolation | undefined {
+  cachedIsolation ??= { isolation: tryIsolationMethods() };
+  return cachedIsolation.isolation;
 }
 
 /** How a Docker can be had in a sandbox here: containers are started with every capability, and with users of their own. */
-export function dockerIsolation(): Isolation | undefined {
-  foundForDocker ??= { isolation: tryDockerWays() };
-  return foundForDocker.isolation;
+export function detectDockerIsolation(): Isolation | undefined {
+  cachedDockerIsolation ??= { isolation: tryDockerIsolationMethods() };
+  return cachedDockerIsolation.isolation;
 }
 
 /** Which capabilities may a process here ever have? Containers of others and hardened runners have not all. */
@@ -80,27 +80,27 @@ export function hasAllCapabilities(): boolean {
   return BigInt(`0x${bounding ?? '0'}`) === (1n << (last + 1n)) - 1n;
 }
 
-function tryWays(): Isolation | undefined {
-  for (const { who, arguments: user } of WAYS) {
-    const isolation: Isolation = { who, enter: ['unshare', ...user, ...NAMESPACES, '--'] };
+function tryIsolationMethods(): Isolation | undefined {
+  for (const { who, arguments: user } of ISOLATION_METHODS) {
+    const isolation: Isolation = { who, prefix: ['unshare', ...user, ...NAMESPACES, '--'] };
     if (works(isolation)) return isolation;
   }
   return undefined;
 }
 
-function tryDockerWays(): Isolation | undefined {
-  const usual = hostIsolation();
-  if (usual?.who === 'user with subordinate UIDs') return usual;
-  if (usual?.who !== 'root') return undefined;
-  if (hasAllCapabilities()) return usual;
+function tryDockerIsolationMethods(): Isolation | undefined {
+  const standard = detectHostIsolation();
+  if (standard?.who === 'user with subordinate UIDs') return standard;
+  if (standard?.who !== 'root') return undefined;
+  if (hasAllCapabilities()) return standard;
   const isolation: Isolation = {
     who: 'root in a user namespace',
-    enter: ['sh', '-c', SAME_USERS, 'sh', 'unshare', ...NAMESPACES, '--'],
+    prefix: ['sh', '-c', IDENTITY_USERNS_SCRIPT, 'sh', 'unshare', ...NAMESPACES, '--'],
   };
   return works(isolation) ? isolation : undefined;
 }
 
-function works({ enter }: Isolation): boolean {
+function works({ prefix: enter }: Isolation): boolean {
   const [program, ...argv] = enter;
   return spawnSync(program, [...argv, 'true'], { stdio: 'ignore' }).status === 0;
 }

@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { makeTrustedKeys } from '../host/debian-keyring.ts';
-import { sourceLine, type DebianMirror } from '../host/debian-mirror.ts';
-import { buildCommand, throwIfInterrupted, type BuildCommandOptions } from './build-command.ts';
+import { createTrustedKeysDirectory } from '../host/debian-keyring.ts';
+import { formatAptSource, type DebianMirror } from '../host/debian-mirror.ts';
+import { runBuildCommand, throwIfInterrupted, type BuildCommandOptions } from './build-command.ts';
 import { aptHint } from './series-failure.ts';
-import { seriesOf, type KernelSeries } from './series.ts';
+import { parseSeriesName, type KernelSeries } from './series.ts';
 
 /** A Debian package linux-source-X.Y: an archive of the kernel with Debian's (security) patches. */
 export interface KernelSource {
@@ -39,7 +39,7 @@ export async function findSource(
   command: BuildCommandOptions,
 ): Promise<KernelSource> {
   const findIn = (name: string, time?: string): Promise<KernelSource> => {
-    const line = sourceLine(mirror, series.suite, time);
+    const line = formatAptSource(mirror, series.suite, time);
     return new PrivateApt(join(command.cwd, name), line, command).find(series);
   };
   try {
@@ -63,17 +63,17 @@ class PrivateApt {
     this.directory = directory;
     mkdirSync(join(this.directory, 'lists', 'partial'), { recursive: true });
     mkdirSync(join(this.directory, 'cache', 'archives', 'partial'), { recursive: true });
-    const at = (name: string): string => join(this.directory, name);
-    writeFileSync(at('sources.list'), `${source}\n`);
-    makeTrustedKeys(at('keys'));
+    const resolveName = (name: string): string => join(this.directory, name);
+    writeFileSync(resolveName('sources.list'), `${source}\n`);
+    createTrustedKeysDirectory(resolveName('keys'));
     const settings = {
-      'Dir::State::Lists': at('lists'),
+      'Dir::State::Lists': resolveName('lists'),
       'Dir::State::status': '/dev/null',
-      'Dir::Cache': at('cache'),
-      'Dir::Etc::SourceList': at('sources.list'),
+      'Dir::Cache': resolveName('cache'),
+      'Dir::Etc::SourceList': resolveName('sources.list'),
       'Dir::Etc::SourceParts': '/dev/null',
       'Dir::Etc::Trusted': '/dev/null',
-      'Dir::Etc::TrustedParts': at('keys'),
+      'Dir::Etc::TrustedParts': resolveName('keys'),
       'Dir::Etc::Main': '/dev/null',
       'Dir::Etc::Parts': '/dev/null',
       'Dir::Etc::Preferences': '/dev/null',
@@ -87,11 +87,14 @@ class PrivateApt {
       'Acquire::Retries': '3',
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name} "${value}";\n`);
-    writeFileSync(at('apt.conf'), [...lines, ...machineProxies().map((l) => `${l}\n`)].join(''));
+    writeFileSync(
+      resolveName('apt.conf'),
+      [...lines, ...readHostProxySettings().map((l) => `${l}\n`)].join(''),
+    );
     this.command = {
       ...command,
       cwd: this.directory,
-      env: { ...command.env, APT_CONFIG: at('apt.conf') },
+      env: { ...command.env, APT_CONFIG: resolveName('apt.conf') },
     };
   }
 
@@ -100,14 +103,14 @@ class PrivateApt {
     const pkg = `linux-source-${name}`;
     const version = this.newestVersion(pkg);
     // A release candidate (7.3~rc1) does not belong to the series.
-    if (version === undefined || seriesOf(version) !== name)
+    if (version === undefined || parseSeriesName(version) !== name)
       throw new SeriesNotOffered(`${suite} has no package ${pkg}`);
     return { package: pkg, version, download: () => this.download(pkg, version) };
   }
 
   private async update(suite: string): Promise<void> {
     try {
-      await buildCommand(['apt-get', 'update', '-q'], this.command);
+      await runBuildCommand(['apt-get', 'update', '-q'], this.command);
     } catch (error) {
       if (!(error instanceof ChaosError) || error.code === 'interrupted') throw error;
       // apt says the same about any HTTP error, such as 403 from a proxy.
@@ -128,7 +131,7 @@ class PrivateApt {
 
   private async download(pkg: string, version: string): Promise<string> {
     // apt-get checks what is there, and fetches it again when it is not whole
-    await buildCommand(['apt-get', 'download', '-q', `${pkg}=${version}`], this.command);
+    await runBuildCommand(['apt-get', 'download', '-q', `${pkg}=${version}`], this.command);
     // An interrupted build may have left the file of an older version.
     const deb = readdirSync(this.directory).find((name) => name.startsWith(`${pkg}_${version}_`));
     if (deb === undefined)
@@ -138,7 +141,7 @@ class PrivateApt {
 }
 
 /** The machine's way to the outside, which the private configuration would not know. */
-function machineProxies(): readonly string[] {
+function readHostProxySettings(): readonly string[] {
   const dump = spawnSync('apt-config', ['dump'], { encoding: 'utf8' });
   return dump.stdout
     .split('\n')
@@ -151,7 +154,7 @@ function machineProxies(): readonly string[] {
  * Nine tenths of the archive are of other processors and of devices that this kernel never has: not unpacked. What make
  * reads everywhere (Kconfig, Makefile) is.
  */
-const NOT_NEEDED = [
+const EXCLUDED_PATHS = [
   'Documentation/*/*',
   'arch/[a-tv-wyz]*/*.[chS]',
   'arch/*/*.dts*',
@@ -182,11 +185,11 @@ export async function unpackSource(
   const scratch = `${tree}.deb`;
   for (const path of [scratch, tree]) rmSync(path, { recursive: true, force: true });
   mkdirSync(tree, { recursive: true });
-  await buildCommand(['dpkg-deb', '-x', deb, scratch], command);
+  await runBuildCommand(['dpkg-deb', '-x', deb, scratch], command);
   const archive = join(scratch, 'usr', 'src', `${source.package}.tar.xz`);
   const selection =
     files?.map((file) => `${source.package}/${file}`) ??
-    NOT_NEEDED.map((pattern) => `--exclude=${source.package}/${pattern}`);
+    EXCLUDED_PATHS.map((pattern) => `--exclude=${source.package}/${pattern}`);
   // its blocks are unpacked side by side
   const tar = [
     'tar',
@@ -199,6 +202,6 @@ export async function unpackSource(
     '-C',
     tree,
   ] as const;
-  await buildCommand([...tar, ...selection], command);
+  await runBuildCommand([...tar, ...selection], command);
   rmSync(scratch, { recursive: true, force: true });
 }

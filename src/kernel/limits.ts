@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { ifThere } from '../host/absent.ts';
-import { leftByGroups } from '../host/group-limits.ts';
-import { namesIn } from '../host/names-in.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { remainingCgroupCapacity } from '../host/group-limits.ts';
+import { listDirectory } from '../host/names-in.ts';
 import type { KernelName } from '../record/run-file.ts';
 
 const MEGABYTE = 2 ** 20;
@@ -18,7 +18,7 @@ export interface LabSize {
 }
 
 /** What a lab of some nodes takes. */
-export const USUAL_SIZE: LabSize = {
+export const DEFAULT_LAB_SIZE: LabSize = {
   guestMemoryMb: 2048,
   memoryMb: 512,
   processes: 32,
@@ -26,7 +26,7 @@ export const USUAL_SIZE: LabSize = {
 };
 
 /** What this process may still have; Infinity: as much as there is. */
-export interface Limits {
+export interface ResourceLimits {
   /** of setrlimit(2): of each process, but for `processes`, which are those of the user */
   readonly addressSpaceMb: number;
   readonly fileMb: number;
@@ -40,7 +40,7 @@ export interface Limits {
 /** Something that a run needs and does not get, and how it can be had. */
 export interface Shortage {
   /** a sentence without its end */
-  readonly what: string;
+  readonly message: string;
   readonly fix: string;
 }
 
@@ -54,7 +54,11 @@ const ENGINE_SPACE_MB = 1792;
 const GUEST_FILES = 4096;
 
 /** What of the limits is too small for a lab of this size; none: it comes up. */
-export function shortages(size: LabSize, kernel: KernelName, limits: Limits): readonly Shortage[] {
+export function findShortages(
+  size: LabSize,
+  kernel: KernelName,
+  limits: ResourceLimits,
+): readonly Shortage[] {
   const isGuest = kernel === 'embedded';
   const { guestMemoryMb, memoryMb, processes, openFiles } = size;
   const space = isGuest ? guestMemoryMb + KERNEL_SPACE_MB : ENGINE_SPACE_MB;
@@ -63,93 +67,93 @@ export function shortages(size: LabSize, kernel: KernelName, limits: Limits): re
   const all: readonly (Shortage & { readonly needed: number; readonly left: number })[] = [
     {
       ...{ needed: space, left: limits.addressSpaceMb },
-      what: `${mb(space)} of address space, but ulimit -v allows only ${mb(limits.addressSpaceMb)}`,
-      fix: raised('-v', 'as', kB(space)),
+      message: `${formatMb(space)} of address space, but ulimit -v allows only ${formatMb(limits.addressSpaceMb)}`,
+      fix: raiseLimitHint('-v', 'as', kB(space)),
     },
     {
       ...{ needed: isGuest ? guestMemoryMb : 0, left: limits.fileMb },
-      what: `a ${mb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${mb(limits.fileMb)}`,
-      fix: raised('-f', 'fsize', 'unlimited'),
+      message: `a ${formatMb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${formatMb(limits.fileMb)}`,
+      fix: raiseLimitHint('-f', 'fsize', 'unlimited'),
     },
     {
       ...{ needed: files, left: limits.openFiles },
-      what: `${String(files)} open files, but ulimit -Hn allows only ${String(limits.openFiles)}`,
-      fix: raised('-n', 'nofile', files),
+      message: `${String(files)} open files, but ulimit -Hn allows only ${String(limits.openFiles)}`,
+      fix: raiseLimitHint('-n', 'nofile', files),
     },
     {
       ...{ needed: processes, left: limits.processes },
-      what: `${String(processes)} processes, but ulimit -u allows only ${String(limits.processes)} more`,
-      fix: raised('-u', 'nproc', 'unlimited'),
+      message: `${String(processes)} processes, but ulimit -u allows only ${String(limits.processes)} more`,
+      fix: raiseLimitHint('-u', 'nproc', 'unlimited'),
     },
     {
       ...{ needed: processes, left: limits.groupProcesses },
-      what: `${String(processes)} processes, but the cgroup's pids.max allows only ${String(limits.groupProcesses)} more`,
+      message: `${String(processes)} processes, but the cgroup's pids.max allows only ${String(limits.groupProcesses)} more`,
       fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=)',
     },
     {
       ...{ needed: memoryMb, left: limits.groupMemoryMb },
-      what: `${mb(memoryMb)} of memory, but the cgroup's limit allows only ${mb(limits.groupMemoryMb)} more`,
+      message: `${formatMb(memoryMb)} of memory, but the cgroup's limit allows only ${formatMb(limits.groupMemoryMb)} more`,
       fix: 'increase the memory limit (Docker: --memory; systemd: MemoryMax=)',
     },
     {
       ...{ needed: memoryMb, left: limits.machineMemoryMb },
-      what: `${mb(memoryMb)} of memory, but only ${mb(limits.machineMemoryMb)} is available`,
+      message: `${formatMb(memoryMb)} of memory, but only ${formatMb(limits.machineMemoryMb)} is available`,
       fix: 'use fewer parallel runs (--jobs), a smaller lab, or a machine with more memory',
     },
     {
       ...{ needed: isGuest ? openFiles : 0, left: GUEST_FILES },
-      what: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(GUEST_FILES)}`,
+      message: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(GUEST_FILES)}`,
       fix: '--kernel host',
     },
   ];
   return all
-    .filter(({ needed, left }) => needed > left)
-    .map(({ what, fix }) => ({ what: `the lab needs ${what}`, fix }));
+    .filter(({ needed, left: available }) => needed > available)
+    .map(({ message: what, fix }) => ({ message: `the lab needs ${what}`, fix }));
 }
 
-function mb(megabytes: number): string {
+function formatMb(megabytes: number): string {
   return `${String(Math.floor(megabytes))} MB`;
 }
 
 /** What a shell has given away it gets back from root alone. */
-function raised(flag: string, resource: string, to: number | 'unlimited'): string {
+function raiseLimitHint(flag: string, resource: string, to: number | 'unlimited'): string {
   const bytes = resource === 'as' && to !== 'unlimited' ? to * 1024 : to;
   return `ulimit ${flag} ${String(to)} (if that is not permitted: sudo prlimit --pid $$ --${resource}=${String(bytes)})`;
 }
 
 /** Reads them anew: others work on this machine too. */
-export function limitsHere(): Limits {
-  const own = readFileSync('/proc/self/limits', 'utf8');
+export function readResourceLimits(): ResourceLimits {
+  const processLimits = readFileSync('/proc/self/limits', 'utf8');
   const memory = readFileSync('/proc/meminfo', 'utf8');
   const kB = (name: string): number =>
     Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(memory)?.[1] ?? 0);
   return {
-    addressSpaceMb: limitOf(own, 'Max address space').soft / MEGABYTE,
-    fileMb: limitOf(own, 'Max file size').soft / MEGABYTE,
+    addressSpaceMb: parseLimit(processLimits, 'Max address space').soft / MEGABYTE,
+    fileMb: parseLimit(processLimits, 'Max file size').soft / MEGABYTE,
     // Node raises its own to what is allowed
-    openFiles: limitOf(own, 'Max open files').hard,
-    processes: processesLeft(limitOf(own, 'Max processes').soft),
-    groupProcesses: leftByGroups('pids'),
-    groupMemoryMb: leftByGroups('memory') / MEGABYTE,
+    openFiles: parseLimit(processLimits, 'Max open files').hard,
+    processes: countAvailableProcesses(parseLimit(processLimits, 'Max processes').soft),
+    groupProcesses: remainingCgroupCapacity('pids'),
+    groupMemoryMb: remainingCgroupCapacity('memory') / MEGABYTE,
     machineMemoryMb: (kB('MemAvailable') + kB('SwapFree')) / 1024,
   };
 }
 
 /** A line of proc(5), limits: its name, then the soft and the hard limit. */
-function limitOf(text: string, name: string): { readonly soft: number; readonly hard: number } {
+function parseLimit(text: string, name: string): { readonly soft: number; readonly hard: number } {
   const [, soft, hard] = new RegExp(`^${name}\\s+(\\S+)\\s+(\\S+)`, 'm').exec(text) ?? [];
-  const number = (word: string | undefined): number =>
+  const toNumber = (word: string | undefined): number =>
     word === undefined || word === 'unlimited' ? Infinity : Number(word);
-  return { soft: number(soft), hard: number(hard) };
+  return { soft: toNumber(soft), hard: toNumber(hard) };
 }
 
 /** setrlimit(2): threads of this user count, wherever they run; root has no limit. */
-function processesLeft(limit: number): number {
+function countAvailableProcesses(limit: number): number {
   const user = process.getuid?.() ?? 0;
   if (user === 0 || limit === Infinity) return Infinity;
-  const pids = namesIn('/proc').filter((name) => /^\d+$/.test(name));
+  const pids = listDirectory('/proc').filter((name) => /^\d+$/.test(name));
   const threads = pids.map((pid) => {
-    const status = ifThere('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
+    const status = readOrDefault('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
     if (Number(/^Uid:\s+(\d+)/m.exec(status)?.[1] ?? -1) !== user) return 0;
     return Number(/^Threads:\s+(\d+)/m.exec(status)?.[1] ?? 1);
   });

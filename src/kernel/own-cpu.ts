@@ -9,7 +9,7 @@ import { descendants, listProcesses } from '../host/processes.ts';
  * on a virtual machine with 2 cores (flaky-wan then takes half the time). So each kernel is pinned to a CPU, and has it
  * for itself while there are enough: of two on one CPU each takes twice as long.
  */
-export interface CpuPlace {
+export interface CpuReservation {
   /** undefined where there is no choice */
   readonly cpu: number | undefined;
   /** how many runs were on it already */
@@ -20,45 +20,45 @@ export interface CpuPlace {
   readonly release: () => void;
 }
 
-const LOOK_AGAIN_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /** More runs than that on each CPU are none that anybody wants. */
-const MOST_ON_ONE = 64;
+const MAX_RUNS_PER_CPU = 64;
 
 /**
  * A CPU that no other run on this machine has; where each is taken, one with the fewest runs.
  * @param purpose who goes by another name takes no notice of runs
  */
-export async function takeCpu(purpose: string = 'chaos runs'): Promise<CpuPlace> {
-  const cpus = allowedByIdle();
+export async function reserveCpu(purpose: string = 'chaos runs'): Promise<CpuReservation> {
+  const cpus = listCpusByIdleTime();
   const [quietest] = cpus;
   let lock: CpuLock | undefined;
   let others = 0;
-  while (cpus.length > 1 && lock === undefined && others < MOST_ON_ONE) {
-    lock = await firstFree(cpus, `${purpose} beside ${String(others)}`);
+  while (cpus.length > 1 && lock === undefined && others < MAX_RUNS_PER_CPU) {
+    lock = await lockFirstFreeCpu(cpus, `${purpose} beside ${String(others)}`);
     if (lock === undefined) others++;
   }
   if (lock === undefined) {
     const cpu = cpus.length > 1 ? quietest : undefined;
-    return { cpu, others, started: nothing, release: nothing };
+    return { cpu, others, started: noop, release: noop };
   }
-  const mover = new Mover(lock, cpus, purpose);
+  const migrator = new CpuMigrator(lock, cpus, purpose);
   return {
     cpu: lock.cpu,
     others,
     started: (pid) => {
-      if (others > 0) mover.follow(pid);
+      if (others > 0) migrator.schedulePoll(pid);
     },
-    release: () => mover.end(),
+    release: () => migrator.end(),
   };
 }
 
-function nothing(): void {
+function noop(): void {
   // nothing is held
 }
 
 /** Looks for a free CPU for a run that shares one. */
-class Mover {
+class CpuMigrator {
   #lock: CpuLock;
   readonly #cpus: readonly number[];
   readonly #purpose: string;
@@ -71,8 +71,8 @@ class Mover {
     this.#purpose = purpose;
   }
 
-  follow(pid: number): void {
-    this.#timer = setTimeout(() => void this.#look(pid), LOOK_AGAIN_MS).unref();
+  schedulePoll(pid: number): void {
+    this.#timer = setTimeout(() => void this.#poll(pid), POLL_INTERVAL_MS).unref();
   }
 
   end(): void {
@@ -81,14 +81,14 @@ class Mover {
     this.#lock.server.close();
   }
 
-  async #look(pid: number): Promise<void> {
-    const found = await firstFree(this.#cpus, `${this.#purpose} beside 0`);
+  async #poll(pid: number): Promise<void> {
+    const found = await lockFirstFreeCpu(this.#cpus, `${this.#purpose} beside 0`);
     if (this.#hasEnded) found?.server.close();
-    else if (found === undefined) this.follow(pid);
+    else if (found === undefined) this.schedulePoll(pid);
     else {
       this.#lock.server.close();
       this.#lock = found;
-      move(pid, found.cpu);
+      pinProcessTree(pid, found.cpu);
     }
   }
 }
@@ -98,9 +98,12 @@ interface CpuLock {
   readonly server: Server;
 }
 
-async function firstFree(cpus: readonly number[], purpose: string): Promise<CpuLock | undefined> {
+async function lockFirstFreeCpu(
+  cpus: readonly number[],
+  purpose: string,
+): Promise<CpuLock | undefined> {
   for (const cpu of cpus) {
-    const server = await bindName(`${purpose} on CPU ${String(cpu)} `);
+    const server = await bindAbstractSocket(`${purpose} on CPU ${String(cpu)} `);
     if (server !== undefined) return { cpu, server };
   }
   return undefined;
@@ -113,9 +116,9 @@ const NAME_LENGTH = 108;
  * A name among abstract sockets is bound by one process of any user at a time, in one step, and is free again as soon
  * as that process ends, however it does. Nothing lies on a disk.
  */
-function bindName(name: string): Promise<Server | undefined> {
+function bindAbstractSocket(name: string): Promise<Server | undefined> {
   return new Promise((resolve) => {
-    const server = createServer((visitor) => visitor.destroy());
+    const server = createServer((socket) => socket.destroy());
     server.unref();
     server.once('error', () => resolve(undefined));
     server.listen(`\0${name}`.padEnd(NAME_LENGTH, '.'), () => resolve(server));
@@ -123,32 +126,32 @@ function bindName(name: string): Promise<Server | undefined> {
 }
 
 /** The kernel with its guest processes; what they start later follows them. */
-function move(pid: number, cpu: number): void {
-  const pids = descendants(pid, listProcesses()).map((one) => String(one.pid));
+function pinProcessTree(pid: number, cpu: number): void {
+  const pids = descendants(pid, listProcesses()).map((child) => String(child.pid));
   const script =
     'cpu=$1; shift; for pid; do taskset --all-tasks --cpu-list --pid "$cpu" "$pid"; done';
   const argv = ['-c', script, 'sh', String(cpu), ...pids];
-  spawn('sh', argv, { stdio: 'ignore' }).on('error', nothing);
+  spawn('sh', argv, { stdio: 'ignore' }).on('error', noop);
 }
 
-let lastLook = idleTicks();
+let lastIdleTicks = readIdleTicks();
 
 /** Numbers of the CPUs that this process may run on, those first that have idled most since the last look. */
-function allowedByIdle(): readonly number[] {
-  const before = lastLook;
-  lastLook = idleTicks();
-  const idle = (cpu: number): number => (lastLook.get(cpu) ?? 0) - (before.get(cpu) ?? 0);
-  return allowedCpus().sort((a, b) => idle(b) - idle(a));
+function listCpusByIdleTime(): readonly number[] {
+  const before = lastIdleTicks;
+  lastIdleTicks = readIdleTicks();
+  const idle = (cpu: number): number => (lastIdleTicks.get(cpu) ?? 0) - (before.get(cpu) ?? 0);
+  return readAllowedCpus().sort((a, b) => idle(b) - idle(a));
 }
 
 /** proc_stat(5): `cpu0 user nice system idle ...`, in ticks */
-function idleTicks(): ReadonlyMap<number, number> {
+function readIdleTicks(): ReadonlyMap<number, number> {
   const lines = readOr('/proc/stat', '').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+)/gm);
   return new Map([...lines].map((m) => [Number(m[1]), Number(m[2])]));
 }
 
 /** `Cpus_allowed_list: 0-3,6` */
-function allowedCpus(): number[] {
+function readAllowedCpus(): number[] {
   const list = /^Cpus_allowed_list:\s*(\S+)/m.exec(readOr('/proc/self/status', ''))?.[1] ?? '0';
   return list.split(',').flatMap((part) => {
     const [from = 0, to = from] = part.split('-').map(Number);
@@ -156,10 +159,10 @@ function allowedCpus(): number[] {
   });
 }
 
-function readOr(path: string, otherwise: string): string {
+function readOr(path: string, fallback: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    return otherwise;
+    return fallback;
   }
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../errors.ts';
-import { cacheOf, ownCache, SHARED_CACHE } from '../host/cache-directory.ts';
+import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../host/cache-directory.ts';
 
 /** The package: src/kernel and dist/kernel are both two below it. */
 export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -22,10 +22,10 @@ export function distDirectory(): string {
 
 /** The node_modules that holds our dependencies: our own, or the one that we are installed in. */
 export function modulesDirectory(): string {
-  for (let at = packageRoot; ; at = dirname(at)) {
-    const modules = join(at, 'node_modules');
+  for (let directory = packageRoot; ; directory = dirname(directory)) {
+    const modules = join(directory, 'node_modules');
     if (existsSync(join(modules, 'koffi'))) return modules;
-    if (at === dirname(at))
+    if (directory === dirname(directory))
       throw new ChaosError('cannot-run-here', 'the package koffi is not installed', {
         hint: `cd ${packageRoot} && npm ci`,
       });
@@ -34,11 +34,11 @@ export function modulesDirectory(): string {
 
 /** Where kernels are built: ${XDG_CACHE_HOME:-~/.cache}/chaos/kernel, for root /var/cache/chaos/kernel */
 export function kernelCache(): string {
-  return join(cacheOf(process.env), 'kernel');
+  return join(cacheDirectory(process.env), 'kernel');
 }
 
 /** Where kernels are looked for, this user's own first. */
 export function kernelCaches(): readonly string[] {
-  const caches = [cacheOf(process.env), ownCache(process.env), SHARED_CACHE];
+  const caches = [cacheDirectory(process.env), userCacheDirectory(process.env), SHARED_CACHE];
   return [...new Set(caches)].map((cache) => join(cache, 'kernel'));
 }

@@ -19,7 +19,7 @@ const CONFIGS: Readonly<Record<KernelConfig, readonly string[]>> = {
 const VARIANT = /\.(?:for|only)-([\d.]+)\.patch$/;
 
 /** For make's KCONFIG_ALLCONFIG. */
-export function recipeConfig(config: KernelConfig): string {
+export function readRecipeConfig(config: KernelConfig): string {
   return CONFIGS[config].map((name) => readFileSync(join(recipeDirectory, name), 'utf8')).join('');
 }
 
@@ -30,7 +30,7 @@ export function recipeConfig(config: KernelConfig): string {
 export const COMPILER_FLAGS = ['KCFLAGS=-O1', 'CFLAGS_arena.o=-O2'] as const;
 
 /** What most files include, to be compiled once: it makes a build quicker, and nothing else of it. */
-export function recipeHeaders(): string {
+export function readRecipeHeaders(): string {
   return readFileSync(join(recipeDirectory, 'headers.h'), 'utf8');
 }
 
@@ -38,7 +38,7 @@ export function recipeHeaders(): string {
  * Returns the paths of the patches for a series, in order. `NNNN-name.patch` is for every series. `NNNN-name.for-SERIES.patch` is a
  * variant, of which each series must have one. `NNNN-name.only-SERIES.patch` is a patch that other series do not need.
  */
-export function recipePatches(series: string): readonly string[] {
+export function listRecipePatches(series: string): readonly string[] {
   const names = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
   return [...groupBy(names.sort(), (name) => name.slice(0, 4))].flatMap(([number, variants]) => {
     const chosen = variants.filter((name) => (VARIANT.exec(name)?.[1] ?? series) === series);
@@ -52,7 +52,7 @@ export function recipePatches(series: string): readonly string[] {
 }
 
 /** SHA-256 over what a kernel is made of beside its source: configuration, patches, flags; 16 hex digits. */
-export function recipeDigest(config: KernelConfig = 'lab'): string {
+export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
   const hash = createHash('sha256').update(`${COMPILER_FLAGS.join(' ')}\0`);
   const patches = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
   for (const name of [...CONFIGS[config], ...patches.sort()])

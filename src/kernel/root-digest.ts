@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { ifThere } from '../host/absent.ts';
-import { namesIn } from '../host/names-in.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { listDirectory } from '../host/names-in.ts';
 import { kernelFiles } from './places.ts';
 
 const WORLD_READABLE = 0o004;
 
 /** Changes by itself (DHCP, clocks) or is a copy that nothing reads. */
-const PASSED_OVER = /^\/etc\/(resolv\.conf|adjtime|\.pwd\.lock|.*-)$/;
+const IGNORED_PATHS = /^\/etc\/(resolv\.conf|adjtime|\.pwd\.lock|.*-)$/;
 
 /**
  * Names the root that a guest sees where it is the machine's own, as far as it can change a run: the packages of this machine, all of /etc (a user
@@ -18,7 +18,7 @@ const PASSED_OVER = /^\/etc\/(resolv\.conf|adjtime|\.pwd\.lock|.*-)$/;
  */
 export function rootDigest(): string {
   const hash = createHash('sha256');
-  hash.update(readOr('/var/lib/dpkg/status'));
+  hash.update(readOrEmpty('/var/lib/dpkg/status'));
   addTree('/etc', (text) => hash.update(text));
   addTree('/usr/local/sbin', (text) => hash.update(text));
   addTree('/usr/local/bin', (text) => hash.update(text));
@@ -35,18 +35,18 @@ export function guestDigest(): string {
 
 /** Names, kinds, sizes and contents below a directory, in order of name. */
 function addTree(directory: string, add: (text: string | Buffer) => void): void {
-  for (const name of namesIn(directory)) {
+  for (const name of listDirectory(directory)) {
     const path = join(directory, name);
     const stat = lstatSync(path, { throwIfNoEntry: false });
-    if (stat === undefined || PASSED_OVER.test(path)) continue;
+    if (stat === undefined || IGNORED_PATHS.test(path)) continue;
     add(`${path}\0${stat.mode} ${stat.isDirectory() ? 0 : stat.size}\0`);
     if (stat.isDirectory()) {
       if ((stat.mode & WORLD_READABLE) !== 0) addTree(path, add);
     } else if (stat.isSymbolicLink()) add(readlinkSync(path));
-    else if (stat.isFile() && (stat.mode & WORLD_READABLE) !== 0) add(readOr(path));
+    else if (stat.isFile() && (stat.mode & WORLD_READABLE) !== 0) add(readOrEmpty(path));
   }
 }
 
-function readOr(path: string): Buffer | string {
-  return ifThere('', () => readFileSync(path));
+function readOrEmpty(path: string): Buffer | string {
+  return readOrDefault('', () => readFileSync(path));
 }

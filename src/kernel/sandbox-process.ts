@@ -1,13 +1,13 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { handles } from '../host/processes.ts';
+import { handlesSignal } from '../host/processes.ts';
 import type { Sandbox, SandboxExit, SandboxLine } from './sandbox.ts';
 
 /** How much of what is not a message is kept for the error report, in characters. */
-const KEPT = 64 * 1024;
+const MAX_OUTPUT_CHARACTERS = 64 * 1024;
 
 /** Calls `listener` with each full line, without its end (the guest's console ends lines with CR LF). */
-export function eachLine(stream: Readable, listener: (line: string) => void): void {
+export function onEachLine(stream: Readable, listener: (line: string) => void): void {
   let rest = '';
   stream.setEncoding('utf8');
   stream.on('data', (chunk: string) => {
@@ -28,9 +28,9 @@ export interface SandboxStreams {
   /** the engine's standard input; its end tells the engine that nobody is left to report to */
   readonly input: Writable;
   /** everything else that the sandbox says */
-  readonly noise: readonly Readable[];
+  readonly diagnostics: readonly Readable[];
   /** lines of it that mean nothing to anybody who reads an error report */
-  readonly usual?: RegExp;
+  readonly ignoredLines?: RegExp;
 }
 
 /** A sandbox that runs as a child process, whatever is in it. Kernel kinds differ in streams and in how they end. */
@@ -43,50 +43,51 @@ export class SandboxProcess implements Sandbox {
 
   private readonly child: ChildProcess;
   private readonly input: Writable;
-  private readonly usual: RegExp;
+  private readonly ignoredLines: RegExp;
   private readonly listeners: ((line: string) => void)[] = [];
-  private readonly saidListeners: (() => void)[] = [];
-  private readonly noiseListeners: ((line: string) => void)[] = [];
-  private early: string[] | null = [];
+  private readonly messageListeners: (() => void)[] = [];
+  private readonly diagnosticListeners: ((line: string) => void)[] = [];
+  private earlyMessages: string[] | null = [];
   /** what was sent before the engine spoke: until then nobody reads the guest's console, and a line is lost there */
   private unsent: SandboxLine[] | null = [];
-  private kept = '';
+  private recentOutput = '';
 
   constructor(pid: number, child: ChildProcess, streams: SandboxStreams) {
     this.pid = pid;
     this.child = child;
     this.input = streams.input;
     this.input.on('error', () => undefined);
-    eachLine(streams.messages, (line) => this.said(line));
-    this.usual = streams.usual ?? /^$/;
-    for (const stream of streams.noise) eachLine(stream, (line) => this.noise(line));
+    onEachLine(streams.messages, (line) => this.handleLine(line));
+    this.ignoredLines = streams.ignoredLines ?? /^$/;
+    for (const stream of streams.diagnostics)
+      onEachLine(stream, (line) => this.handleDiagnostic(line));
     this.exited = new Promise((resolve) => {
-      child.once('close', (code, signal) => resolve(this.ended(code, signal)));
+      child.once('close', (code, signal) => resolve(this.toExit(code, signal)));
     });
   }
 
   onLine(listener: (line: string) => void): void {
     this.listeners.push(listener);
-    const early = this.early;
-    this.early = null;
+    const early = this.earlyMessages;
+    this.earlyMessages = null;
     for (const line of early ?? []) listener(line);
   }
 
   /** Called for every message, without keeping the early ones. */
-  onSaid(listener: () => void): void {
-    this.saidListeners.push(listener);
+  onMessage(listener: () => void): void {
+    this.messageListeners.push(listener);
   }
 
   /** Gives what ends the listening. */
-  onNoise(listener: (line: string) => void): () => void {
-    this.noiseListeners.push(listener);
+  onDiagnostic(listener: (line: string) => void): () => void {
+    this.diagnosticListeners.push(listener);
     return () => {
-      this.noiseListeners.splice(this.noiseListeners.indexOf(listener), 1);
+      this.diagnosticListeners.splice(this.diagnosticListeners.indexOf(listener), 1);
     };
   }
 
   output(): string {
-    return this.kept.slice(-KEPT);
+    return this.recentOutput.slice(-MAX_OUTPUT_CHARACTERS);
   }
 
   send(line: SandboxLine): void {
@@ -95,8 +96,8 @@ export class SandboxProcess implements Sandbox {
   }
 
   /** Asks the kernel who is running (SIGUSR2); false where there is nobody to ask, or not yet: it would end by that. */
-  ask(): boolean {
-    return handles(this.pid, 'SIGUSR2') && this.child.kill('SIGUSR2');
+  requestStatus(): boolean {
+    return handlesSignal(this.pid, 'SIGUSR2') && this.child.kill('SIGUSR2');
   }
 
   kill(): void {
@@ -104,28 +105,29 @@ export class SandboxProcess implements Sandbox {
   }
 
   /** Lines before the first listener are kept for it. */
-  private said(line: string): void {
+  private handleLine(line: string): void {
     if (!line.startsWith('{')) {
-      this.noise(line);
+      this.handleDiagnostic(line);
       return;
     }
     const unsent = this.unsent ?? [];
     this.unsent = null;
-    for (const word of unsent) this.send(word);
-    this.early?.push(line);
+    for (const queued of unsent) this.send(queued);
+    this.earlyMessages?.push(line);
     for (const listener of this.listeners) listener(line);
-    for (const listener of this.saidListeners) listener();
+    for (const listener of this.messageListeners) listener();
   }
 
-  private noise(line: string): void {
-    for (const listener of this.noiseListeners) listener(line);
-    if (line === '' || this.usual.test(line)) return;
-    this.kept += `${line}\n`;
-    if (this.kept.length > 2 * KEPT) this.kept = this.kept.slice(-KEPT);
+  private handleDiagnostic(line: string): void {
+    for (const listener of this.diagnosticListeners) listener(line);
+    if (line === '' || this.ignoredLines.test(line)) return;
+    this.recentOutput += `${line}\n`;
+    if (this.recentOutput.length > 2 * MAX_OUTPUT_CHARACTERS)
+      this.recentOutput = this.recentOutput.slice(-MAX_OUTPUT_CHARACTERS);
   }
 
   /** A shell in between reports a signal as 128 + its number (POSIX sh, 2.8.2). */
-  private ended(childCode: number | null, childSignal: string | null): SandboxExit {
+  private toExit(childCode: number | null, childSignal: string | null): SandboxExit {
     const code = this.engineCode ?? childCode;
     if (code !== null && code > 128 && code < 192)
       return { code: null, signal: signalName(code - 128), stall: this.stall };

@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors.ts';
-import { NEWER_KEYS } from '../host/debian-keyring.ts';
+import { NEWER_KEYS_HINT } from '../host/debian-keyring.ts';
 
 export type BuildStage = 'download' | 'patch' | 'compile' | 'boot';
 
@@ -40,27 +40,27 @@ export function aptHint(output: string): string | undefined {
     return 'the mirror is out of date, or the clock of this machine is wrong. To use a snapshot, end CHAOS_DEBIAN_MIRROR with its time, such as /20261225T000000Z';
   }
   if (output.includes(' is not valid yet')) return 'the clock of this machine is behind';
-  return /NO_PUBKEY|Missing key/.test(output) ? NEWER_KEYS : undefined;
+  return /NO_PUBKEY|Missing key/.test(output) ? NEWER_KEYS_HINT : undefined;
 }
 
 /** One line: `Linux 7.3 could not be patched: ...` */
-export function failureSummary({ series, stage, message }: SeriesFailure): string {
+export function summarizeSeriesFailure({ series, stage, message }: SeriesFailure): string {
   return `Linux ${series} ${STAGES[stage].failed}: ${message.split('\n')[0] ?? ''}`;
 }
 
 /** The error of a build in which every series has failed. */
 export function noKernelError(failures: readonly SeriesFailure[]): ChaosError {
   const lines = failures.flatMap((failure) => [
-    failureSummary(failure),
+    summarizeSeriesFailure(failure),
     ...failure.message
       .split('\n')
       .slice(1)
       .map((line) => `    ${line}`),
     ...(failure.log === undefined ? [] : [`    log: ${failure.log}`]),
   ]);
-  const hintOf = ({ hint, stage }: SeriesFailure): string => hint ?? STAGES[stage].hint;
-  const hints = new Set(failures.map(hintOf));
-  const hint = hints.size === 1 ? [...hints] : failures.map((f) => `${f.series}: ${hintOf(f)}`);
+  const getHint = ({ hint, stage }: SeriesFailure): string => hint ?? STAGES[stage].hint;
+  const hints = new Set(failures.map(getHint));
+  const hint = hints.size === 1 ? [...hints] : failures.map((f) => `${f.series}: ${getHint(f)}`);
   return new ChaosError(
     'cannot-run-here',
     ['cannot build the embedded kernel', ...lines].join('\n  '),

@@ -21,7 +21,7 @@ export const KERNEL_SERIES: readonly KernelSeries[] = [
 const SERIES_VARIABLE = 'CHAOS_KERNEL_SERIES';
 
 /** Returns the series of a package version: '6.12' for '6.12.117-1'. */
-export function seriesOf(version: string): string | undefined {
+export function parseSeriesName(version: string): string | undefined {
   return /^\d+\.\d+(?=[.-])/.exec(version)?.[0];
 }
 
@@ -29,18 +29,18 @@ export function seriesOf(version: string): string | undefined {
  * @param origin the option or variable that the name comes from
  * @throws ChaosError 'usage' if the series is not supported
  */
-export function seriesNamed(name: string, origin: string): KernelSeries {
-  const series = KERNEL_SERIES.find((each) => each.name === name);
+export function requireSeries(name: string, origin: string): KernelSeries {
+  const series = KERNEL_SERIES.find((candidate) => candidate.name === name);
   if (series !== undefined) return series;
   throw new ChaosError('usage', `${origin}: '${name}' is not a supported kernel series`, {
-    hint: `use ${KERNEL_SERIES.map((each) => each.name).join(' or ')}`,
+    hint: `use ${KERNEL_SERIES.map((candidate) => candidate.name).join(' or ')}`,
   });
 }
 
 /** The series that the user has selected for builds and runs, if any. */
 export function selectedSeries(): KernelSeries | undefined {
   const name = process.env[SERIES_VARIABLE] ?? '';
-  return name === '' ? undefined : seriesNamed(name, SERIES_VARIABLE);
+  return name === '' ? undefined : requireSeries(name, SERIES_VARIABLE);
 }
 
 /**
@@ -48,7 +48,7 @@ export function selectedSeries(): KernelSeries | undefined {
  * other configuration does not repeat a failure.
  */
 export function seriesToBuild(existingVersions: readonly string[]): readonly KernelSeries[] {
-  const existing = existingVersions.map(seriesOf);
+  const existing = existingVersions.map(parseSeriesName);
   const rank = ({ name }: KernelSeries): number => (existing.includes(name) ? 0 : 1);
   return [...KERNEL_SERIES].sort((a, b) => rank(a) - rank(b));
 }

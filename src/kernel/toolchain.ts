@@ -50,7 +50,7 @@ export function requireToolchain(): void {
  * behind. A pid namespace where the host gives one; otherwise the command alone. PID 1 is a shell, because make in that
  * place would wait for ever for orphans that are not its own.
  */
-export function dyingWithUs(): readonly string[] {
+export function getDieWithParentPrefix(): readonly string[] {
   const pid = ['--pid', '--fork', '--kill-child=KILL', '--'];
   for (const user of [[], ['--user', '--map-root-user']])
     if (spawnSync('unshare', [...user, ...pid, 'true'], { stdio: 'ignore' }).status === 0)

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuMsBelow, wantsCpu } from '../host/processes.ts';
+import { processTreeCpuMs, isTreeRunnable } from '../host/processes.ts';
 import type { Stall } from './sandbox.ts';
 import type { SandboxProcess } from './sandbox-process.ts';
 
 const SAMPLES = 5;
-const BETWEEN_SAMPLES_MS = 100;
+const SAMPLE_INTERVAL_MS = 100;
 const STACK_LINES = 12;
 /** of wires that frames went round on */
-const BUSIEST = 6;
+const MAX_BUSIEST_WIRES = 6;
 
 /**
  * In the warp clock a loop without a system call stops lab time for ever, and with it every timer inside. So somebody
@@ -16,55 +16,55 @@ const BUSIEST = 6;
  * one as long as the sandbox did not get its time of a busy machine: a large lab has much to do in one moment.
  */
 export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): void {
-  let said = 0;
+  let messageCount = 0;
   /** the clock inside, as it was when the silence had lasted for a while */
   let clockMs: number | undefined;
   let cpuMs = 0;
   let sinceMs = performance.now();
-  const early = setTimeout(() => void look(), stallAfterMs / 2);
-  const late = setTimeout(() => void silent(), stallAfterMs);
-  const again = (): void => {
+  const baselineTimer = setTimeout(() => void sampleBaseline(), stallAfterMs / 2);
+  const stallTimer = setTimeout(() => void handleSilence(), stallAfterMs);
+  const restartTimers = (): void => {
     sinceMs = performance.now();
-    early.refresh();
-    late.refresh();
+    baselineTimer.refresh();
+    stallTimer.refresh();
   };
-  async function look(): Promise<void> {
-    cpuMs = cpuMsBelow(sandbox.pid);
-    clockMs = (await askWhoRuns(sandbox, 1)).clockMs.at(-1);
+  async function sampleBaseline(): Promise<void> {
+    cpuMs = processTreeCpuMs(sandbox.pid);
+    clockMs = (await sampleKernelStatus(sandbox, 1)).clockMs.at(-1);
   }
-  async function silent(): Promise<void> {
-    const before = said;
-    const answers = await askWhoRuns(sandbox, SAMPLES);
+  async function handleSilence(): Promise<void> {
+    const before = messageCount;
+    const status = await sampleKernelStatus(sandbox, SAMPLES);
     // it was we who did not listen: this process was stopped, or the machine slept
-    if (said !== before) return;
-    const nowMs = answers.clockMs.at(-1);
+    if (messageCount !== before) return;
+    const nowMs = status.clockMs.at(-1);
     if (nowMs !== undefined && clockMs !== undefined && nowMs > clockMs) {
-      again();
+      restartTimers();
       return;
     }
     const silentMs = performance.now() - sinceMs;
-    const usedMs = cpuMsBelow(sandbox.pid) - cpuMs;
-    if (isStarved({ usedMs, wantsCpu: wantsCpu(sandbox.pid) }, silentMs, stallAfterMs)) {
-      late.refresh();
+    const usedMs = processTreeCpuMs(sandbox.pid) - cpuMs;
+    if (isStarved({ usedMs, wantsCpu: isTreeRunnable(sandbox.pid) }, silentMs, stallAfterMs)) {
+      stallTimer.refresh();
       return;
     }
-    sandbox.stall = { wallMs: Math.round(silentMs), ...answers.culprit() };
+    sandbox.stall = { wallMs: Math.round(silentMs), ...status.culprit() };
     sandbox.kill();
   }
-  sandbox.onSaid(() => {
-    said++;
-    again();
+  sandbox.onMessage(() => {
+    messageCount++;
+    restartTimers();
   });
   void sandbox.exited.then(() => {
-    clearTimeout(early);
-    clearTimeout(late);
+    clearTimeout(baselineTimer);
+    clearTimeout(stallTimer);
   });
-  early.unref();
-  late.unref();
+  baselineTimer.unref();
+  stallTimer.unref();
 }
 
 /** What had less than this share of a CPU, and wants none, waits for something that does not come. */
-const IDLE_SHARE = 0.01;
+const IDLE_CPU_RATIO = 0.01;
 
 /**
  * Has it work to do, and did not get the time for it?
@@ -75,7 +75,7 @@ export function isStarved(
   silentMs: number,
   stallAfterMs: number,
 ): boolean {
-  const isIdle = !wantsCpu && usedMs < IDLE_SHARE * (silentMs - stallAfterMs / 2);
+  const isIdle = !wantsCpu && usedMs < IDLE_CPU_RATIO * (silentMs - stallAfterMs / 2);
   return !isIdle && usedMs < 0.45 * stallAfterMs;
 }
 
@@ -83,34 +83,37 @@ export function isStarved(
  * The kernel answers SIGUSR2 on its standard error with who runs and where, its clock, and what each network device has
  * received (recipe patch 4), whatever it holds.
  */
-async function askWhoRuns(sandbox: SandboxProcess, samples: number): Promise<Answers> {
-  const answers = new Answers();
-  const stopListening = sandbox.onNoise((line) => answers.hear(line));
+async function sampleKernelStatus(
+  sandbox: SandboxProcess,
+  samples: number,
+): Promise<KernelStatusSamples> {
+  const status = new KernelStatusSamples();
+  const stopListening = sandbox.onDiagnostic((line) => status.addLine(line));
   for (let sample = 0; sample < samples; sample++) {
-    if (!sandbox.ask()) break;
-    await sleep(BETWEEN_SAMPLES_MS);
+    if (!sandbox.requestStatus()) break;
+    await sleep(SAMPLE_INTERVAL_MS);
   }
   stopListening();
-  return answers;
+  return status;
 }
 
 /** What a few samples say together. */
-export class Answers {
+export class KernelStatusSamples {
   /** lab time at each sample */
   readonly clockMs: number[] = [];
-  readonly #seen = new Map<string, number>();
+  readonly #processCounts = new Map<string, number>();
   readonly #received = new Map<string, { readonly first: number; last: number }>();
   #stack: string[] = [];
-  #where = '';
+  #location = '';
 
-  hear(line: string): void {
+  addLine(line: string): void {
     const [word, ...rest] = line.split(' ');
     switch (word) {
       case 'running:': {
         const running = /^running: (comm=.* pid=\d+) tgid=\d+ (.*)$/.exec(line);
         if (running?.[1] === undefined) return;
-        this.#seen.set(running[1], (this.#seen.get(running[1]) ?? 0) + 1);
-        this.#where = running[2] ?? '';
+        this.#processCounts.set(running[1], (this.#processCounts.get(running[1]) ?? 0) + 1);
+        this.#location = running[2] ?? '';
         this.#stack = [];
         return;
       }
@@ -134,14 +137,14 @@ export class Answers {
 
   /** The most frequent process first; its kernel stack from the last sample; the wires that frames went round on. */
   culprit(): Pick<Stall, 'culprit' | 'busiest'> {
-    const names = [...this.#seen]
+    const names = [...this.#processCounts]
       .sort((a, b) => b[1] - a[1])
       .map(([name, n]) => `${name} (${n} of ${SAMPLES})`);
     if (names.length === 0)
       return { culprit: 'the guest did not respond, so the kernel itself is stuck', busiest: [] };
     const stack = this.#stack.slice(0, STACK_LINES).join(' < ');
     return {
-      culprit: `${names.join(', ')}; ${this.#where}; stack: ${stack}`,
+      culprit: `${names.join(', ')}; ${this.#location}; stack: ${stack}`,
       busiest: this.#busiest(),
     };
   }
@@ -155,6 +158,6 @@ export class Answers {
       frames.set(Number(wire), (frames.get(Number(wire)) ?? 0) + last - first);
     }
     const wires = [...frames].sort((a, b) => b[1] - a[1] || a[0] - b[0]);
-    return wires.slice(0, BUSIEST).map(([wire]) => wire);
+    return wires.slice(0, MAX_BUSIEST_WIRES).map(([wire]) => wire);
   }
 }

@@ -1,21 +1,21 @@
 import { ChaosError } from '../errors.ts';
 import {
   chooseKernel,
-  offersHere,
-  type KernelAsked,
-  type KernelNeeds,
-  type KernelOffers,
+  detectKernelAvailability,
+  type KernelRequest,
+  type KernelRequirements,
+  type KernelAvailability,
 } from './choose.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 
 /** What is being built will be like this. */
-const AS_BUILT: EmbeddedKernel = {
+const FUTURE_KERNEL: EmbeddedKernel = {
   ...{ path: '', digest: '', version: '', source: 'built' },
   ...{ warp: true, wires: true, seccomp: true },
 };
 
 /** What a build takes that cannot say it yet. */
-const USUAL_MS = 5 * 60_000;
+const DEFAULT_BUILD_MS = 5 * 60_000;
 
 /**
  * While the embedded kernel is being built: does a run wait for it? Not where it takes the host's kernel either way, nor
@@ -24,17 +24,20 @@ const USUAL_MS = 5 * 60_000;
  * @throws ChaosError of what would be refused with that kernel too
  */
 export async function isWorthWaiting(
-  needs: KernelNeeds,
-  asked: KernelAsked,
+  requirements: KernelRequirements,
+  requested: KernelRequest,
   labMs: number,
-  offers?: KernelOffers,
+  availability?: KernelAvailability,
 ): Promise<boolean> {
-  const now = offers ?? (await offersHere(needs));
-  const then = await chooseKernel(needs, asked, { ...now, embedded: AS_BUILT });
-  if (then.kernel === 'host') return false;
+  const current = availability ?? (await detectKernelAvailability(requirements));
+  const choiceAfterBuild = await chooseKernel(requirements, requested, {
+    ...current,
+    embedded: FUTURE_KERNEL,
+  });
+  if (choiceAfterBuild.kernel === 'host') return false;
   try {
-    const choice = await chooseKernel(needs, asked, now);
-    return choice.kernel === 'embedded' || labMs > (now.building?.leftMs ?? USUAL_MS);
+    const choice = await chooseKernel(requirements, requested, current);
+    return choice.kernel === 'embedded' || labMs > (current.building?.leftMs ?? DEFAULT_BUILD_MS);
   } catch (error) {
     if (error instanceof ChaosError) return true;
     throw error;

@@ -1,12 +1,12 @@
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { adviceFor } from '../service/tools.ts';
+import { adviseOnMissingProgram } from '../service/tools.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
-import { whyNotStarted } from './why-not-started.ts';
+import { diagnoseStartFailure } from './why-not-started.ts';
 
 /** A line that does not end would keep the lab from coming up for ever; a run has 10 minutes of lab time for its set-up. */
-const ENDS_WITHIN_MIN = 6;
+const EXEC_TIMEOUT_MIN = 6;
 
 type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
 
@@ -16,8 +16,8 @@ type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
  * the event log and the next ones still run, as in containerlab.
  */
 export async function runExecLines(node: ExecNode, context: LabContext): Promise<void> {
-  for (const lines of groupLines(node.topology.exec)) {
-    const message = await run(node, lines, context);
+  for (const lines of groupExecLines(node.topology.exec)) {
+    const message = await runGroup(node, lines, context);
     if (message !== undefined) {
       context.onEvent({ type: 'notice', node: node.name, key: 'exec', message });
     }
@@ -25,13 +25,13 @@ export async function runExecLines(node: ExecNode, context: LabContext): Promise
 }
 
 /** In logs/<node>/exec.log, and for whoever watches the lab come up: as containerlab prints it. */
-function keepOutput(
+function logOutput(
   node: ExecNode,
   { argv, stdout, stderr }: CommandResult,
   context: LabContext,
 ): void {
   if (stdout === '' && stderr === '') return;
-  const text = `$ ${argv.join(' ')}\n${[stdout, stderr].map(endLine).join('')}`;
+  const text = `$ ${argv.join(' ')}\n${[stdout, stderr].map(ensureNewline).join('')}`;
   appendFileSync(execLogPath(context.runDirectory, node.name), text);
   context.onExecOutput?.(node.name, text);
 }
@@ -43,45 +43,45 @@ export function execLogPath(runDirectory: string, node: string): string {
   return join(directory, 'exec.log');
 }
 
-function endLine(text: string): string {
+function ensureNewline(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }
 
-async function run(
+async function runGroup(
   node: ExecNode,
   lines: readonly (readonly string[])[],
   context: LabContext,
 ): Promise<string | undefined> {
-  const [only] = lines;
-  if (only === undefined) return undefined;
-  if (lines.length === 1) return runAlone(node, only, context);
+  const [firstLine] = lines;
+  if (firstLine === undefined) return undefined;
+  if (lines.length === 1) return runLine(node, firstLine, context);
   const input = lines.map(([, ...words]) => `${words.join(' ')}\n`).join('');
   let result: CommandResult;
   try {
-    result = await node.exec(['ip', '-force', '-batch', '-'], { ...userOf(node), input });
+    result = await node.exec(['ip', '-force', '-batch', '-'], { ...userOption(node), input });
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   }
   if (result.code === 0) return undefined;
   // ip-batch names each failed line by its number, after what went wrong
-  const said = result.stderr.replace(
+  const output = result.stderr.replace(
     /^Command failed -:(\d+)$/gm,
     (_, n) => lines[Number(n) - 1]?.join(' ') ?? '',
   );
-  return said.trim();
+  return output.trim();
 }
 
-async function runAlone(
+async function runLine(
   node: ExecNode,
   line: readonly string[],
   context: LabContext,
 ): Promise<string | undefined> {
   let result: CommandResult;
-  const beganMs = performance.now();
+  const startMs = performance.now();
   try {
     result = await node.exec(line, {
-      ...userOf(node),
-      timeoutMs: ENDS_WITHIN_MIN * 60_000,
+      ...userOption(node),
+      timeoutMs: EXEC_TIMEOUT_MIN * 60_000,
       onBackgroundOutput: (chunk) => {
         try {
           appendFileSync(execLogPath(context.runDirectory, node.name), chunk);
@@ -92,34 +92,40 @@ async function runAlone(
     });
   } catch (error) {
     // the program is not there, or no program
-    const why = whyNotStarted(node.initPid, line[0] ?? '') ?? messageOf(error);
-    const advice = adviceFor(basename(line[0] ?? ''));
-    return advice === undefined ? why : `${why}; ${advice}`;
+    const reason = diagnoseStartFailure(node.initPid, line[0] ?? '') ?? errorMessage(error);
+    const advice = adviseOnMissingProgram(basename(line[0] ?? ''));
+    return advice === undefined ? reason : `${reason}; ${advice}`;
   }
   // of a line that fails its notice says it
   if (result.code === 0) {
-    keepOutput(node, result, context);
+    logOutput(node, result, context);
     return undefined;
   }
   // timers may be a moment early
-  if (performance.now() < beganMs + ENDS_WITHIN_MIN * 60_000 - 1000) return failure(result);
-  return `${line.join(' ')}: did not exit within ${ENDS_WITHIN_MIN} min; start long-running commands in the background: sh -c '... &'`;
+  if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000)
+    return formatCommandFailure(result);
+  return `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`;
 }
 
-function userOf({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
+function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
   const user = topology.settings?.user;
   return user === undefined ? {} : { user };
 }
 
 /** Lines that may share a process stand together; the others alone. */
-export function groupLines(
+export function groupExecLines(
   lines: readonly (readonly string[])[],
 ): readonly (readonly (readonly string[])[])[] {
   const groups: (readonly string[])[][] = [];
   for (const line of lines) {
     const last = groups.at(-1);
     const previous = last?.at(-1);
-    if (last !== undefined && previous !== undefined && isPlain(previous) && isPlain(line)) {
+    if (
+      last !== undefined &&
+      previous !== undefined &&
+      isBatchable(previous) &&
+      isBatchable(line)
+    ) {
       last.push(line);
     } else groups.push([line]);
   }
@@ -127,7 +133,7 @@ export function groupLines(
 }
 
 /** `ip` without options of its own (a batch takes none), and words that need no quotes. */
-function isPlain(line: readonly string[]): boolean {
+function isBatchable(line: readonly string[]): boolean {
   const [program, object, ...words] = line;
   return (
     program === 'ip' &&
@@ -137,8 +143,8 @@ function isPlain(line: readonly string[]): boolean {
 }
 
 /** `ip link add x: exit code 2: RTNETLINK answers: File exists` */
-export function failure(result: CommandResult): string {
-  const why = result.signal ?? `exit code ${result.code}`;
-  const said = (result.stderr.trim() || result.stdout.trim()).slice(0, 2000);
-  return `${result.argv.join(' ')}: ${why}${said === '' ? '' : `: ${said}`}`;
+export function formatCommandFailure(result: CommandResult): string {
+  const reason = result.signal ?? `exit code ${result.code}`;
+  const output = (result.stderr.trim() || result.stdout.trim()).slice(0, 2000);
+  return `${result.argv.join(' ')}: ${reason}${output === '' ? '' : `: ${output}`}`;
 }

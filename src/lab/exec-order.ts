@@ -14,25 +14,25 @@ export async function runExecLinesWithServices(
   context: LabContext,
 ): Promise<void> {
   const { exec } = node.topology;
-  const positionOf = ({ spec }: LaunchableService): number => spec.beforeExecLine ?? exec.length;
-  let done = 0;
+  const startPosition = ({ spec }: LaunchableService): number => spec.beforeExecLine ?? exec.length;
+  let nextLine = 0;
   const runUpTo = async (end: number): Promise<void> => {
-    if (end === done) return;
-    const part = {
+    if (end === nextLine) return;
+    const partialNode = {
       name: node.name,
-      topology: { ...node.topology, exec: exec.slice(done, end) },
+      topology: { ...node.topology, exec: exec.slice(nextLine, end) },
       // a node without services gets its init process with the first command
       get initPid() {
         return node.initPid;
       },
       exec: node.exec.bind(node),
     };
-    done = end;
-    await runExecLines(part, context);
+    nextLine = end;
+    await runExecLines(partialNode, context);
   };
-  const late = services.filter(({ spec }) => spec.afterExec === true);
-  for (const service of late.sort((a, b) => positionOf(a) - positionOf(b))) {
-    await runUpTo(positionOf(service));
+  const lateServices = services.filter(({ spec }) => spec.afterExec === true);
+  for (const service of lateServices.sort((a, b) => startPosition(a) - startPosition(b))) {
+    await runUpTo(startPosition(service));
     await service.launch(context.signal);
   }
   await runUpTo(exec.length);

@@ -1,5 +1,5 @@
 import { chmodSync, rmSync, writeFileSync } from 'node:fs';
-import { pathInRoot } from '../host/path-in-root.ts';
+import { resolveInRoot } from '../host/path-in-root.ts';
 
 /** sem_t of 64-bit glibc: the value in the first word, and FUTEX_SHARED at offset 8. */
 const SEMAPHORE_BYTES = 32;
@@ -21,7 +21,7 @@ export function createFaketimeMemory(
   const semaphore = Buffer.alloc(SEMAPHORE_BYTES);
   semaphore.writeUInt32LE(1, 0);
   semaphore.writeUInt32LE(FUTEX_SHARED, 8);
-  const directory = pathInRoot(`/proc/${initPid}/root`, '/dev/shm');
+  const directory = resolveInRoot(`/proc/${initPid}/root`, '/dev/shm');
   for (const [name, content] of [
     [`sem.${semaphoreName}`, semaphore],
     [memoryName, Buffer.alloc(MEMORY_BYTES)],

@@ -1,14 +1,14 @@
 import type { ChildProcess } from 'node:child_process';
 import type { CommandResult, NodeExecOptions, NodeSpawnOptions } from '../host/commands.ts';
-import type { ProcessSeen } from '../host/processes.ts';
-import type { LabEvent, NodeEnd, NodeLevel } from '../record/lab-events.ts';
-import type { Room } from '../wire/room.ts';
-import type { ContainerMark, UndoAct } from '../undo/undo-act.ts';
+import type { ProcessInfo } from '../host/processes.ts';
+import type { LabEvent, NodeInitExit, NodeLevel } from '../record/lab-events.ts';
+import type { LinkNamespace } from '../wire/room.ts';
+import type { ContainerRef, UndoAction } from '../undo/undo-act.ts';
 import type { LabImages } from '../image/tree.ts';
 import type { Topology, TopologyNode } from './topology.ts';
 
 export type { CommandResult, NodeExecOptions, NodeSpawnOptions };
-export type { LabEvent, NodeEnd, NodeLevel };
+export type { LabEvent, NodeInitExit, NodeLevel };
 
 /** What makes a lab real. */
 export interface LabDriver {
@@ -18,7 +18,7 @@ export interface LabDriver {
 }
 
 export interface LabContext {
-  readonly room: Room;
+  readonly linkNamespace: LinkNamespace;
   /** binds are relative to it; logs/<node>/<service>.log are written under it */
   readonly runDirectory: string;
   readonly signal: AbortSignal;
@@ -29,18 +29,18 @@ export interface LabContext {
    * What a lab makes that does not end with its engine: written down with what removes it, before it is made. That is
    * done when the lab has been stopped, or by others when the engine has died.
    */
-  journal?(about: string, undo: UndoAct): Promise<void>;
+  journal?(about: string, undo: UndoAction): Promise<void>;
   /** for drivers that raise nodes from file trees */
-  readonly images?: ImagesAtHand;
+  readonly images?: AvailableImages;
   /** this is the machine's kernel, and root in a node is its root */
-  readonly isRootOfMachine?: boolean;
+  readonly isHostRoot?: boolean;
   /** environment variables that a daemon gets on top, because a fault of the run needs them */
   environmentOf?(node: string, service: string): Readonly<Record<string, string>>;
 }
 
 /** The trees of a lab's nodes, and where their layers are for the engine. */
-export interface ImagesAtHand extends LabImages {
-  directoryOf(layer: string): string;
+export interface AvailableImages extends LabImages {
+  layerDirectory(layer: string): string;
 }
 
 export interface StartedLab {
@@ -61,7 +61,7 @@ export interface StartedNode {
   /** its daemons, in the order in which they start; none where the driver leaves that to the node itself */
   readonly services: readonly NodeService[];
   /** of Docker; another process finds it again by that */
-  readonly container?: ContainerMark;
+  readonly container?: ContainerRef;
   /** its mains switch; null where the driver cannot */
   readonly power: NodePower | null;
   /**
@@ -78,15 +78,15 @@ export interface StartedNode {
 }
 
 /** A node without power has no connections; whoever asks finds out at the next request. */
-export function isOff({ power }: Pick<StartedNode, 'power'>): boolean {
+export function isPoweredOff({ power }: Pick<StartedNode, 'power'>): boolean {
   return power?.isOn === false;
 }
 
 /** What a daemon has said of what it does without. */
-export interface Said {
+export interface ServiceWarning {
   readonly message: string;
   /** it may be otherwise elsewhere: a run tells nothing of the lab that was meant */
-  readonly isOtherLab: boolean;
+  readonly changesLab: boolean;
 }
 
 /** A daemon of a node, as the image starts it. */
@@ -95,15 +95,15 @@ export interface NodeService {
   /** of its main process, as the engine sees it; null while it does not run */
   readonly pid: number | null;
   /** its current or last main process; absent if chaos did not start the service */
-  readonly process?: ProcessSeen | undefined;
+  readonly process?: ProcessInfo | undefined;
   /** absent if chaos did not start the service */
   readonly logPath?: string;
   /** Start it when it does not run; resolves when it is ready. */
   start(): Promise<void>;
   /** What it has said so far of what it does without, and how it has ended by itself. */
-  complaints?(): readonly Said[];
+  warnings?(): readonly ServiceWarning[];
   /** What starts it again, where another process than the engine can do that. */
-  startAgain?(): UndoAct;
+  restartAction?(): UndoAction;
 }
 
 /**

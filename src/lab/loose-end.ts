@@ -2,24 +2,24 @@ import { openSync } from 'node:fs';
 import { ERRNO } from '../host/libc.ts';
 import { inNetns } from '../host/namespaces.ts';
 import { NetlinkError, withNetlink } from '../host/netlink-socket.ts';
-import { newAddress } from '../host/rtnetlink-address.ts';
+import { addAddressRequest } from '../host/rtnetlink-address.ts';
 import { createDummy, createVeth, setLinkUp } from '../host/rtnetlink-link.ts';
-import { throwDefault } from '../host/rtnetlink-route.ts';
-import type { LooseEnd, Management, TopologyNode } from './topology.ts';
+import { addThrowDefaultRoute } from '../host/rtnetlink-route.ts';
+import type { LooseEnd, ManagementInterface, TopologyNode } from './topology.ts';
 
 /** Above all those of wires, which the room gives. */
 const FIRST_INDEX = 1_000_000;
-let next = FIRST_INDEX;
+let nextIndex = FIRST_INDEX;
 
 /** Behind every other default route. */
-const LAST_RESORT = 0xff000000;
+const LAST_RESORT_METRIC = 0xff000000;
 
-let ours: number | undefined;
+let engineNetnsFd: number | undefined;
 
 /** The engine's own network namespace. */
-function engineNetns(): number {
-  ours ??= openSync('/proc/thread-self/ns/net', 'r');
-  return ours;
+function getEngineNetnsFd(): number {
+  engineNetnsFd ??= openSync('/proc/thread-self/ns/net', 'r');
+  return engineNetnsFd;
 }
 
 /**
@@ -27,7 +27,7 @@ function engineNetns(): number {
  * the engine. Gives its index.
  */
 function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number): number {
-  const index = next++;
+  const index = nextIndex++;
   const end = { name, index, mac, mtu, netnsFd };
   try {
     inNetns(netnsFd, () => {
@@ -37,9 +37,9 @@ function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number):
     });
   } catch (error) {
     if (!(error instanceof NetlinkError) || error.errno !== ERRNO.EOPNOTSUPP) throw error;
-    const other = { name: `loose${String(index)}`, index, mtu, netnsFd: engineNetns() };
+    const peer = { name: `loose${String(index)}`, index, mtu, netnsFd: getEngineNetnsFd() };
     withNetlink((socket) => {
-      socket.request([createVeth(end, other), setLinkUp(index, true, other.name)]);
+      socket.request([createVeth(end, peer), setLinkUp(index, true, peer.name)]);
     });
   }
   return index;
@@ -50,19 +50,22 @@ function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number):
  * fault; but daemons take their names from its address. Scripts that begin with `ip route del default` find one, which
  * gives no socket its source address.
  */
-function makeManagement({ address, mac }: Management, netnsFd: number): void {
+function makeManagementInterface({ address, mac }: ManagementInterface, netnsFd: number): void {
   const index = makeLooseEnd({ interface: 'eth0', mac, mtu: 1500 }, netnsFd);
   const [text = '', length] = address.split('/');
   const bytes = Uint8Array.from(text.split('.').map(Number));
   inNetns(netnsFd, () => {
     withNetlink((socket) => {
-      socket.request([newAddress(index, bytes, Number(length)), throwDefault(LAST_RESORT)]);
+      socket.request([
+        addAddressRequest(index, bytes, Number(length)),
+        addThrowDefaultRoute(LAST_RESORT_METRIC),
+      ]);
     });
   });
 }
 
 /** What a node has beside the ends of its wires, in a network namespace that has none of it yet. */
 export function makeLooseEnds({ management, looseEnds = [] }: TopologyNode, netnsFd: number): void {
-  if (management !== undefined) makeManagement(management, netnsFd);
+  if (management !== undefined) makeManagementInterface(management, netnsFd);
   for (const end of looseEnds) makeLooseEnd(end, netnsFd);
 }

@@ -29,23 +29,23 @@ export interface NodeFile {
  * Everything that a node binds, read while we are still outside: a path of the engine's may be covered in there.
  * A directory is taken with all that is in it.
  */
-export function readBinds(node: TopologyNode, runDirectory: string): readonly NodeFile[] {
+export function readBoundNodeFiles(node: TopologyNode, runDirectory: string): readonly NodeFile[] {
   return node.binds.flatMap((bind) => readTree(join(runDirectory, bind.source), bind.target));
 }
 
 function readTree(source: string, target: string): NodeFile[] {
-  const status = lstatSync(source);
-  const mode = status.mode & 0o7777;
-  if (status.isSymbolicLink()) {
+  const stats = lstatSync(source);
+  const mode = stats.mode & 0o7777;
+  if (stats.isSymbolicLink()) {
     return [{ path: target, data: null, mode, link: readlinkSync(source) }];
   }
-  if (!status.isDirectory()) return [{ path: target, data: readFileSync(source), mode }];
+  if (!stats.isDirectory()) return [{ path: target, data: readFileSync(source), mode }];
   const names = readdirSync(source).sort();
-  const all = names.flatMap((name) => readTree(join(source, name), join(target, name)));
-  return [{ path: target, data: null, mode }, ...all];
+  const children = names.flatMap((name) => readTree(join(source, name), join(target, name)));
+  return [{ path: target, data: null, mode }, ...children];
 }
 
-export function boundFiles(files: readonly NodeFile[]): BoundFiles {
+export function toBoundFiles(files: readonly NodeFile[]): BoundFiles {
   const byPath = new Map(files.map((file) => [file.path, file]));
   return (path) => byPath.get(path)?.data?.toString('utf8');
 }
@@ -74,7 +74,7 @@ export function writeNodeFiles(files: readonly NodeFile[]): void {
 }
 
 /** A script can be called. */
-export function textFiles(texts: Readonly<Record<string, string>>): readonly NodeFile[] {
+export function toNodeFiles(texts: Readonly<Record<string, string>>): readonly NodeFile[] {
   return Object.entries(texts).map(([path, text]) => ({
     path,
     data: Buffer.from(text),

@@ -12,27 +12,27 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../errors.ts';
 import { crashSignal, stopSignal } from '../exit-status.ts';
-import { isListening, processesIn, readProcess, type ProcessSeen } from '../host/processes.ts';
-import { complaintsIn, type Complaints } from '../service/complaints.ts';
-import type { ImageStart, ServiceSpec } from '../service/service.ts';
-import { failure } from './exec-lines.ts';
+import { isListening, processesInNetns, readProcess, type ProcessInfo } from '../host/processes.ts';
+import { findLogWarnings, type WarningPatterns } from '../service/complaints.ts';
+import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
+import { formatCommandFailure } from './exec-lines.ts';
 import { runExecLinesWithServices } from './exec-order.ts';
 import { createFaketimeMemory } from './faketime-memory.ts';
-import type { LabContext, NodeService, Said, StartedNode } from './lab.ts';
-import { COMMAND_SERVICE, isThere } from './node-command.ts';
-import { whyNotStarted } from './why-not-started.ts';
+import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
+import { COMMAND_SERVICE, hasProgram } from './node-command.ts';
+import { diagnoseStartFailure } from './why-not-started.ts';
 
-const READY_WITHIN_S = 30;
+const READY_TIMEOUT_S = 30;
 const READY_POLL_MS = 20;
 /** Where nothing tells that a daemon is ready, one that lives for so long has started. */
-const ALIVE_FOR_MS = 100;
+const MIN_UPTIME_MS = 100;
 /** Exit codes of a shell whose command cannot be run, and is not there. */
-const NOT_STARTED = [126, 127];
+const START_FAILURE_CODES = [126, 127];
 /** What a daemon says of its configuration is at the beginning of its log. */
-const READ_BYTES = 2 ** 20;
+const MAX_LOG_BYTES = 2 ** 20;
 
 /** A node as its driver sees it while it starts what the node's image says. */
-export interface ServedNode extends Pick<
+export interface ServiceNode extends Pick<
   StartedNode,
   'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec'
 > {
@@ -42,7 +42,7 @@ export interface ServedNode extends Pick<
     argv: readonly string[],
     options: DaemonOptions,
     onEnd: (end: DaemonEnd) => void,
-  ): Promise<Daemon> | Daemon;
+  ): Promise<DaemonProcess> | DaemonProcess;
 }
 
 export interface DaemonOptions {
@@ -53,7 +53,7 @@ export interface DaemonOptions {
   readonly cwd?: string;
 }
 
-export interface Daemon {
+export interface DaemonProcess {
   /** of its main process, as the engine sees it */
   readonly pid: number | null;
 }
@@ -65,29 +65,30 @@ export type DaemonEnd =
 
 /** Bring a node from "files are in place" to "all services ready", in the order that service.ts states. */
 export async function startServices(
-  node: ServedNode,
-  image: ImageStart,
+  node: ServiceNode,
+  image: ImageStartPlan,
   context: LabContext,
 ): Promise<void> {
-  const all = image.services
-    .filter((spec) => mayStart(node, spec, context))
+  const services = image.services
+    .filter((spec) => canStart(node, spec, context))
     .map((spec) => new RunningService(node, spec, context));
-  node.services = all;
-  for (const argv of image.setUp) await mustSucceed(node, argv, 'set-up');
-  for (const service of all.filter(({ spec }) => spec.afterExec !== true))
+  node.services = services;
+  for (const argv of image.setUp) await execOrThrow(node, argv, 'set-up');
+  for (const service of services.filter(({ spec }) => spec.afterExec !== true))
     await service.launch(context.signal);
-  for (const argv of image.configure) await configure(node, argv, context, image.configureSays);
-  await runExecLinesWithServices(node, all, context);
+  for (const argv of image.configure)
+    await runConfigureCommand(node, argv, context, image.configureSays);
+  await runExecLinesWithServices(node, services, context);
 }
 
 /** A program may be in some versions of an image only. */
-function mayStart(
-  node: ServedNode,
+function canStart(
+  node: ServiceNode,
   { ifPresent, lostWithout, argv: [program = ''] }: ServiceSpec,
   context: LabContext,
 ): boolean {
   if (ifPresent !== true && lostWithout === undefined) return true;
-  if (isThere(node.initPid, program)) return true;
+  if (hasProgram(node.initPid, program)) return true;
   if (lostWithout !== undefined) {
     const message = `${program} is not included in this version: ${lostWithout}`;
     const notice = { type: 'notice', node: node.name, key: 'configuration', message } as const;
@@ -98,13 +99,13 @@ function mayStart(
 
 class RunningService implements NodeService {
   readonly spec: ServiceSpec;
-  process: ProcessSeen | undefined;
-  readonly #node: ServedNode;
+  process: ProcessInfo | undefined;
+  readonly #node: ServiceNode;
   readonly #context: LabContext;
-  #daemon: Daemon | null = null;
+  #daemon: DaemonProcess | null = null;
   #end: DaemonEnd | undefined;
 
-  constructor(node: ServedNode, spec: ServiceSpec, context: LabContext) {
+  constructor(node: ServiceNode, spec: ServiceSpec, context: LabContext) {
     this.#node = node;
     this.spec = spec;
     this.#context = context;
@@ -121,23 +122,26 @@ class RunningService implements NodeService {
   async start(): Promise<void> {
     if (this.#daemon !== null) return;
     // what a killed one has left: it would pass for ready at once
-    if (this.spec.readyPath !== null) rmSync(this.#pathOf(this.spec.readyPath), { force: true });
+    if (this.spec.readyPath !== null) rmSync(this.#hostPath(this.spec.readyPath), { force: true });
     // a daemon is started again even when the run is over: that is what undoing means
     await this.launch(new AbortController().signal);
     const { reconfigure } = this.spec;
-    if (reconfigure !== undefined) await configure(this.#node, reconfigure, this.#context);
+    if (reconfigure !== undefined)
+      await runConfigureCommand(this.#node, reconfigure, this.#context);
   }
 
-  complaints(): readonly Said[] {
+  warnings(): readonly ServiceWarning[] {
     const { name, complaints } = this.spec;
-    const log = beginningOf(this.logPath);
-    return [...complaintsIn(log, complaints), ...this.#endedByItself(log)].map((said) => {
-      return { ...said, message: `${name}: ${said.message}` };
-    });
+    const log = readLogStart(this.logPath);
+    return [...findLogWarnings(log, complaints), ...this.#unexpectedExitWarnings(log)].map(
+      (warning) => {
+        return { ...warning, message: `${name}: ${warning.message}` };
+      },
+    );
   }
 
   /** It was ready, and found out then that it cannot go on; or it is a command of the lab's that was over soon. */
-  #endedByItself(log: string): readonly Said[] {
+  #unexpectedExitWarnings(log: string): readonly ServiceWarning[] {
     const { name } = this.spec;
     const end = this.#end;
     if (this.#daemon !== null || end === undefined || 'error' in end) return [];
@@ -148,11 +152,11 @@ class RunningService implements NodeService {
         : crashSignal(end) !== undefined;
     if (!hasFailed && (name !== COMMAND_SERVICE || code !== 0)) return [];
     // commands of the lab may have started another one
-    if (processesIn(this.#node.netnsFd).some(({ command }) => command === name)) return [];
+    if (processesInNetns(this.#node.netnsFd).some(({ command }) => command === name)) return [];
     const tail = log.split(/\n+/).filter(Boolean).slice(-3).join('; ');
-    const how = signal ?? `exit code ${String(code)}`;
-    const message = `exited (${how})${tail === '' ? ' without any output' : `: ${tail}`}`;
-    return [{ message, isOtherLab: hasFailed }];
+    const reason = signal ?? `exit code ${String(code)}`;
+    const message = `exited (${reason})${tail === '' ? ' without any output' : `: ${tail}`}`;
+    return [{ message, changesLab: hasFailed }];
   }
 
   get logPath(): string {
@@ -168,7 +172,7 @@ class RunningService implements NodeService {
     mkdirSync(dirname(logPath), { recursive: true });
     this.#end = undefined;
     this.process = undefined;
-    let ended: string | undefined;
+    let exitReason: string | undefined;
     let code = null as number | null;
     this.#daemon = await this.#node.startDaemon(
       argv,
@@ -182,35 +186,39 @@ class RunningService implements NodeService {
         this.#daemon = null;
         this.#end = end;
         if ('code' in end) code = end.code;
-        const why = (): string | undefined => whyNotStarted(this.#node.initPid, argv[0] ?? '');
-        ended =
-          'error' in end ? (why() ?? end.error) : (end.signal ?? `exit code ${String(end.code)}`);
+        const diagnose = (): string | undefined =>
+          diagnoseStartFailure(this.#node.initPid, argv[0] ?? '');
+        exitReason =
+          'error' in end
+            ? (diagnose() ?? end.error)
+            : (end.signal ?? `exit code ${String(end.code)}`);
         if ('error' in end || context.signal.aborted) return;
         context.onEvent({ type: 'service-exited', node: this.#node.name, service: name, ...end });
       },
     );
-    if (ended !== undefined) this.#daemon = null;
+    if (exitReason !== undefined) this.#daemon = null;
     if (this.pid !== null) this.process = readProcess(this.pid);
     if (this.spec.readyPath === null && this.spec.readyPort === undefined) {
-      await sleep(ALIVE_FOR_MS);
+      await sleep(MIN_UPTIME_MS);
       // a command of the lab file may be over soon; a daemon of ours may not
-      const mayEnd = name === COMMAND_SERVICE && code !== null && !NOT_STARTED.includes(code);
-      if (mayEnd) ended = undefined;
+      const mayEnd =
+        name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
+      if (mayEnd) exitReason = undefined;
     }
-    await this.#untilReady(() => ended, logPath, signal);
+    await this.#waitUntilReady(() => exitReason, logPath, signal);
     context.onEvent({ type: 'service-started', node: this.#node.name, service: name });
   }
 
-  async #untilReady(
-    ended: () => string | undefined,
+  async #waitUntilReady(
+    exitReason: () => string | undefined,
     logPath: string,
     signal: AbortSignal,
   ): Promise<void> {
-    const { readyPath, readyPort, readyWithinS = READY_WITHIN_S } = this.spec;
+    const { readyPath, readyPort, readyWithinS = READY_TIMEOUT_S } = this.spec;
     const attempts = (readyWithinS * 1000) / READY_POLL_MS;
     for (let attempt = 0; attempt < attempts; attempt++) {
-      const end = ended();
-      if (end !== undefined) throw notReady(this.#node, this.spec, `exited (${end})`, logPath);
+      const end = exitReason();
+      if (end !== undefined) throw notReadyError(this.#node, this.spec, `exited (${end})`, logPath);
       signal.throwIfAborted();
       if (this.#isReady()) return;
       await sleep(READY_POLL_MS);
@@ -219,33 +227,33 @@ class RunningService implements NodeService {
       readyPort === undefined
         ? `has not created ${readyPath}`
         : `is not listening on port ${readyPort}`;
-    const isUnready = readyPath !== null && existsSync(this.#pathOf(readyPath));
-    const what = `${isUnready ? 'is not ready' : missing} after ${readyWithinS} s`;
-    throw notReady(this.#node, this.spec, what, logPath);
+    const isUnready = readyPath !== null && existsSync(this.#hostPath(readyPath));
+    const description = `${isUnready ? 'is not ready' : missing} after ${readyWithinS} s`;
+    throw notReadyError(this.#node, this.spec, description, logPath);
   }
 
   #isReady(): boolean {
     const { readyPath, readyText, readyPort } = this.spec;
     if (readyPort !== undefined) return isListening(this.#node.initPid, readyPort);
     if (readyPath === null) return true;
-    const path = this.#pathOf(readyPath);
+    const path = this.#hostPath(readyPath);
     if (readyText === undefined) return existsSync(path);
     // it may be gone between two looks
-    const text = attemptRead(path);
+    const text = tryReadFile(path);
     return text !== undefined && readyText.test(text);
   }
 
   /** Absolute symbolic links (/var/run -> /run) would lead out of /proc/<pid>/root, so the path must be a real one. */
-  #pathOf(path: string): string {
+  #hostPath(path: string): string {
     return `/proc/${this.#node.initPid}/root${path}`;
   }
 }
 
-function beginningOf(path: string): string {
+function readLogStart(path: string): string {
   try {
     const file = openSync(path, 'r');
     try {
-      const text = Buffer.alloc(Math.min(fstatSync(file).size, READ_BYTES));
+      const text = Buffer.alloc(Math.min(fstatSync(file).size, MAX_LOG_BYTES));
       return text.toString('utf8', 0, readSync(file, text));
     } finally {
       closeSync(file);
@@ -255,7 +263,7 @@ function beginningOf(path: string): string {
   }
 }
 
-function attemptRead(path: string): string | undefined {
+function tryReadFile(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');
   } catch {
@@ -263,47 +271,58 @@ function attemptRead(path: string): string | undefined {
   }
 }
 
-function notReady(
-  node: ServedNode,
+function notReadyError(
+  node: ServiceNode,
   service: ServiceSpec,
-  what: string,
+  description: string,
   logPath: string,
 ): ChaosError {
   const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-10).join('\n');
-  return new ChaosError('lab-failed', `node '${node.name}': service '${service.name}' ${what}`, {
-    hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
-  });
+  return new ChaosError(
+    'lab-failed',
+    `node '${node.name}': service '${service.name}' ${description}`,
+    {
+      hint: tail === '' ? 'its log is empty' : `last lines of its log:\n${tail}`,
+    },
+  );
 }
 
 /** FRR goes on after a line that it does not know, and so does whoever starts it. */
-async function configure(
-  node: ServedNode,
+async function runConfigureCommand(
+  node: ServiceNode,
   argv: readonly string[],
   context: Pick<LabContext, 'onEvent'>,
-  complaints?: Complaints,
+  patterns?: WarningPatterns,
 ): Promise<void> {
   const result = await node.exec(argv);
   if (result.code === 0) return;
-  const said = complaintsIn(`${result.stdout}\n${result.stderr}`, complaints);
+  const warnings = findLogWarnings(`${result.stdout}\n${result.stderr}`, patterns);
   context.onEvent({
     ...{ type: 'notice', node: node.name, key: 'configuration' },
-    message: failure({
+    message: formatCommandFailure({
       ...result,
-      stdout: eachOnce(result.stdout),
-      stderr: eachOnce(result.stderr),
+      stdout: dedupeLines(result.stdout),
+      stderr: dedupeLines(result.stderr),
     }),
-    ...(said.some(({ isOtherLab }) => isOtherLab) && { otherLab: true }),
+    ...(warnings.some(({ changesLab: isOtherLab }) => isOtherLab) && { otherLab: true }),
   });
 }
 
 /** vtysh asks each daemon, and each of them says it of the same line. */
-function eachOnce(text: string): string {
+function dedupeLines(text: string): string {
   return [...new Set(text.split('\n').filter((line) => line.trim() !== ''))].join('\n');
 }
 
-async function mustSucceed(node: ServedNode, argv: readonly string[], what: string): Promise<void> {
+async function execOrThrow(
+  node: ServiceNode,
+  argv: readonly string[],
+  description: string,
+): Promise<void> {
   const result = await node.exec(argv);
   if (result.code !== 0) {
-    throw new ChaosError('lab-failed', `node '${node.name}': ${what} failed: ${failure(result)}`);
+    throw new ChaosError(
+      'lab-failed',
+      `node '${node.name}': ${description} failed: ${formatCommandFailure(result)}`,
+    );
   }
 }

@@ -7,18 +7,18 @@ export function makeOwnedDirectories(directories: readonly PrivateDirectory[]): 
     if (existsSync(directory.path)) continue;
     mkdirSync(directory.path, { recursive: true });
     chmodSync(directory.path, directory.mode ?? 0o755);
-    giveToOwner(directory);
+    setDirectoryOwner(directory);
   }
 }
 
-export function giveToOwner({ path, user, group }: PrivateDirectory): void {
-  const uid = user === undefined ? 0 : Number(idOf('/etc/passwd', user));
-  const gid = group === undefined ? 0 : Number(idOf('/etc/group', group));
+export function setDirectoryOwner({ path, user, group }: PrivateDirectory): void {
+  const uid = user === undefined ? 0 : Number(lookUpId('/etc/passwd', user));
+  const gid = group === undefined ? 0 : Number(lookUpId('/etc/group', group));
   chownSync(path, uid, gid);
 }
 
 /** The numeric id of a user (passwd(5)) or group (group(5)); both files have it in the third field. */
-export function idOf(file: string, name: string): string {
+export function lookUpId(file: string, name: string): string {
   const line = readFileSync(file, 'utf8')
     .split('\n')
     .find((l) => l.startsWith(`${name}:`));

@@ -73,7 +73,7 @@ export function moveWires(toNetnsFd: number, wired: readonly string[]): void {
   });
 }
 
-export function raiseWires(wired: readonly string[]): void {
+export function setWiresUp(wired: readonly string[]): void {
   withNetlink((socket) => {
     const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => wired.includes(name));
     socket.request(links.map(({ index, name }) => setLinkUp(index, true, name)));

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChaosError, messageOf } from '../errors.ts';
-import type { ImageStart } from '../service/service.ts';
-import { failure } from './exec-lines.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
+import type { ImageStartPlan } from '../service/service.ts';
+import { formatCommandFailure } from './exec-lines.ts';
 import type { LabContext } from './lab.ts';
-import { COMMAND_SERVICE, withCommand } from './node-command.ts';
-import { startServices, type ServedNode } from './node-services.ts';
+import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
+import { startServices, type ServiceNode } from './node-services.ts';
 import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
 
 /** How far the nodes of a lab are, for those that wait for others (`stages`). */
@@ -12,15 +12,15 @@ export class LabStages {
   readonly #reached = new Set<string>();
   #waiting: readonly { readonly key: string; readonly resolve: () => void }[] = [];
 
-  reached(node: string, what: WaitFor['until']): void {
-    const key = keyOf({ node, until: what });
+  reached(node: string, state: WaitFor['until']): void {
+    const key = stageKey({ node, until: state });
     this.#reached.add(key);
     for (const waiting of this.#waiting) if (waiting.key === key) waiting.resolve();
     this.#waiting = this.#waiting.filter((waiting) => waiting.key !== key);
   }
 
   async wait(wait: Pick<WaitFor, 'node' | 'until'>, signal: AbortSignal): Promise<void> {
-    const key = keyOf(wait);
+    const key = stageKey(wait);
     if (this.#reached.has(key)) return;
     let stopListening = (): void => undefined;
     await new Promise<void>((resolve, reject) => {
@@ -37,14 +37,14 @@ export class LabStages {
   }
 }
 
-function keyOf({ node, until }: Pick<WaitFor, 'node' | 'until'>): string {
+function stageKey({ node, until }: Pick<WaitFor, 'node' | 'until'>): string {
   return `${node} ${until}`;
 }
 
 /** When the lab comes up: what the node waits for, its daemons and `exec` lines, its health. */
-export async function serveInStages(
-  node: ServedNode,
-  start: ImageStart,
+export async function startNodeInStages(
+  node: ServiceNode,
+  start: ImageStartPlan,
   context: LabContext,
   stages: LabStages,
 ): Promise<void> {
@@ -59,7 +59,7 @@ export async function serveInStages(
   await waitBefore('linked');
   stages.reached(node.name, 'linked');
   await waitBefore(undefined);
-  await serveNode(
+  await startNodeServices(
     node,
     start,
     {
@@ -79,31 +79,31 @@ export async function serveInStages(
 }
 
 /** The same for a node that comes back alone: it waits for nobody. */
-export async function serveNode(
-  node: ServedNode,
-  start: ImageStart,
+export async function startNodeServices(
+  node: ServiceNode,
+  start: ImageStartPlan,
   context: LabContext,
-  configured: () => void = () => undefined,
+  onConfigured: () => void = () => undefined,
 ): Promise<void> {
-  await startServices(node, withCommand(node, start, context), context);
-  configured();
+  await startServices(node, applyNodeCommand(node, start, context), context);
+  onConfigured();
   const { healthcheck } = node.topology.settings ?? {};
-  if (healthcheck !== undefined) await untilHealthy(node, healthcheck, context.signal);
+  if (healthcheck !== undefined) await waitUntilHealthy(node, healthcheck, context.signal);
 }
 
 /** @throws ChaosError 'lab-failed' when it fails as often as makes a container unhealthy */
-async function untilHealthy(
-  node: ServedNode,
+async function waitUntilHealthy(
+  node: ServiceNode,
   { argv, intervalS, timeoutS, retries, startPeriodS }: HealthCheck,
   signal: AbortSignal,
 ): Promise<void> {
-  const fromS = process.uptime();
+  const startS = process.uptime();
   for (let failures = 0; ;) {
-    const why = await checkHealth(node, argv, timeoutS);
-    if (why === undefined) return;
-    if (process.uptime() - fromS >= startPeriodS) failures++;
+    const problem = await checkHealth(node, argv, timeoutS);
+    if (problem === undefined) return;
+    if (process.uptime() - startS >= startPeriodS) failures++;
     if (failures >= retries) {
-      throw new ChaosError('lab-failed', `node '${node.name}' is unhealthy: ${why}`, {
+      throw new ChaosError('lab-failed', `node '${node.name}' is unhealthy: ${problem}`, {
         hint: "check the node's healthcheck in the lab file",
       });
     }
@@ -113,20 +113,20 @@ async function untilHealthy(
 
 /** What is wrong with it. */
 async function checkHealth(
-  node: ServedNode,
+  node: ServiceNode,
   argv: readonly string[],
   timeoutS: number,
 ): Promise<string | undefined> {
   try {
     const result = await node.exec(argv, { timeoutMs: timeoutS * 1000 });
-    return result.code === 0 ? undefined : failure(result);
+    return result.code === 0 ? undefined : formatCommandFailure(result);
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   }
 }
 
 /** Files that a node gets because of its keys: resolv.conf(5). */
-export function filesOfSettings(dns: DnsSettings | undefined): Readonly<Record<string, string>> {
+export function createDnsFiles(dns: DnsSettings | undefined): Readonly<Record<string, string>> {
   if (dns === undefined) return {};
   const { servers, search, options } = dns;
   const lines = [

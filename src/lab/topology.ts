@@ -8,7 +8,7 @@ export interface Topology {
   readonly nodes: readonly TopologyNode[];
   readonly links: readonly TopologyLink[];
   /** what the file asks for and the driver can't honour, by node and key */
-  readonly notHonoured: readonly NotHonoured[];
+  readonly notHonoured: readonly IgnoredSetting[];
   /** it runs already, and goes on when a run is over */
   readonly attached?: AttachedLab;
   /** how people have drawn it: for pictures alone */
@@ -49,7 +49,7 @@ export interface EndLimit {
   readonly why: string;
 }
 
-export interface NotHonoured {
+export interface IgnoredSetting {
   readonly node?: string;
   readonly key: string;
   readonly message: string;
@@ -72,7 +72,7 @@ export interface TopologyNode {
   /** Debian packages that it has beside those of the image of ours, sorted; absent: none */
   readonly packages?: readonly string[];
   /** of an image that none of ours stands for */
-  readonly foreign?: ForeignImage;
+  readonly foreign?: ForeignImageSettings;
   readonly binds: readonly TopologyBind[];
   /** commands run in the node once it is up, shlex-split as containerlab does */
   readonly exec: readonly (readonly string[])[];
@@ -82,14 +82,14 @@ export interface TopologyNode {
   /** what else the lab file says of how it runs; absent: nothing */
   readonly settings?: NodeSettings;
   /** absent: the lab file says that it has none, or the node is a switch */
-  readonly management?: Management;
+  readonly management?: ManagementInterface;
   /** interfaces that no wire leads away from */
   readonly looseEnds?: readonly LooseEnd[];
   readonly position: SourcePosition;
 }
 
 /** The node's eth0, as containerlab gives it one. */
-export interface Management {
+export interface ManagementInterface {
   /** '172.20.20.2/24' */
   readonly address: string;
   readonly mac: string;
@@ -150,7 +150,7 @@ export interface DnsSettings {
 }
 
 /** What containerlab is told of an image that runs as it is: the keys of the lab file, as they are written there. */
-export interface ForeignImage {
+export interface ForeignImageSettings {
   readonly 'image-pull-policy'?: string;
   readonly entrypoint?: string;
   readonly cmd?: string;
@@ -187,30 +187,30 @@ export interface TopologyEndpoint {
 }
 
 /** What of a lab file this driver leaves out. */
-export function notHonouredBy(topology: Topology, driver: string): readonly NotHonoured[] {
+export function settingsIgnoredBy(topology: Topology, driver: string): readonly IgnoredSetting[] {
   return topology.notHonoured.filter((each) => each.driver === undefined || each.driver === driver);
 }
 
 /** What is said alike of several nodes is said once, of the lab, with their names: 'no such file (a, b and 10 more)'. */
-export function saidOnce(notices: readonly NotHonoured[]): readonly NotHonoured[] {
-  const alike = new Map<string, NotHonoured[]>();
+export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly IgnoredSetting[] {
+  const groups = new Map<string, IgnoredSetting[]>();
   for (const each of notices) {
     const same = JSON.stringify([each.key, each.message, each.driver]);
-    alike.set(same, [...(alike.get(same) ?? []), each]);
+    groups.set(same, [...(groups.get(same) ?? []), each]);
   }
-  return [...alike.values()].flatMap((same) => {
+  return [...groups.values()].flatMap((same) => {
     const names = [...new Set(same.flatMap(({ node }) => node ?? []))];
     const [first] = same;
     if (first === undefined || names.length < 2) return first ?? [];
-    const { node: _, ...ofLab } = first;
-    const more = names.length - MOST_NAMES;
-    const shown = more > 1 ? names.slice(0, MOST_NAMES) : names;
+    const { node: _, ...labNotice } = first;
+    const more = names.length - MAX_LISTED_NODES;
+    const shown = more > 1 ? names.slice(0, MAX_LISTED_NODES) : names;
     const rest = more > 1 ? ` and ${String(more)} more` : '';
-    return [{ ...ofLab, message: `${first.message} (${shown.join(', ')}${rest})` }];
+    return [{ ...labNotice, message: `${first.message} (${shown.join(', ')}${rest})` }];
   });
 }
 
-const MOST_NAMES = 5;
+const MAX_LISTED_NODES = 5;
 
 /** Does this node forward frames between its interfaces? By kind, by image, or because it makes a bridge itself. */
 export function isBridge(node: TopologyNode): boolean {
@@ -237,7 +237,7 @@ export function endpointName(endpoint: Pick<TopologyEndpoint, 'node' | 'interfac
  * The links that a text names: the one of that id; else all that have an end called so (`leaf1:eth1`) or that are between
  * such nodes or ends (`leaf1~spine1`, in any order).
  */
-export function linksNamed(text: string, { links }: Topology): readonly TopologyLink[] {
+export function findLinksByName(text: string, { links }: Topology): readonly TopologyLink[] {
   const exact = links.find((link) => link.id === text);
   return exact === undefined
     ? links.filter(

@@ -3,16 +3,16 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync } from '
 const FIRST_LINE_BYTES = 256;
 
 /** Why a program that is there in a node did not start, from what it is; undefined: that does not tell. */
-export function whyNotStarted(initPid: number | null, program: string): string | undefined {
+export function diagnoseStartFailure(initPid: number | null, program: string): string | undefined {
   if (!program.startsWith('/')) return undefined;
   const root = `/proc/${String(initPid)}/root`;
   const file = `${root}${program}`;
-  const status = statSync(file, { throwIfNoEntry: false });
-  if (status === undefined) return undefined;
-  if (status.isDirectory()) return `${program} is a directory`;
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return undefined;
+  if (stats.isDirectory()) return `${program} is a directory`;
   if (!isExecutable(file))
     return `${program} is not executable: run chmod +x on the source file of the bind`;
-  const [, interpreter] = /^#!\s*(\/\S+)/.exec(firstLineOf(file)) ?? [];
+  const [, interpreter] = /^#!\s*(\/\S+)/.exec(readFirstLine(file)) ?? [];
   if (interpreter === undefined) return undefined;
   return statSync(`${root}${interpreter}`, { throwIfNoEntry: false }) === undefined
     ? `${program} needs the interpreter ${interpreter}, which is not in the image`
@@ -28,12 +28,12 @@ function isExecutable(file: string): boolean {
   }
 }
 
-function firstLineOf(file: string): string {
+function readFirstLine(file: string): string {
   const text = Buffer.alloc(FIRST_LINE_BYTES);
-  const opened = openSync(file, 'r');
+  const fd = openSync(file, 'r');
   try {
-    return text.toString('latin1', 0, readSync(opened, text)).split('\n')[0] ?? '';
+    return text.toString('latin1', 0, readSync(fd, text)).split('\n')[0] ?? '';
   } finally {
-    closeSync(opened);
+    closeSync(fd);
   }
 }

@@ -12,18 +12,18 @@ export interface WireSpecsOptions {
 }
 
 /** The links of a lab as the wire room makes them. */
-export function wireSpecs(topology: Topology, options: WireSpecsOptions): readonly WireSpec[] {
+export function toWireSpecs(topology: Topology, options: WireSpecsOptions): readonly WireSpec[] {
   return topology.links.map((link, index) => ({
     link: link.id,
     rateBitPerSec: link.rateBitPerSec,
     queueLimitPackets: link.queueLimitPackets,
     ...(options.isDirect === true && { isDirect: true }),
-    a: wireEnd(link, link.a, options, options.hostEnd?.(index, 'a')),
-    b: wireEnd(link, link.b, options, options.hostEnd?.(index, 'b')),
+    a: toWireEnd(link, link.a, options, options.hostEnd?.(index, 'a')),
+    b: toWireEnd(link, link.b, options, options.hostEnd?.(index, 'b')),
   }));
 }
 
-function wireEnd(
+function toWireEnd(
   { mtu }: TopologyLink,
   { node, interface: name, mac }: TopologyEndpoint,
   { netnsFds }: WireSpecsOptions,

@@ -1,54 +1,54 @@
-import type { Told } from '../record/ledger-events.ts';
+import type { DatabaseRequestOutcome } from '../record/ledger-events.ts';
 import type { LedgerLog } from './ledger-log.ts';
-import { isReadOnly, longestOutage, type Outage } from './outages.ts';
+import { hasOnlyReads, findLongestOutage, type ClientOutage } from './outages.ts';
 import {
-  memberContents,
+  parseMemberContents,
   RECORD_CLASSES,
-  recordFates,
+  classifyRecords,
   type MemberContent,
   type RecordClass,
-  type RecordFate,
+  type RecordOutcome,
 } from './record-fates.ts';
-import { servedTimes, takersOf, type Taken } from './takers.ts';
-import { registerAccount, type RegisterAccount } from './registers.ts';
+import { findServingPeriods, groupByServingPeriod, type AcknowledgedRecords } from './takers.ts';
+import { computeRegisterStats, type RegisterStats } from './registers.ts';
 
 /** Members that begin to acknowledge within so long have begun together. */
-const TOGETHER_NS = 1e9;
+const SIMULTANEOUS_START_NS = 1e9;
 
 /** What the users of a store were told, and what became of it: a function of the event log. Times in ns. */
-export interface LedgerAccount {
+export interface LedgerStats {
   readonly ledger: string;
-  readonly fates: readonly RecordFate[];
-  readonly told: Readonly<Record<Told, number>>;
+  readonly fates: readonly RecordOutcome[];
+  readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
   readonly classes: Readonly<Record<RecordClass, number>>;
   /** The clients that write. */
-  readonly clients: readonly ClientAccount[];
+  readonly clients: readonly LedgerClientStats[];
   /** The read-only clients. */
-  readonly readers: readonly ReaderAccount[];
-  readonly members: readonly MemberAccount[];
+  readonly readers: readonly LedgerReaderStats[];
+  readonly members: readonly LedgerMemberStats[];
   /** from the first acknowledged record that was lost to the last one; null: none was */
   readonly lost: LostRecords | null;
   /** acknowledged records that stand after one that their client wrote later */
   readonly reordered: number;
-  readonly registers: RegisterAccount | null;
+  readonly registers: RegisterStats | null;
   /** the clients stopped then, or the log ends */
   readonly untilNs: number;
 }
 
-export interface ClientAccount {
+export interface LedgerClientStats {
   readonly client: string;
   /** of its records */
-  readonly told: Readonly<Record<Told, number>>;
+  readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
   readonly lost: number;
-  readonly outage: Outage;
+  readonly outage: ClientOutage;
 }
 
-interface ReaderAccount extends Pick<ClientAccount, 'client' | 'outage'> {
+interface LedgerReaderStats extends Pick<LedgerClientStats, 'client' | 'outage'> {
   /** At least one read was answered, before or after ready. */
   readonly isAnswered: boolean;
 }
 
-export interface MemberAccount {
+export interface LedgerMemberStats {
   readonly member: string;
   readonly isRead: boolean;
   /** acknowledged records that it lacks */
@@ -63,12 +63,12 @@ export interface LostRecords {
   /** of them, those that some member still has */
   readonly elsewhere: number;
   /** who acknowledged them, and when, in the order of time; empty: nobody knows */
-  readonly takers: readonly Taken[];
+  readonly takers: readonly AcknowledgedRecords[];
   /** a member that acknowledged what was lost while another one had begun to acknowledge */
-  readonly divided: Divided | null;
+  readonly divided: SplitBrain | null;
 }
 
-export interface Divided {
+export interface SplitBrain {
   readonly member: string;
   readonly other: string;
   /** the other one's first acknowledgement */
@@ -78,35 +78,35 @@ export interface Divided {
 }
 
 /** @param window what counts for outages: from ready to the end of the run */
-export function ledgerAccount(
+export function computeLedgerStats(
   log: LedgerLog,
   window: { readonly fromNs: number; readonly toNs: number },
-): LedgerAccount {
-  const read = memberContents(log);
-  const fates = recordFates(log, read);
+): LedgerStats {
+  const readContents = parseMemberContents(log);
+  const outcomes = classifyRecords(log, readContents);
   const toNs = log.closedNs ?? window.toNs;
   const clients = [...new Set(log.requests.map(({ client }) => client))].sort().map((client) => {
     const requests = log.requests.filter((request) => request.client === client);
-    const outage = longestOutage(requests, { fromNs: window.fromNs, toNs });
+    const outage = findLongestOutage(requests, { fromNs: window.fromNs, toNs });
     const isAnswered = requests.some(({ told }) => told === 'acked');
-    return { client, outage, isAnswered, isReader: isReadOnly(requests) };
+    return { client, outage, isAnswered, isReader: hasOnlyReads(requests) };
   });
   return {
     ledger: log.ledger,
-    fates,
-    told: toldOf(fates),
+    fates: outcomes,
+    told: countResponses(outcomes),
     classes: tally(
       RECORD_CLASSES,
-      fates.map((fate) => fate.class),
+      outcomes.map((outcome) => outcome.class),
     ),
     clients: clients
       .filter(({ isReader }) => !isReader)
       .map(({ client, outage }) => {
-        const own = fates.filter((fate) => fate.client === client);
+        const clientOutcomes = outcomes.filter((outcome) => outcome.client === client);
         return {
           client,
-          told: toldOf(own),
-          lost: own.filter((fate) => fate.class === 'lost').length,
+          told: countResponses(clientOutcomes),
+          lost: clientOutcomes.filter((outcome) => outcome.class === 'lost').length,
           outage,
         };
       }),
@@ -116,21 +116,24 @@ export function ledgerAccount(
     members: log.contents.map(({ member, records, problem }) => ({
       member,
       isRead: records !== null,
-      missing: fates.filter(({ told, missingOn }) => told === 'acked' && missingOn.includes(member))
-        .length,
+      missing: outcomes.filter(
+        ({ told, missingOn }) => told === 'acked' && missingOn.includes(member),
+      ).length,
       ...(problem !== undefined && { problem }),
     })),
-    lost: lostRecords(fates, log.contents, read.length),
-    reordered: reorderedRecords(read, fates).length,
-    registers: registerAccount(log),
+    lost: summarizeLostRecords(outcomes, log.contents, readContents.length),
+    reordered: findReorderedRecords(readContents, outcomes).length,
+    registers: computeRegisterStats(log),
     untilNs: toNs,
   };
 }
 
-function toldOf(fates: readonly RecordFate[]): Readonly<Record<Told, number>> {
+function countResponses(
+  outcomes: readonly RecordOutcome[],
+): Readonly<Record<DatabaseRequestOutcome, number>> {
   return tally(
     ['acked', 'failed', 'unknown'],
-    fates.map(({ told }) => told),
+    outcomes.map(({ told }) => told),
   );
 }
 
@@ -143,72 +146,79 @@ function tally<K extends string>(
   return counts;
 }
 
-function lostRecords(
-  fates: readonly RecordFate[],
+function summarizeLostRecords(
+  outcomes: readonly RecordOutcome[],
   contents: LedgerLog['contents'],
   membersRead: number,
 ): LostRecords | null {
-  const lost = fates.filter((fate) => fate.class === 'lost').sort((a, b) => a.toldNs - b.toldNs);
+  const lost = outcomes
+    .filter((outcome) => outcome.class === 'lost')
+    .sort((a, b) => a.toldNs - b.toldNs);
   const [first, last] = [lost[0], lost.at(-1)];
   if (first === undefined || last === undefined) return null;
   // behind a proxy nobody knows who took what: none of those that were asked was read
-  const areKnown = contents.some(({ member }) => fates.some((fate) => fate.member === member));
+  const areMembersKnown = contents.some(({ member }) =>
+    outcomes.some((outcome) => outcome.member === member),
+  );
   return {
     count: lost.length,
     fromNs: first.toldNs,
     toNs: last.toldNs,
     elsewhere: lost.filter(({ missingOn }) => missingOn.length < membersRead).length,
-    takers: areKnown ? takersOf(lost, fates) : [],
-    divided: areKnown ? dividedBy(fates, last) : null,
+    takers: areMembersKnown ? groupByServingPeriod(lost, outcomes) : [],
+    divided: areMembersKnown ? findSplitBrain(outcomes, last) : null,
   };
 }
 
 /** Who began to acknowledge later than the member that took the last record that was lost, which went on all the time. */
-function dividedBy(fates: readonly RecordFate[], last: RecordFate): Divided | null {
-  const firstOf = new Map<string, number>();
-  for (const { told, member, toldNs } of fates) {
+function findSplitBrain(
+  outcomes: readonly RecordOutcome[],
+  last: RecordOutcome,
+): SplitBrain | null {
+  const firstAckNs = new Map<string, number>();
+  for (const { told, member, toldNs } of outcomes) {
     if (told !== 'acked') continue;
-    firstOf.set(member, Math.min(toldNs, firstOf.get(member) ?? Infinity));
+    firstAckNs.set(member, Math.min(toldNs, firstAckNs.get(member) ?? Infinity));
   }
-  const own = servedTimes(fates).findLast(
+  const servingPeriod = findServingPeriods(outcomes).findLast(
     ({ member, fromNs }) => member === last.member && fromNs <= last.toldNs,
   );
-  const ownNs = own?.fromNs ?? Infinity;
-  const later = [...firstOf]
+  const servingSinceNs = servingPeriod?.fromNs ?? Infinity;
+  const later = [...firstAckNs]
     .filter(([member, atNs]) => member !== last.member && atNs < last.toldNs)
     // where all take records they begin together
-    .filter(([, atNs]) => atNs - ownNs >= TOGETHER_NS)
+    .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
     .sort((a, b) => a[1] - b[1])[0];
   if (later === undefined) return null;
   return { member: last.member, other: later[0], fromNs: later[1], toNs: last.toldNs };
 }
 
 /** The acknowledged records that are stored after a later record of their client, on the member that has most of them. */
-export function reorderedRecords(
+export function findReorderedRecords(
   contents: readonly MemberContent[],
-  fates: readonly RecordFate[],
-): readonly RecordFate[] {
-  const byMember = contents.map((content) => reorderedOn(content, fates));
+  outcomes: readonly RecordOutcome[],
+): readonly RecordOutcome[] {
+  const byMember = contents.map((content) => findReorderedOnMember(content, outcomes));
   return byMember.sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
-function reorderedOn(
+function findReorderedOnMember(
   { order }: MemberContent,
-  fates: readonly RecordFate[],
-): readonly RecordFate[] {
+  outcomes: readonly RecordOutcome[],
+): readonly RecordOutcome[] {
   const acked = new Map(
-    fates
+    outcomes
       .filter(({ told }) => told === 'acked')
-      .map((fate) => [`${fate.record} ${fate.client}`, fate]),
+      .map((outcome) => [`${outcome.record} ${outcome.client}`, outcome]),
   );
-  const reordered: RecordFate[] = [];
+  const reordered: RecordOutcome[] = [];
   for (const [client, numbers] of order) {
     let highest = 0;
     for (const number of new Set(numbers)) {
-      const fate = acked.get(`${String(number)} ${client}`);
+      const outcome = acked.get(`${String(number)} ${client}`);
       // what was not acknowledged may have come later than what its client wrote next
-      if (fate === undefined) continue;
-      if (number < highest) reordered.push(fate);
+      if (outcome === undefined) continue;
+      if (number < highest) reordered.push(outcome);
       highest = Math.max(highest, number);
     }
   }

@@ -1,23 +1,23 @@
 import type { RunEvent } from '../record/events.ts';
 
-export type RequestEvent = Extract<RunEvent, { type: 'store-request' }>;
-export type ContentEvent = Extract<RunEvent, { type: 'store-content' }>;
+export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
+export type LedgerContentEvent = Extract<RunEvent, { type: 'store-content' }>;
 
 /** All that the event log says of one ledger. Times in ns of one clock. */
 export interface LedgerLog {
   readonly ledger: string;
-  readonly requests: readonly RequestEvent[];
+  readonly requests: readonly LedgerRequestEvent[];
   /** of every member that was to be read in the end */
-  readonly contents: readonly ContentEvent[];
+  readonly contents: readonly LedgerContentEvent[];
   /** when the clients stopped; null: the log ends before that, and requests may be missing */
   readonly closedNs: number | null;
 }
 
 /** The ledgers of a run, in the order of their first event. */
-export function ledgerLogs(events: readonly RunEvent[]): readonly LedgerLog[] {
+export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerLog[] {
   const logs = new Map<
     string,
-    { requests: RequestEvent[]; contents: ContentEvent[]; closedNs: number | null }
+    { requests: LedgerRequestEvent[]; contents: LedgerContentEvent[]; closedNs: number | null }
   >();
   for (const event of events) {
     if (

@@ -1,7 +1,7 @@
 import { groupBy } from '../group-by.ts';
-import type { Told } from '../record/ledger-events.ts';
-import type { LedgerLog, RequestEvent } from './ledger-log.ts';
-import { numbersOf } from './runs.ts';
+import type { DatabaseRequestOutcome } from '../record/ledger-events.ts';
+import type { LedgerLog, LedgerRequestEvent } from './ledger-log.ts';
+import { parseNumberRanges } from './runs.ts';
 
 /**
  * What became of a record in the end. acked: the client was told that it is kept, and it is there. failed: it was not, and it is
@@ -18,11 +18,11 @@ export const RECORD_CLASSES = [
 ] as const;
 export type RecordClass = (typeof RECORD_CLASSES)[number];
 
-export interface RecordFate {
+export interface RecordOutcome {
   readonly client: string;
   readonly record: number;
   /** by the best answer of all attempts at it */
-  readonly told: Told;
+  readonly told: DatabaseRequestOutcome;
   /** who gave that answer */
   readonly member: string;
   /** the first attempt began */
@@ -37,54 +37,60 @@ export interface RecordFate {
 /** What a member held, by client: how often each record is there, and their order. */
 export interface MemberContent {
   readonly member: string;
-  readonly times: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  readonly counts: ReadonlyMap<string, ReadonlyMap<number, number>>;
   readonly order: ReadonlyMap<string, readonly number[]>;
 }
 
 /** Of the members that could be read. */
-export function memberContents({ contents }: LedgerLog): readonly MemberContent[] {
+export function parseMemberContents({ contents }: LedgerLog): readonly MemberContent[] {
   return contents.flatMap(({ member, records }) => {
     if (records === null) return [];
     const order = new Map(
-      Object.entries(records).map(([client, runs]) => [client, numbersOf(runs)] as const),
+      Object.entries(records).map(([client, runs]) => [client, parseNumberRanges(runs)] as const),
     );
     return [
-      { member, order, times: new Map([...order].map(([client, all]) => [client, timesOf(all)])) },
+      {
+        member,
+        order,
+        counts: new Map([...order].map(([client, numbers]) => [client, countOccurrences(numbers)])),
+      },
     ];
   });
 }
 
-function timesOf(numbers: readonly number[]): ReadonlyMap<number, number> {
-  const times = new Map<number, number>();
-  for (const number of numbers) times.set(number, (times.get(number) ?? 0) + 1);
-  return times;
+function countOccurrences(numbers: readonly number[]): ReadonlyMap<number, number> {
+  const counts = new Map<number, number>();
+  for (const number of numbers) counts.set(number, (counts.get(number) ?? 0) + 1);
+  return counts;
 }
 
 /** Every record that a client has tried to write, in the order in which they were begun. */
-export function recordFates(
+export function classifyRecords(
   log: LedgerLog,
-  read: readonly MemberContent[] = memberContents(log),
-): readonly RecordFate[] {
-  const isAllRead = log.contents.length > 0 && read.length === log.contents.length;
+  readContents: readonly MemberContent[] = parseMemberContents(log),
+): readonly RecordOutcome[] {
+  const isAllRead = log.contents.length > 0 && readContents.length === log.contents.length;
   const attempts = groupBy(
     log.requests.filter((request) => request.does === 'append'),
     ({ record, client }) => `${String(record)} ${client}`,
   );
   return [...attempts.values()]
-    .map((own) => fateOf(own, read, isAllRead))
+    .map((recordAttempts) => toRecordOutcome(recordAttempts, readContents, isAllRead))
     .sort((a, b) => a.invokedNs - b.invokedNs);
 }
 
-const BEST: readonly Told[] = ['acked', 'unknown', 'failed'];
+const RESPONSES_BEST_FIRST: readonly DatabaseRequestOutcome[] = ['acked', 'unknown', 'failed'];
 
-function fateOf(
-  attempts: readonly Extract<RequestEvent, { does: 'append' }>[],
-  read: readonly MemberContent[],
+function toRecordOutcome(
+  attempts: readonly Extract<LedgerRequestEvent, { does: 'append' }>[],
+  readContents: readonly MemberContent[],
   isAllRead: boolean,
-): RecordFate {
-  const best = attempts.toSorted((a, b) => BEST.indexOf(a.told) - BEST.indexOf(b.told))[0]!;
+): RecordOutcome {
+  const best = attempts.toSorted(
+    (a, b) => RESPONSES_BEST_FIRST.indexOf(a.told) - RESPONSES_BEST_FIRST.indexOf(b.told),
+  )[0]!;
   const { client, record, told, member, t: toldNs } = best;
-  const times = read.map((content) => content.times.get(client)?.get(record) ?? 0);
+  const counts = readContents.map((content) => content.counts.get(client)?.get(record) ?? 0);
   return {
     client,
     record,
@@ -92,15 +98,19 @@ function fateOf(
     member,
     toldNs,
     invokedNs: Math.min(...attempts.map(({ since }) => since)),
-    class: classOf(told, times, isAllRead),
-    missingOn: read.filter((_, i) => times[i] === 0).map((content) => content.member),
+    class: classifyRecord(told, counts, isAllRead),
+    missingOn: readContents.filter((_, i) => counts[i] === 0).map((content) => content.member),
   };
 }
 
-function classOf(told: Told, times: readonly number[], isAllRead: boolean): RecordClass {
-  if (told === 'acked' && times.includes(0)) return 'lost';
-  if (times.some((count) => count > 1)) return 'duplicated';
-  if (told !== 'acked' && times.includes(1)) return 'recovered';
+function classifyRecord(
+  told: DatabaseRequestOutcome,
+  counts: readonly number[],
+  isAllRead: boolean,
+): RecordClass {
+  if (told === 'acked' && counts.includes(0)) return 'lost';
+  if (counts.some((count) => count > 1)) return 'duplicated';
+  if (told !== 'acked' && counts.includes(1)) return 'recovered';
   if (!isAllRead) return 'unknown';
   return told === 'acked' ? 'acked' : 'failed';
 }

@@ -19,14 +19,14 @@ export function precedes(a: RegisterOperation, b: RegisterOperation): boolean {
 }
 
 /** 'client-a wrote r1 = x, revision 7 (12.100 s .. 12.200 s)' */
-export function operationText(operation: RegisterOperation): string {
-  const { client, register, act, invokedNs, completedNs, revision } = operation;
-  const verb = act.type === 'read' ? 'read' : 'wrote';
+export function formatRegisterOperation(operation: RegisterOperation): string {
+  const { client, register, act: action, invokedNs, completedNs, revision } = operation;
+  const verb = action.type === 'read' ? 'read' : 'wrote';
   const version = revision === undefined ? '' : `, revision ${String(revision)}`;
-  const end = completedNs === Infinity ? 'no answer' : momentText(completedNs);
-  return `${client} ${verb} ${register} = ${String(act.value ?? 'nothing')}${version} (${momentText(invokedNs)} .. ${end})`;
+  const end = completedNs === Infinity ? 'no answer' : formatSeconds(completedNs);
+  return `${client} ${verb} ${register} = ${String(action.value ?? 'nothing')}${version} (${formatSeconds(invokedNs)} .. ${end})`;
 }
 
-function momentText(ns: number): string {
+function formatSeconds(ns: number): string {
   return `${(ns / 1e9).toFixed(3)} s`;
 }

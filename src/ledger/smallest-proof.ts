@@ -9,73 +9,73 @@ import type { RegisterOperation, RegisterValue } from './register-operation.ts';
  * value A was over before something with value B began, and something with B was over before something with A began; and
  * where there is none, there is an order.
  */
-export function smallestProof(
+export function findSmallestProof(
   operations: readonly RegisterOperation[],
 ): readonly RegisterOperation[] | undefined {
   let smallest: readonly RegisterOperation[] | undefined;
-  for (const own of groupBy(operations, ({ register }) => register).values()) {
-    const proof = proofOf(own, smallest?.length ?? Infinity);
+  for (const registerOperations of groupBy(operations, ({ register }) => register).values()) {
+    const proof = findRegisterProof(registerOperations, smallest?.length ?? Infinity);
     if (proof !== undefined) smallest = proof;
   }
   return smallest?.toSorted((a, b) => a.invokedNs - b.invokedNs || a.completedNs - b.completedNs);
 }
 
 /** Everything that was done with one value. */
-interface Cluster {
+interface ValueCluster {
   readonly value: RegisterValue;
   readonly write: RegisterOperation | undefined;
   readonly reads: readonly RegisterOperation[];
 }
 
 /** When the first operation with one value was over, and when the last one began. */
-interface Times {
-  readonly overNs: number;
-  readonly beginsNs: number;
+interface ClusterBounds {
+  readonly firstEndNs: number;
+  readonly lastStartNs: number;
 }
 
-interface Evidence extends Times {
+interface ClusterEvidence extends ClusterBounds {
   /** with one value, its write among them */
   readonly operations: readonly RegisterOperation[];
 }
 
-function proofOf(
+function findRegisterProof(
   operations: readonly RegisterOperation[],
-  below: number,
+  sizeLimit: number,
 ): readonly RegisterOperation[] | undefined {
-  const clusters = clustersOf(operations);
+  const clusters = groupByValue(operations);
   for (const { value, write, reads } of clusters) {
     const [first] = reads;
     if (value !== null && write === undefined && first !== undefined) return [first];
   }
   let smallest: readonly RegisterOperation[] | undefined;
-  const isSmaller = (size: number): boolean => size < (smallest?.length ?? below);
+  const isSmaller = (size: number): boolean => size < (smallest?.length ?? sizeLimit);
   for (const { write, reads } of clusters) {
     const early = write && reads.find((read) => read.completedNs < write.invokedNs);
     if (early !== undefined && isSmaller(2)) smallest = [early, write!];
   }
   const spans = clusters
-    .map((cluster) => ({ cluster, ...timesOf(cluster, cluster.reads) }))
-    .sort((a, b) => (a.overNs === b.overNs ? 0 : a.overNs < b.overNs ? -1 : 1));
-  const known = new Map<Cluster, readonly Evidence[]>();
-  const evidenceOfOnce = (cluster: Cluster): readonly Evidence[] => {
-    const found = known.get(cluster) ?? evidenceOf(cluster);
-    known.set(cluster, found);
+    .map((cluster) => ({ cluster, ...computeBounds(cluster, cluster.reads) }))
+    .sort((a, b) => (a.firstEndNs === b.firstEndNs ? 0 : a.firstEndNs < b.firstEndNs ? -1 : 1));
+  const evidenceCache = new Map<ValueCluster, readonly ClusterEvidence[]>();
+  const getCachedEvidence = (cluster: ValueCluster): readonly ClusterEvidence[] => {
+    const found = evidenceCache.get(cluster) ?? listEvidence(cluster);
+    evidenceCache.set(cluster, found);
     return found;
   };
   for (const [i, a] of spans.entries()) {
     // few values are in use at one time: who looked at every pair would take minutes for a long run
-    for (let j = i + 1; j < spans.length && spans[j]!.overNs < a.beginsNs; j += 1) {
+    for (let j = i + 1; j < spans.length && spans[j]!.firstEndNs < a.lastStartNs; j += 1) {
       const b = spans[j]!;
       // writes alone never contradict each other
-      const least = [a, b].filter(({ cluster }) => cluster.write !== undefined).length + 1;
-      if (!isSmaller(least) || !contradicts(a, b)) continue;
-      const ofB = evidenceOfOnce(b.cluster);
-      for (const one of evidenceOfOnce(a.cluster)) {
+      const minSize = [a, b].filter(({ cluster }) => cluster.write !== undefined).length + 1;
+      if (!isSmaller(minSize) || !contradicts(a, b)) continue;
+      const evidenceB = getCachedEvidence(b.cluster);
+      for (const itemA of getCachedEvidence(a.cluster)) {
         // the smallest are first
-        if (!isSmaller(one.operations.length + ofB[0]!.operations.length)) break;
-        for (const other of ofB) {
-          if (!isSmaller(one.operations.length + other.operations.length)) break;
-          if (contradicts(one, other)) smallest = [...one.operations, ...other.operations];
+        if (!isSmaller(itemA.operations.length + evidenceB[0]!.operations.length)) break;
+        for (const itemB of evidenceB) {
+          if (!isSmaller(itemA.operations.length + itemB.operations.length)) break;
+          if (contradicts(itemA, itemB)) smallest = [...itemA.operations, ...itemB.operations];
         }
       }
     }
@@ -83,11 +83,11 @@ function proofOf(
   return smallest;
 }
 
-function contradicts(a: Times, b: Times): boolean {
-  return a.overNs < b.beginsNs && b.overNs < a.beginsNs;
+function contradicts(a: ClusterBounds, b: ClusterBounds): boolean {
+  return a.firstEndNs < b.lastStartNs && b.firstEndNs < a.lastStartNs;
 }
 
-function clustersOf(operations: readonly RegisterOperation[]): readonly Cluster[] {
+function groupByValue(operations: readonly RegisterOperation[]): readonly ValueCluster[] {
   const clusters = new Map<
     RegisterValue,
     { write?: RegisterOperation; reads: RegisterOperation[] }
@@ -103,34 +103,38 @@ function clustersOf(operations: readonly RegisterOperation[]): readonly Cluster[
 }
 
 /** What of a cluster can be evidence: its write alone, with one read, or with the two reads that say most. */
-function evidenceOf(cluster: Cluster): readonly Evidence[] {
+function listEvidence(cluster: ValueCluster): readonly ClusterEvidence[] {
   const { write, reads } = cluster;
-  const own = write === undefined ? [] : [write];
+  const writes = write === undefined ? [] : [write];
   const first = reads.reduce<RegisterOperation | undefined>(
-    (least, read) => (least !== undefined && least.completedNs <= read.completedNs ? least : read),
+    (earliest, read) =>
+      earliest !== undefined && earliest.completedNs <= read.completedNs ? earliest : read,
     undefined,
   );
   const last = reads.reduce<RegisterOperation | undefined>(
-    (most, read) => (most !== undefined && most.invokedNs >= read.invokedNs ? most : read),
+    (latest, read) => (latest !== undefined && latest.invokedNs >= read.invokedNs ? latest : read),
     undefined,
   );
-  const withReads = (...more: readonly RegisterOperation[]): Evidence => ({
-    operations: [...own, ...more],
-    ...timesOf(cluster, more),
+  const withReads = (...more: readonly RegisterOperation[]): ClusterEvidence => ({
+    operations: [...writes, ...more],
+    ...computeBounds(cluster, more),
   });
-  const alone = [withReads(), ...reads.map((read) => withReads(read))];
-  if (first === undefined || last === undefined || first === last) return alone;
-  return [...alone, withReads(first, last)];
+  const simple = [withReads(), ...reads.map((read) => withReads(read))];
+  if (first === undefined || last === undefined || first === last) return simple;
+  return [...simple, withReads(first, last)];
 }
 
 /** Of its write and some of its reads. */
-function timesOf({ value, write }: Cluster, reads: readonly RegisterOperation[]): Times {
+function computeBounds(
+  { value, write }: ValueCluster,
+  reads: readonly RegisterOperation[],
+): ClusterBounds {
   // what nobody has written was there before everything
-  let overNs = value === null ? -Infinity : (write?.completedNs ?? Infinity);
-  let beginsNs = write?.invokedNs ?? -Infinity;
+  let firstEndNs = value === null ? -Infinity : (write?.completedNs ?? Infinity);
+  let lastStartNs = write?.invokedNs ?? -Infinity;
   for (const { invokedNs, completedNs } of reads) {
-    overNs = Math.min(overNs, completedNs);
-    beginsNs = Math.max(beginsNs, invokedNs);
+    firstEndNs = Math.min(firstEndNs, completedNs);
+    lastStartNs = Math.max(lastStartNs, invokedNs);
   }
-  return { overNs, beginsNs };
+  return { firstEndNs, lastStartNs };
 }

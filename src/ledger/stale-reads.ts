@@ -1,4 +1,4 @@
-import { firstWhere } from '../first-where.ts';
+import { partitionPoint } from '../first-where.ts';
 import { groupBy } from '../group-by.ts';
 import { precedes, type RegisterOperation, type RegisterValue } from './register-operation.ts';
 
@@ -15,13 +15,13 @@ export interface StaleRead {
  * One value is newer than another if its write began after the other value was in the store, or if the store gave it a higher
  * revision. Only revisions can order a write that timed out and that no client read in time.
  */
-export function staleReads(operations: readonly RegisterOperation[]): readonly StaleRead[] {
+export function findStaleReads(operations: readonly RegisterOperation[]): readonly StaleRead[] {
   return [...groupBy(operations, ({ register }) => register).values()]
-    .flatMap(staleReadsOfRegister)
+    .flatMap(findStaleReadsInRegister)
     .sort((a, b) => a.read.invokedNs - b.read.invokedNs);
 }
 
-function staleReadsOfRegister(operations: readonly RegisterOperation[]): readonly StaleRead[] {
+function findStaleReadsInRegister(operations: readonly RegisterOperation[]): readonly StaleRead[] {
   const completed = operations
     .filter(({ completedNs }) => completedNs !== Infinity)
     .sort((a, b) => a.completedNs - b.completedNs);
@@ -73,7 +73,7 @@ class CompletedOperations {
 
   newerByRevision({ act, revision }: RegisterOperation): RegisterOperation | undefined {
     if (revision === undefined) return undefined;
-    const higher = firstWhere(this.#highest, (each) => each.revision <= revision);
+    const higher = partitionPoint(this.#highest, (entry) => entry.revision <= revision);
     const newer = this.#highest[higher - 1]?.operation;
     // Revisions start again when a store is restored from a backup. A write that began later is newer, whatever its revision.
     return newer !== undefined && newer.completedNs >= this.#writeBeganNs(act.value)

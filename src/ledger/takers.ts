@@ -1,7 +1,7 @@
-import type { RecordFate } from './record-fates.ts';
+import type { RecordOutcome } from './record-fates.ts';
 
 /** Records that a member has acknowledged, in a time in which it went on doing so. */
-export interface Taken {
+export interface AcknowledgedRecords {
   readonly member: string;
   readonly count: number;
   readonly fromNs: number;
@@ -9,23 +9,26 @@ export interface Taken {
 }
 
 /** A shorter time without an acknowledgement is how databases are: the member went on. */
-const SHORT_NS = 1e9;
+const MIN_GAP_NS = 1e9;
 
-interface Served {
+interface ServingPeriod {
   readonly member: string;
   readonly fromNs: number;
   toNs: number;
 }
 
 /** Who took these records, and when: one that was down, or left by its clients, for a while has taken none meanwhile. */
-export function takersOf(
-  records: readonly RecordFate[],
-  fates: readonly RecordFate[],
-): readonly Taken[] {
-  return servedTimes(fates)
+export function groupByServingPeriod(
+  records: readonly RecordOutcome[],
+  outcomes: readonly RecordOutcome[],
+): readonly AcknowledgedRecords[] {
+  return findServingPeriods(outcomes)
     .flatMap(({ member, fromNs, toNs }) => {
       const times = records
-        .filter((fate) => fate.member === member && fate.toldNs >= fromNs && fate.toldNs <= toNs)
+        .filter(
+          (outcome) =>
+            outcome.member === member && outcome.toldNs >= fromNs && outcome.toldNs <= toNs,
+        )
         .map(({ toldNs }) => toldNs);
       if (times.length === 0) return [];
       return [
@@ -36,35 +39,36 @@ export function takersOf(
 }
 
 /** The times in which each member acknowledged records, of all clients. */
-export function servedTimes(fates: readonly RecordFate[]): readonly Served[] {
-  const clients = new Set(fates.map(({ client }) => client));
-  const each = [...clients].flatMap((client) =>
-    servedTo(fates.filter((fate) => fate.client === client)),
+export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
+  const clients = new Set(outcomes.map(({ client }) => client));
+  const periods = [...clients].flatMap((client) =>
+    findClientServingPeriods(outcomes.filter((outcome) => outcome.client === client)),
   );
-  const joined: Served[] = [];
-  for (const one of each.sort((a, b) => a.fromNs - b.fromNs)) {
-    const before = joined.findLast(({ member }) => member === one.member);
-    if (before !== undefined && one.fromNs - before.toNs < SHORT_NS) {
-      before.toNs = Math.max(before.toNs, one.toNs);
-    } else joined.push({ ...one });
+  const merged: ServingPeriod[] = [];
+  for (const period of periods.sort((a, b) => a.fromNs - b.fromNs)) {
+    const previous = merged.findLast(({ member }) => member === period.member);
+    if (previous !== undefined && period.fromNs - previous.toNs < MIN_GAP_NS) {
+      previous.toNs = Math.max(previous.toNs, period.toNs);
+    } else merged.push({ ...period });
   }
-  return joined;
+  return merged;
 }
 
 /** Of one client: until it was told something else, or by another member. */
-function servedTo(fates: readonly RecordFate[]): readonly Served[] {
-  const times: Served[] = [];
+function findClientServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
+  const periods: ServingPeriod[] = [];
   let isInterrupted = false;
-  for (const { told, member, toldNs } of fates.toSorted((a, b) => a.toldNs - b.toldNs)) {
+  for (const { told, member, toldNs } of outcomes.toSorted((a, b) => a.toldNs - b.toldNs)) {
     if (told !== 'acked') {
       isInterrupted = true;
       continue;
     }
-    const last = times.at(-1);
-    const goesOn = last?.member === member && (!isInterrupted || toldNs - last.toNs < SHORT_NS);
-    if (goesOn) last.toNs = toldNs;
-    else times.push({ member, fromNs: toldNs, toNs: toldNs });
+    const last = periods.at(-1);
+    const isSamePeriod =
+      last?.member === member && (!isInterrupted || toldNs - last.toNs < MIN_GAP_NS);
+    if (isSamePeriod) last.toNs = toldNs;
+    else periods.push({ member, fromNs: toldNs, toNs: toldNs });
     isInterrupted = false;
   }
-  return times;
+  return periods;
 }

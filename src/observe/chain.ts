@@ -33,7 +33,10 @@ export interface ChainLog {
    * Changes of `<id>.<name>` and of all its instances.
    * @param say undefined: not worth a line
    */
-  changes(name: string, say: (change: SignalChange) => string | undefined): readonly ChainEvent[];
+  changes(
+    name: string,
+    describe: (change: SignalChange) => string | undefined,
+  ): readonly ChainEvent[];
   /**
    * Control frames that entered a wire one after the other, and did not leave it.
    * @param name a plural for the frames that count as one series, from the summary of one; undefined: not this observer's

@@ -6,7 +6,7 @@
  * - `{ good }`: these states are good and all others are bad. `{ bad }`: these are bad, and the others depend on the scenario.
  * - 'depends': only the scenario can say, such as which router holds an address.
  */
-export type Direction =
+export type SignalPreference =
   | 'lower'
   | 'higher'
   | 'one'
@@ -15,9 +15,9 @@ export type Direction =
   | { readonly bad: readonly string[] };
 
 /** The directions of a kind's signals, by `signalName`. */
-export type Directions = Readonly<Record<string, Direction>>;
+export type SignalPreferences = Readonly<Record<string, SignalPreference>>;
 
 /** 'gw.holds["fw-a"]' -> 'holds', 'tree.sw-a.root-port' -> 'root-port' */
-export function signalName(path: string): string {
+export function getSignalName(path: string): string {
   return /([^.[]*)(?:\[.*)?$/su.exec(path)?.[1] ?? path;
 }

@@ -1,8 +1,8 @@
 import { load } from 'js-yaml';
 import { endpointName, type Topology } from '../lab/topology.ts';
-import { markdownTable, parameterTable } from '../scenario/parameter-table.ts';
+import { formatMarkdownRows, formatParameterTable } from '../scenario/parameter-table.ts';
 import { formatQuantity } from '../scenario/units.ts';
-import { signalName, type Direction } from './direction.ts';
+import { getSignalName, type SignalPreference } from './direction.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
 
@@ -33,29 +33,29 @@ export function watchSections(
   topology: Topology,
 ): readonly string[] {
   const all = Object.values(kinds);
-  const overview = markdownTable(
+  const overview = formatMarkdownRows(
     ['kind', 'description'],
-    all.map(({ name, about }) => [`[\`${name}\`](#${name})`, sentence(about)]),
+    all.map(({ name, about }) => [`[\`${name}\`](#${name})`, toSentence(about)]),
   );
   const sections = all.flatMap((kind) => [
     `## \`${kind.name}\``,
     '',
-    sentence(kind.about),
+    toSentence(kind.about),
     '',
     '```yaml',
     kind.example,
     '```',
     '',
-    ...parameterTable(kind.schema),
+    ...formatParameterTable(kind.schema),
     '',
     'Signals of this example:',
     '',
-    ...markdownTable(
+    ...formatMarkdownRows(
       ['signal', 'value', 'better', 'resolution', 'description'],
-      signalsOf(kind, topology).map((signal) => [
+      getExampleSignals(kind, topology).map((signal) => [
         `\`${signal.path}\``,
-        valueOf(signal),
-        betterText(kind.better[signalName(signal.path)], signal),
+        formatValueType(signal),
+        formatPreference(kind.better[getSignalName(signal.path)], signal),
         formatQuantity({ dimension: 'duration', value: signal.resolutionNs }),
         signal.about,
       ]),
@@ -74,22 +74,26 @@ const SIGNAL_TABLES = [
   '- **resolution** is the time resolution of the signal. If a check passes or fails by a smaller margin, it is inconclusive.',
 ];
 
-function sentence(text: string): string {
+function toSentence(text: string): string {
   return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}.`;
 }
 
-function betterText(direction: Direction | undefined, { valueType }: SignalSpec): string {
-  if (direction === undefined || direction === 'depends') return 'depends';
-  if (direction === 'one') return 'exactly 1';
-  if (typeof direction === 'string') {
-    return valueType === 'boolean' ? `\`${String(direction === 'higher')}\`` : direction;
+function formatPreference(
+  preference: SignalPreference | undefined,
+  { valueType }: SignalSpec,
+): string {
+  if (preference === undefined || preference === 'depends') return 'depends';
+  if (preference === 'one') return 'exactly 1';
+  if (typeof preference === 'string') {
+    return valueType === 'boolean' ? `\`${String(preference === 'higher')}\`` : preference;
   }
-  const quoted = (states: readonly string[]): string => states.map((one) => `\`${one}\``).join(' ');
-  return 'good' in direction ? quoted(direction.good) : `not ${quoted(direction.bad)}`;
+  const quoted = (states: readonly string[]): string =>
+    states.map((state) => `\`${state}\``).join(' ');
+  return 'good' in preference ? quoted(preference.good) : `not ${quoted(preference.bad)}`;
 }
 
 /** Of signals that differ only in the node, port or link that they are about, one. */
-function signalsOf(kind: WatchKind<unknown>, topology: Topology): readonly SignalSpec[] {
+function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readonly SignalSpec[] {
   const entries = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const [[id, entry] = ['', {}]] = Object.entries(entries);
   const { ok: _, ...params } = entry[kind.name] as Readonly<Record<string, unknown>>;
@@ -102,14 +106,14 @@ function signalsOf(kind: WatchKind<unknown>, topology: Topology): readonly Signa
   ].sort((a, b) => b.length - a.length);
   const found = new Map<string, SignalSpec>();
   for (const signal of kind.signals(id, kind.schema.parse(params), topology)) {
-    const own = signal.path.slice(id.length);
-    const like = names.reduce((text, name) => text.replaceAll(name, '*'), own);
-    if (!found.has(like)) found.set(like, signal);
+    const suffix = signal.path.slice(id.length);
+    const pattern = names.reduce((text, name) => text.replaceAll(name, '*'), suffix);
+    if (!found.has(pattern)) found.set(pattern, signal);
   }
   return [...found.values()];
 }
 
-function valueOf({ valueType, unit, states, format }: SignalSpec): string {
+function formatValueType({ valueType, unit, states, format }: SignalSpec): string {
   if (format !== undefined) return format === 'free-text' ? 'any string' : format.about;
   if (states !== undefined) return states.map((state) => `\`${state}\``).join(' ');
   if (valueType === 'boolean') return '`true` `false`';

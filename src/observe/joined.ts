@@ -6,28 +6,29 @@ import { groupBy } from '../group-by.ts';
  * @param sets marks that belong together
  * @returns tells of a mark which one stands for all that belong to it
  */
-export function joined<Mark>(sets: Iterable<readonly Mark[]>): (mark: Mark) => Mark {
-  const next = new Map<Mark, Mark>();
-  const rootOf = (mark: Mark): Mark => {
-    let root = mark;
-    for (let up = next.get(root); up !== undefined; up = next.get(root)) root = up;
+export function buildUnionFind<Key>(sets: Iterable<readonly Key[]>): (key: Key) => Key {
+  const parents = new Map<Key, Key>();
+  const findRoot = (key: Key): Key => {
+    let root = key;
+    for (let parent = parents.get(root); parent !== undefined; parent = parents.get(root))
+      root = parent;
     return root;
   };
   for (const [first, ...others] of sets) {
     for (const other of others) {
-      const [left, right] = [rootOf(first!), rootOf(other)];
-      if (left !== right) next.set(right, left);
+      const [left, right] = [findRoot(first!), findRoot(other)];
+      if (left !== right) parents.set(right, left);
     }
   }
-  return rootOf;
+  return findRoot;
 }
 
 /** Items that share a mark, through others too, in one group; in their order. Those without marks are left out. */
-export function groupsOf<Item, Mark>(
+export function groupBySharedKeys<Item, Key>(
   items: readonly Item[],
-  marksOf: (item: Item) => readonly Mark[],
+  getKeys: (item: Item) => readonly Key[],
 ): readonly (readonly Item[])[] {
-  const rootOf = joined(items.map(marksOf));
-  const marked = items.filter((item) => marksOf(item).length > 0);
-  return [...groupBy(marked, (item) => rootOf(marksOf(item)[0]!)).values()];
+  const findRoot = buildUnionFind(items.map(getKeys));
+  const itemsWithKeys = items.filter((item) => getKeys(item).length > 0);
+  return [...groupBy(itemsWithKeys, (item) => findRoot(getKeys(item)[0]!)).values()];
 }

@@ -2,7 +2,7 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { SetSignal } from './seen.ts';
 
 /** A signal that needs the word of several daemons. That one is silent shows late, when others may have moved the signal. */
-export class JointSignal {
+export class AggregateSignal {
   readonly #path: string;
   readonly #set: SetSignal;
   readonly #steps: { readonly value: SignalValue; readonly fromNs: number }[] = [];
@@ -23,15 +23,15 @@ export class JointSignal {
 
   /** Makes it unknown from `sinceNs` on, except where it was false: one daemon is enough to prove that. */
   retract(atNs: number, sinceNs: number): void {
-    const inForce = Math.max(
+    const activeIndex = Math.max(
       0,
       this.#steps.findLastIndex(({ fromNs }) => fromNs <= sinceNs),
     );
-    const firstDoubted = this.#steps
-      .slice(inForce)
+    const firstUncertain = this.#steps
+      .slice(activeIndex)
       .findIndex(({ value }) => value !== null && value !== false);
-    if (firstDoubted < 0) return;
-    const later = this.#steps.splice(inForce + firstDoubted + 1);
+    if (firstUncertain < 0) return;
+    const later = this.#steps.splice(activeIndex + firstUncertain + 1);
     this.set(null, atNs, sinceNs);
     for (const { value, fromNs } of later) this.set(value === false ? false : null, atNs, fromNs);
   }

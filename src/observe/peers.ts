@@ -1,23 +1,23 @@
-import { hostOf } from '../ip-prefix.ts';
+import { toHostAddress } from '../ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../lab/topology.ts';
-import { routerNodes } from './ask/router-nodes.ts';
-import { joinedPairs, segments } from './lab-view.ts';
-import { lanOf, Places, type Place } from './places.ts';
-import type { AddressSeen, LinkSeen } from './seen.ts';
+import { getRouterNodes } from './ask/router-nodes.ts';
+import { findConnectedPairs, findLayer2Segments } from './lab-view.ts';
+import { stripVlanTags, LanLocator, type LanLocation } from './places.ts';
+import type { AddressObservation, LinkObservation } from './seen.ts';
 
 /** Sessions may cross other routers, so any two routers that a scenario names are a pair. Otherwise those that a network joins. */
-export function sessionPairs(
+export function getSessionPairs(
   nodes: readonly string[],
   areNamed: boolean,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  if (!areNamed) return joinedPairs(nodes, topology);
+  if (!areNamed) return findConnectedPairs(nodes, topology);
   return nodes.flatMap((from) =>
     nodes.filter((to) => to !== from).map((to) => [from, to] as const),
   );
 }
 
-export const DEFAULT_VRF = 'default';
+export const DEFAULT_VRF_NAME = 'default';
 
 /** How a daemon identifies a neighbour. */
 export interface NeighborRef {
@@ -31,41 +31,41 @@ export interface NeighborRef {
 }
 
 /** Finds the node that a daemon means by an address or an interface. */
-export class Peers {
-  readonly #places: Places;
+export class PeerResolver {
+  readonly #locator: LanLocator;
   readonly #routers: ReadonlySet<string>;
-  readonly #segmentOf = new Map<string, readonly TopologyEndpoint[]>();
-  readonly #farEndOf = new Map<string, TopologyEndpoint>();
+  readonly #segmentByEndpoint = new Map<string, readonly TopologyEndpoint[]>();
+  readonly #remoteEnds = new Map<string, TopologyEndpoint>();
   /** the nodes that share a segment with each node */
-  readonly #near = new Map<string, Set<string>>();
+  readonly #adjacentNodes = new Map<string, Set<string>>();
   /** The interfaces that have or had an address, by address and node. A session can outlive its address. */
   readonly #owners = new Map<string, Map<string, Set<string>>>();
 
   constructor(topology: Topology) {
-    this.#places = new Places(topology);
-    this.#routers = new Set(routerNodes(undefined, topology));
+    this.#locator = new LanLocator(topology);
+    this.#routers = new Set(getRouterNodes(undefined, topology));
     for (const { a, b } of topology.links) {
-      this.#farEndOf.set(endpointName(a), b).set(endpointName(b), a);
+      this.#remoteEnds.set(endpointName(a), b).set(endpointName(b), a);
     }
-    for (const ends of segments(topology)) {
+    for (const ends of findLayer2Segments(topology)) {
       for (const end of ends) {
-        this.#segmentOf.set(endpointName(end), ends);
-        const near = this.#near.get(end.node) ?? new Set();
-        for (const { node } of ends) near.add(node);
-        this.#near.set(end.node, near);
+        this.#segmentByEndpoint.set(endpointName(end), ends);
+        const adjacent = this.#adjacentNodes.get(end.node) ?? new Set();
+        for (const { node } of ends) adjacent.add(node);
+        this.#adjacentNodes.set(end.node, adjacent);
       }
     }
   }
 
-  onLink(seen: LinkSeen): void {
+  onLink(link: LinkObservation): void {
     // A session can outlive its interface too.
-    if (!seen.gone) this.#places.onLink(seen);
+    if (!link.gone) this.#locator.onLink(link);
   }
 
   /** An IP address, with or without its prefix length, or a MAC address. */
-  onAddress({ node, interface: name, address, present }: Omit<AddressSeen, 'tNs'>): void {
+  onAddress({ node, interface: name, address, present }: Omit<AddressObservation, 'tNs'>): void {
     if (!present) return;
-    const host = hostOf(address);
+    const host = toHostAddress(address);
     const owners = this.#owners.get(host) ?? new Map<string, Set<string>>();
     this.#owners.set(host, owners.set(node, (owners.get(node) ?? new Set()).add(name)));
   }
@@ -74,56 +74,62 @@ export class Peers {
    * The nodes that `from` may mean. Networks and VRFs can use the same addresses, so there are several candidates if nothing
    * tells them apart. There are none if the neighbour is not a node of the lab.
    */
-  candidates(from: string, neighbor: NeighborRef): readonly string[] {
+  findCandidates(from: string, neighbor: NeighborRef): readonly string[] {
     const { address, interface: name = '', hostname } = neighbor;
-    const isNamed = (node: string): boolean => node === hostname;
+    const matchesHostname = (node: string): boolean => node === hostname;
     if (address === undefined) {
-      const own = this.#places.ofInterface(from, name);
-      return narrow(this.#beyond(from, name), [
+      const local = this.#locator.locateInterface(from, name);
+      return narrow(this.#findNodesBehind(from, name), [
         (node) => this.#routers.has(node),
-        isNamed,
-        (node) => this.#places.ofNode(node).some((place) => own.includes(place)),
+        matchesHostname,
+        (node) => this.#locator.locateNode(node).some((location) => local.includes(location)),
       ]);
     }
     const owners = this.#owners.get(address) ?? new Map<string, Set<string>>();
     const others = [...owners.keys()].filter((node) => node !== from);
     if (others.length < 2) return others;
     const interfaces = this.#interfacesTo(from, neighbor);
-    const here = this.#placesOf(from, interfaces);
-    const there = (node: string): readonly Place[] => this.#placesOf(node, owners.get(node) ?? []);
-    const beyond = interfaces.flatMap((each) => this.#beyond(from, each));
+    const localLocations = this.#getLocations(from, interfaces);
+    const getRemoteLocations = (node: string): readonly LanLocation[] =>
+      this.#getLocations(node, owners.get(node) ?? []);
+    const reachable = interfaces.flatMap((each) => this.#findNodesBehind(from, each));
     return narrow(others, [
-      isNamed,
-      (node) => there(node).some((place) => here.includes(place)),
-      (node) => there(node).some((place) => here.map(lanOf).includes(lanOf(place))),
-      (node) => beyond.includes(node),
-      (node) => this.#near.get(from)?.has(node) === true,
+      matchesHostname,
+      (node) => getRemoteLocations(node).some((location) => localLocations.includes(location)),
+      (node) =>
+        getRemoteLocations(node).some((location) =>
+          localLocations.map(stripVlanTags).includes(stripVlanTags(location)),
+        ),
+      (node) => reachable.includes(node),
+      (node) => this.#adjacentNodes.get(from)?.has(node) === true,
     ]);
   }
 
   #interfacesTo(from: string, { interface: name = '', vrf }: NeighborRef): readonly string[] {
     if (name !== '') return [name];
-    return vrf === undefined ? [] : this.#places.withMaster(from, vrf === DEFAULT_VRF ? null : vrf);
+    return vrf === undefined
+      ? []
+      : this.#locator.withMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
   }
 
-  #placesOf(node: string, interfaces: Iterable<string>): readonly Place[] {
-    return [...interfaces].flatMap((name) => this.#places.ofInterface(node, name));
+  #getLocations(node: string, interfaces: Iterable<string>): readonly LanLocation[] {
+    return [...interfaces].flatMap((name) => this.#locator.locateInterface(node, name));
   }
 
   /** The other nodes on the segments of an interface, which may be a VLAN or a bond. */
-  #beyond(from: string, name: string): readonly string[] {
-    const ends = this.#places.wiresOf(from, name).flatMap((wire) => {
-      const own = endpointName({ node: from, interface: wire.interface });
-      const far = this.#farEndOf.get(own);
+  #findNodesBehind(from: string, name: string): readonly string[] {
+    const ends = this.#locator.getUnderlyingPorts(from, name).flatMap((wire) => {
+      const local = endpointName({ node: from, interface: wire.interface });
+      const remote = this.#remoteEnds.get(local);
       // A router that has a bridge, such as a VTEP, does not bridge the frames of its routed ports.
-      if (far !== undefined && this.#isRoutedPort(far)) return [far];
-      return this.#segmentOf.get(own) ?? [];
+      if (remote !== undefined && this.#isRoutedPort(remote)) return [remote];
+      return this.#segmentByEndpoint.get(local) ?? [];
     });
     return [...new Set(ends.map(({ node }) => node))].filter((node) => node !== from);
   }
 
   #isRoutedPort({ node, interface: name }: TopologyEndpoint): boolean {
-    return this.#routers.has(node) && this.#places.withMaster(node, null).includes(name);
+    return this.#routers.has(node) && this.#locator.withMaster(node, null).includes(name);
   }
 }
 
@@ -133,7 +139,8 @@ function narrow(
   tests: readonly ((node: string) => boolean)[],
 ): readonly string[] {
   return tests.reduce(
-    (left, test) => (left.length > 1 && left.some(test) ? left.filter(test) : left),
+    (remaining, test) =>
+      remaining.length > 1 && remaining.some(test) ? remaining.filter(test) : remaining,
     candidates,
   );
 }

@@ -1,21 +1,21 @@
 import { endpointName, type Topology } from '../lab/topology.ts';
-import type { Frame } from './decode/frame.ts';
-import { lansOfLinks } from './lab-view.ts';
-import type { LinkSeen } from './seen.ts';
+import type { ControlFrame } from './decode/frame.ts';
+import { getLanIndexByLink } from './lab-view.ts';
+import type { LinkObservation } from './seen.ts';
 
 /**
  * Where in a lab something is said: a LAN (links that bridges join) and the VLAN tags there. '0', '0/10', '2/100.10'.
  * What is unique in a network (a VRID, a router id, an address) is unique in one place only.
  */
-export type Place = string;
+export type LanLocation = string;
 
 /** An end of a link that carries the frames of an interface, and the place of these frames. */
-export interface Wire {
+export interface UnderlyingPort {
   readonly interface: string;
-  readonly place: Place;
+  readonly location: LanLocation;
 }
 
-interface Interface {
+interface InterfaceStackEntry {
   readonly ifindex: number | undefined;
   readonly lower: number;
   readonly vlan: number | null;
@@ -23,77 +23,82 @@ interface Interface {
 }
 
 /** The deepest stack of interfaces that is looked through: a VLAN in a VLAN on a bond, with room to spare. */
-const DEEPEST = 6;
+const MAX_STACK_DEPTH = 6;
 
 /** Places of frames, and of the interfaces of nodes: those in the lab file, and VLANs, macvlans, bonds, bridges on them. */
-export class Places {
-  readonly #lanOfLink: ReadonlyMap<string, number>;
-  readonly #lanOfEnd = new Map<string, number>();
-  readonly #interfaces = new Map<string, Map<string, Interface>>();
+export class LanLocator {
+  readonly #lanByLink: ReadonlyMap<string, number>;
+  readonly #lanByEndpoint = new Map<string, number>();
+  readonly #interfaces = new Map<string, Map<string, InterfaceStackEntry>>();
 
   constructor(topology: Topology) {
-    this.#lanOfLink = lansOfLinks(topology);
+    this.#lanByLink = getLanIndexByLink(topology);
     for (const link of topology.links) {
-      const lan = this.#lanOfLink.get(link.id) ?? -1;
-      for (const end of [link.a, link.b]) this.#lanOfEnd.set(endpointName(end), lan);
+      const lan = this.#lanByLink.get(link.id) ?? -1;
+      for (const end of [link.a, link.b]) this.#lanByEndpoint.set(endpointName(end), lan);
     }
   }
 
-  onLink(seen: LinkSeen): void {
-    const own = this.#interfaces.get(seen.node) ?? new Map<string, Interface>();
-    this.#interfaces.set(seen.node, own);
-    if (seen.gone) {
-      own.delete(seen.interface);
+  onLink(link: LinkObservation): void {
+    const interfaces = this.#interfaces.get(link.node) ?? new Map<string, InterfaceStackEntry>();
+    this.#interfaces.set(link.node, interfaces);
+    if (link.gone) {
+      interfaces.delete(link.interface);
       return;
     }
-    const { ifindex, lower = 0, vlan = null, bridge: master = null } = seen;
-    own.set(seen.interface, { ifindex, lower, vlan, master });
+    const { ifindex, lower = 0, vlan = null, bridge: master = null } = link;
+    interfaces.set(link.interface, { ifindex, lower, vlan, master });
   }
 
-  ofFrame({ link, vlans }: Frame): Place {
-    return placeOf(this.#lanOfLink.get(link) ?? -1, vlans);
+  locateFrame({ link, vlans }: ControlFrame): LanLocation {
+    return formatLocation(this.#lanByLink.get(link) ?? -1, vlans);
   }
 
   /** None for an interface that leads to no wire of the lab, as far as is known (lo, a dummy, a tunnel). */
-  ofInterface(node: string, name: string): readonly Place[] {
-    return [...new Set(this.wiresOf(node, name).map(({ place }) => place))];
+  locateInterface(node: string, name: string): readonly LanLocation[] {
+    return [...new Set(this.getUnderlyingPorts(node, name).map(({ location }) => location))];
   }
 
-  ofNode(node: string): readonly Place[] {
+  locateNode(node: string): readonly LanLocation[] {
     return [...(this.#interfaces.get(node)?.keys() ?? [])].flatMap((name) =>
-      this.ofInterface(node, name),
+      this.locateInterface(node, name),
     );
   }
 
-  wiresOf(node: string, name: string): readonly Wire[] {
-    return this.#below(node, name, [], DEEPEST);
+  getUnderlyingPorts(node: string, name: string): readonly UnderlyingPort[] {
+    return this.#findPortsBelow(node, name, [], MAX_STACK_DEPTH);
   }
 
   /** The interfaces of a node that belong to this VRF, bridge or bond. With `null`, the interfaces that belong to none. */
   withMaster(node: string, master: string | null): readonly string[] {
-    const own = [...(this.#interfaces.get(node) ?? [])];
-    return own.filter(([, each]) => each.master === master).map(([name]) => name);
+    const interfaces = [...(this.#interfaces.get(node) ?? [])];
+    return interfaces.filter(([, each]) => each.master === master).map(([name]) => name);
   }
 
-  #below(node: string, name: string, vlans: readonly number[], depth: number): readonly Wire[] {
-    const lan = this.#lanOfEnd.get(`${node}:${name}`);
-    if (lan !== undefined) return [{ interface: name, place: placeOf(lan, vlans) }];
-    const own = this.#interfaces.get(node);
-    const found = own?.get(name);
-    if (own === undefined || found === undefined || depth === 0) return [];
-    const under = [...own].filter(([, each]) =>
+  #findPortsBelow(
+    node: string,
+    name: string,
+    vlans: readonly number[],
+    depth: number,
+  ): readonly UnderlyingPort[] {
+    const lan = this.#lanByEndpoint.get(`${node}:${name}`);
+    if (lan !== undefined) return [{ interface: name, location: formatLocation(lan, vlans) }];
+    const interfaces = this.#interfaces.get(node);
+    const found = interfaces?.get(name);
+    if (interfaces === undefined || found === undefined || depth === 0) return [];
+    const lowerInterfaces = [...interfaces].filter(([, each]) =>
       found.lower === 0 ? each.master === name : each.ifindex === found.lower,
     );
     const tags = found.vlan === null ? vlans : [found.vlan, ...vlans];
-    return under.flatMap(([each]) => this.#below(node, each, tags, depth - 1));
+    return lowerInterfaces.flatMap(([each]) => this.#findPortsBelow(node, each, tags, depth - 1));
   }
 }
 
 /** The place without its VLAN tags, which a switch on the way may change. */
-export function lanOf(place: Place): string {
-  return place.replace(/\/.*/, '');
+export function stripVlanTags(location: LanLocation): string {
+  return location.replace(/\/.*/, '');
 }
 
-function placeOf(lan: number, vlans: readonly number[]): Place {
+function formatLocation(lan: number, vlans: readonly number[]): LanLocation {
   return vlans.length === 0 ? String(lan) : `${String(lan)}/${vlans.join('.')}`;
 }

@@ -3,7 +3,7 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 /**
  * What reducers are fed with. The room's reports of type 'link' and 'address' are of these shapes; times are lab ns.
  */
-export interface LinkSeen {
+export interface LinkObservation {
   readonly tNs: number;
   readonly node: string;
   readonly interface: string;
@@ -22,11 +22,11 @@ export interface LinkSeen {
   readonly vlan?: number | null;
 }
 
-export function isUp(link: LinkSeen | undefined): boolean {
+export function isLinkUp(link: LinkObservation | undefined): boolean {
   return link !== undefined && !link.gone && link.adminUp && link.carrier;
 }
 
-export interface AddressSeen {
+export interface AddressObservation {
   readonly tNs: number;
   readonly node: string;
   readonly interface: string;
@@ -42,7 +42,7 @@ export type SetSignal = (path: string, value: SignalValue, atNs: number, sinceNs
  * Reports of different sources (netlink, the capture) come a few milliseconds out of order. A signal that both of them
  * move must not go back in time: a step is placed no earlier than the one before it. Unchanged values are dropped.
  */
-export function inOrder(set: SetSignal): SetSignal {
+export function withMonotonicTime(set: SetSignal): SetSignal {
   const last = new Map<string, { readonly value: SignalValue; readonly fromNs: number }>();
   return (path, value, atNs, sinceNs = atNs) => {
     const before = last.get(path);

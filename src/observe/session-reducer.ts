@@ -1,13 +1,13 @@
 import { groupBy } from '../group-by.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import type { Answer } from './ask/daemon-session.ts';
-import { inOrder, type SetSignal } from './seen.ts';
+import type { DaemonResponse } from './ask/daemon-session.ts';
+import { withMonotonicTime, type SetSignal } from './seen.ts';
 import { SessionTally } from './session-tally.ts';
-import { instance } from './signal-path.ts';
+import { instancePath } from './signal-path.ts';
 import type { ReportUnknown } from './unknown-reasons.ts';
 
 /** One end of a session or adjacency, as any daemon tells it. */
-export interface Session {
+export interface RoutingSession {
   /** unique in its router, and the same in every state */
   readonly name: string;
   /** Where a daemon replaces sessions by others under a new name: what they have in common. */
@@ -23,13 +23,13 @@ export interface Session {
 }
 
 /** How a session went down. */
-export interface Drop<Row> {
+export interface SessionDrop<Row> {
   /** as it was just afterwards; undefined: it left the table */
   readonly row: Row | undefined;
   readonly isDaemonDown: boolean;
 }
 
-export interface SessionProtocol<Row extends Session> {
+export interface SessionProtocol<Row extends RoutingSession> {
   readonly nodes: readonly string[];
   readonly pairs: readonly (readonly [string, string])[];
   /** in order, from 'none' to up */
@@ -39,16 +39,16 @@ export interface SessionProtocol<Row extends Session> {
   /** true: tables list what is configured. false: they list what is heard, so a session that was up and is gone is missed. */
   readonly isConfigured: boolean;
   /** The nodes that may be at the other end: none for a neighbour outside the lab, several if it is ambiguous. */
-  peersOf(node: string, row: Row): readonly string[];
+  findPeers(node: string, row: Row): readonly string[];
   /** What both ends have alike, and other sessions between the two routers do not. */
   sharedId(node: string, row: Row, peer: string | undefined): string;
   /** further signals of each pair, by name; `last` is null where the last drop is not known */
   readonly details?: Readonly<
-    Record<string, (up: readonly Row[], last: Drop<Row> | null | undefined) => SignalValue>
+    Record<string, (up: readonly Row[], last: SessionDrop<Row> | null | undefined) => SignalValue>
   >;
 }
 
-interface Router<Row> {
+interface RouterSessionState<Row> {
   isKnown: boolean;
   hasGap: boolean;
   /** the last that were known, with those that are missed */
@@ -63,34 +63,37 @@ interface Router<Row> {
   /** by peer; null: not known */
   readonly flaps: Map<
     string | undefined,
-    { readonly count: number | null; readonly last: Drop<Row> | null }
+    { readonly count: number | null; readonly last: SessionDrop<Row> | null }
   >;
 }
 
-const targetOf = ({ target, name }: Session): string => target ?? name;
+const getTarget = ({ target, name }: RoutingSession): string => target ?? name;
 
 /** Compares two sessions that have the same target. */
-function replaces({ interface: a = '' }: Session, { interface: b = '' }: Session): boolean {
+function replaces(
+  { interface: a = '' }: RoutingSession,
+  { interface: b = '' }: RoutingSession,
+): boolean {
   return a === '' || b === '' || a === b;
 }
 
 function addDrops<Row>(
-  { flaps }: Router<Row>,
+  { flaps }: RouterSessionState<Row>,
   peer: string | undefined,
   drops: number,
-  last: Drop<Row>,
+  last: SessionDrop<Row>,
 ): void {
   const { count = 0 } = flaps.get(peer) ?? {};
   flaps.set(peer, { count: count === null ? null : count + drops, last });
 }
 
 /** Tables of sessions in; `state` and `flaps` of each pair and the signals of the whole lab out. */
-export class SessionReducer<Row extends Session> {
+export class SessionReducer<Row extends RoutingSession> {
   readonly #id: string;
   readonly #protocol: SessionProtocol<Row>;
   readonly #set: SetSignal;
-  readonly #pairsOf: ReadonlyMap<string, readonly (readonly [string, string])[]>;
-  readonly #routers = new Map<string, Router<Row>>();
+  readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
+  readonly #routers = new Map<string, RouterSessionState<Row>>();
   readonly #tally: SessionTally;
   readonly #reportUnknown: ReportUnknown;
 
@@ -103,8 +106,8 @@ export class SessionReducer<Row extends Session> {
     this.#reportUnknown = reportUnknown;
     this.#id = id;
     this.#protocol = protocol;
-    this.#set = inOrder(set);
-    this.#pairsOf = groupBy(protocol.pairs, ([from]) => from);
+    this.#set = withMonotonicTime(set);
+    this.#pairsByNode = groupBy(protocol.pairs, ([from]) => from);
     const { count, all } = protocol.signals;
     this.#tally = new SessionTally(
       protocol.nodes,
@@ -126,23 +129,29 @@ export class SessionReducer<Row extends Session> {
   }
 
   /** @param sinceNs since when the table has been so, or unknown */
-  onAnswer(node: string, answer: Answer<readonly Row[]>, tNs: number, sinceNs: number = tNs): void {
+  onAnswer(
+    node: string,
+    response: DaemonResponse<readonly Row[]>,
+    tNs: number,
+    sinceNs: number = tNs,
+  ): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
     const { byPeer: before, isKnown: wasKnown, ambiguous: wereAmbiguous } = router;
-    router.isKnown = answer !== null;
-    if (answer !== null) this.#take(node, router, answer);
-    this.#count(node);
+    router.isKnown = response !== null;
+    if (response !== null) this.#applyTable(node, router, response);
+    this.#updateTally(node);
     for (const peer of new Set([...before.keys(), ...router.byPeer.keys()])) {
-      const [was, is] = [before, router.byPeer].map((rows) =>
+      const [oldIds, newIds] = [before, router.byPeer].map((rows) =>
         this.#upIds(node, peer, rows.get(peer)).join(),
       );
-      if (peer !== undefined && (was !== is || wasKnown !== router.isKnown)) this.#count(peer);
+      if (peer !== undefined && (oldIds !== newIds || wasKnown !== router.isKnown))
+        this.#updateTally(peer);
     }
-    for (const peer of [...wereAmbiguous, ...router.ambiguous]) this.#count(peer);
-    this.#tellPairs(node, router, tNs, sinceNs);
-    if (answer === null) this.#tally.retract(tNs, sinceNs);
-    this.#tally.tell(tNs, sinceNs);
+    for (const peer of [...wereAmbiguous, ...router.ambiguous]) this.#updateTally(peer);
+    this.#publishPairs(node, router, tNs, sinceNs);
+    if (response === null) this.#tally.retract(tNs, sinceNs);
+    this.#tally.publish(tNs, sinceNs);
   }
 
   /** Sessions of this router may come and go unseen until its next table. */
@@ -154,19 +163,19 @@ export class SessionReducer<Row extends Session> {
   /** A router that is not observed takes part in the protocol, so the totals are incomplete. */
   onUnwatched(node: string, tNs: number): void {
     this.#tally.set(node, null);
-    this.#tally.tell(tNs, tNs);
+    this.#tally.publish(tNs, tNs);
   }
 
   /** The lab is ready. Sessions often flap while it comes up, which says nothing about a scenario. */
-  forgetFlaps(tNs: number): void {
+  resetFlaps(tNs: number): void {
     for (const [node, router] of this.#routers) {
       router.flaps.clear();
-      this.#tellPairs(node, router, tNs, tNs);
+      this.#publishPairs(node, router, tNs, tNs);
     }
   }
 
   /** What keeps the lab from being complete, for people. */
-  missing(): readonly string[] {
+  describeMissing(): readonly string[] {
     return [...this.#routers].flatMap(([node, { isKnown, byPeer }]) => {
       if (!isKnown) return [`${node} does not respond`];
       return [...byPeer].flatMap(([peer, rows]) =>
@@ -177,38 +186,45 @@ export class SessionReducer<Row extends Session> {
     });
   }
 
-  #take(node: string, router: Router<Row>, answer: readonly Row[] | 'down'): void {
-    const isDaemonDown = answer === 'down';
-    const told = new Map((isDaemonDown ? [] : answer).map((row) => [row.name, row]));
-    if (router.hasGap) this.#closeGap(node, router, told);
-    this.#countDrops(router, told, isDaemonDown);
-    const missed = this.#missed(router, told).map((row) => ({ ...row, state: 'none' }));
-    router.rows = [...told.values(), ...missed];
+  #applyTable(
+    node: string,
+    router: RouterSessionState<Row>,
+    response: readonly Row[] | 'down',
+  ): void {
+    const isDaemonDown = response === 'down';
+    const reported = new Map((isDaemonDown ? [] : response).map((row) => [row.name, row]));
+    if (router.hasGap) this.#closeGap(node, router, reported);
+    this.#countDrops(router, reported, isDaemonDown);
+    const missed = this.#findMissing(router, reported).map((row) => ({ ...row, state: 'none' }));
+    router.rows = [...reported.values(), ...missed];
     this.#assignPeers(node, router);
   }
 
   /** The sessions that the router should have and does not list. */
-  #missed({ rows, everUp }: Router<Row>, told: ReadonlyMap<string, Row>): readonly Row[] {
+  #findMissing(
+    { rows, everUp }: RouterSessionState<Row>,
+    reported: ReadonlyMap<string, Row>,
+  ): readonly Row[] {
     const isTransient = (row: Row): boolean =>
       !this.#protocol.isConfigured || row.isDynamic === true;
-    for (const row of told.values()) {
-      const key = `${targetOf(row)} ${row.interface ?? ''}`;
+    for (const row of reported.values()) {
+      const key = `${getTarget(row)} ${row.interface ?? ''}`;
       if (isTransient(row) && (this.#isUp(row) || everUp.has(key))) everUp.set(key, row);
     }
-    const byTarget = groupBy([...told.values()], targetOf);
+    const byTarget = groupBy([...reported.values()], getTarget);
     const deleted = [...everUp.values()].filter(
-      (before) => byTarget.get(targetOf(before))?.some((row) => replaces(row, before)) !== true,
+      (before) => byTarget.get(getTarget(before))?.some((row) => replaces(row, before)) !== true,
     );
     // a daemon that is dead or still starting lists nothing, but its sessions are still configured
-    const configured = told.size === 0 ? rows.filter((row) => !isTransient(row)) : [];
+    const configured = reported.size === 0 ? rows.filter((row) => !isTransient(row)) : [];
     return [...configured, ...deleted];
   }
 
-  #assignPeers(node: string, router: Router<Row>): void {
+  #assignPeers(node: string, router: RouterSessionState<Row>): void {
     const ambiguous = new Set<string>();
     let reason: string | undefined;
     router.byPeer = groupBy(router.rows, (row) => {
-      const candidates = this.#protocol.peersOf(node, row);
+      const candidates = this.#protocol.findPeers(node, row);
       const [first] = candidates;
       if (first === undefined) return undefined;
       if (candidates.length === 1) {
@@ -227,14 +243,18 @@ export class SessionReducer<Row extends Session> {
   }
 
   /** Only the daemon's own counters tell how many flaps a gap hides. */
-  #closeGap(node: string, router: Router<Row>, told: ReadonlyMap<string, Row>): void {
+  #closeGap(
+    node: string,
+    router: RouterSessionState<Row>,
+    reported: ReadonlyMap<string, Row>,
+  ): void {
     router.hasGap = false;
     const isCounted = ({ name, drops = Infinity }: Row): boolean =>
-      (told.get(name)?.drops ?? -1) >= drops;
-    const dynamicPeers = [...told.values()]
+      (reported.get(name)?.drops ?? -1) >= drops;
+    const dynamicPeers = [...reported.values()]
       .filter(({ isDynamic }) => isDynamic)
-      .flatMap((row) => this.#protocol.peersOf(node, row));
-    for (const [, peer] of this.#pairsOf.get(node) ?? []) {
+      .flatMap((row) => this.#protocol.findPeers(node, row));
+    for (const [, peer] of this.#pairsByNode.get(node) ?? []) {
       const isExact =
         !dynamicPeers.includes(peer) &&
         (router.byPeer.get(peer)?.every(isCounted) ?? this.#protocol.isConfigured);
@@ -242,29 +262,33 @@ export class SessionReducer<Row extends Session> {
     }
   }
 
-  #countDrops(router: Router<Row>, told: ReadonlyMap<string, Row>, isDaemonDown: boolean): void {
+  #countDrops(
+    router: RouterSessionState<Row>,
+    reported: ReadonlyMap<string, Row>,
+    isDaemonDown: boolean,
+  ): void {
     for (const [peer, rows] of router.byPeer) {
       for (const before of rows) {
-        const row = told.get(before.name);
-        const seen = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
-        const drops = Math.max(seen, (row?.drops ?? 0) - (before.drops ?? Infinity));
+        const row = reported.get(before.name);
+        const observedDrops = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
+        const drops = Math.max(observedDrops, (row?.drops ?? 0) - (before.drops ?? Infinity));
         if (drops > 0) addDrops(router, peer, drops, { row, isDaemonDown });
       }
     }
   }
 
-  #count(node: string): void {
+  #updateTally(node: string): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
     const up = [...router.byPeer].flatMap(([peer, rows]) => {
       const other = peer === undefined ? undefined : this.#routers.get(peer);
       // one end keeps a session that the other has lost until its timer is over
-      const theirs =
+      const peerIds =
         other?.isKnown === true && !other.ambiguous.has(node)
           ? this.#upIds(peer!, node, other.byPeer.get(node))
           : undefined;
       return this.#upIds(node, peer, rows)
-        .filter((id) => theirs?.includes(id) ?? true)
+        .filter((id) => peerIds?.includes(id) ?? true)
         .map((id) => [...[node, peer].sort(), id].join(' '));
     });
     const isComplete = up.length === router.rows.length;
@@ -276,23 +300,26 @@ export class SessionReducer<Row extends Session> {
 
   /** Sessions that nothing tells apart are numbered. */
   #upIds(node: string, peer: string | undefined, rows: readonly Row[] = []): readonly string[] {
-    const alike = groupBy(
+    const rowsById = groupBy(
       rows.filter((row) => this.#isUp(row)),
       (row) => this.#protocol.sharedId(node, row, peer),
     );
-    return [...alike].flatMap(([id, each]) => each.map((_, index) => `${id} ${index}`));
+    return [...rowsById].flatMap(([id, each]) => each.map((_, index) => `${id} ${index}`));
   }
 
-  #tellPairs(node: string, router: Router<Row>, tNs: number, sinceNs: number): void {
-    for (const [, to] of this.#pairsOf.get(node) ?? []) {
-      for (const [name, value] of this.#signalsOf(router, to)) {
-        const path = instance(`${this.#id}.${name}`, node, to);
+  #publishPairs(node: string, router: RouterSessionState<Row>, tNs: number, sinceNs: number): void {
+    for (const [, to] of this.#pairsByNode.get(node) ?? []) {
+      for (const [name, value] of this.#getPairSignals(router, to)) {
+        const path = instancePath(`${this.#id}.${name}`, node, to);
         this.#set(path, router.isKnown && !router.ambiguous.has(to) ? value : null, tNs, sinceNs);
       }
     }
   }
 
-  #signalsOf(router: Router<Row>, peer: string): readonly (readonly [string, SignalValue])[] {
+  #getPairSignals(
+    router: RouterSessionState<Row>,
+    peer: string,
+  ): readonly (readonly [string, SignalValue])[] {
     const { states, details = {} } = this.#protocol;
     const rows = router.byPeer.get(peer) ?? [];
     const up = rows.filter((row) => this.#isUp(row));
@@ -300,7 +327,9 @@ export class SessionReducer<Row extends Session> {
     return [
       ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
       ['flaps', flaps === undefined ? 0 : flaps.count],
-      ...Object.entries(details).map(([name, of]) => [name, of(up, flaps?.last)] as const),
+      ...Object.entries(details).map(
+        ([name, getValue]) => [name, getValue(up, flaps?.last)] as const,
+      ),
     ];
   }
 

@@ -1,15 +1,15 @@
 import { ROUTING_RESOLUTION_NS } from './lateness.ts';
 import type { SignalSpec } from './observer.ts';
-import { instance } from './signal-path.ts';
+import { instancePath } from './signal-path.ts';
 
 /** Of a signal without a unit that follows the log of a routing daemon. */
-export const LOGGED: Pick<SignalSpec, 'resolutionNs' | 'unit'> = {
+export const ROUTING_LOG_SIGNAL: Pick<SignalSpec, 'resolutionNs' | 'unit'> = {
   resolutionNs: ROUTING_RESOLUTION_NS,
   unit: '',
 };
 
 /** The signals that a SessionReducer sets for every pair of routers. */
-export function pairSignals(
+export function sessionPairSignals(
   id: string,
   [from, to]: readonly [string, string],
   noun: 'session' | 'adjacency',
@@ -17,15 +17,15 @@ export function pairSignals(
 ): readonly SignalSpec[] {
   return [
     {
-      ...LOGGED,
-      path: instance(`${id}.state`, from, to),
+      ...ROUTING_LOG_SIGNAL,
+      path: instancePath(`${id}.state`, from, to),
       valueType: 'state',
       states,
       about: `state of the ${noun} with ${to}, as ${from} reports it`,
     },
     {
-      ...LOGGED,
-      path: instance(`${id}.flaps`, from, to),
+      ...ROUTING_LOG_SIGNAL,
+      path: instancePath(`${id}.flaps`, from, to),
       valueType: 'count',
       unit: 'flaps',
       about: `number of times that ${from} lost its ${noun} with ${to}, since the lab was ready`,

@@ -1,8 +1,8 @@
-import { JointSignal } from './joint-signal.ts';
+import { AggregateSignal } from './joint-signal.ts';
 import type { SetSignal } from './seen.ts';
 
 /** What one router adds to the signals of the whole lab. */
-export interface Share {
+export interface RouterContribution {
   /** its sessions that are up, by a name that both ends share */
   readonly up: readonly string[];
   /** it misses none, whatever routers that are not known would say */
@@ -11,32 +11,32 @@ export interface Share {
 
 /** Sums the shares of all routers, at a cost that does not grow with their number. */
 export class SessionTally {
-  readonly #shares = new Map<string, Share | null>();
+  readonly #contributions = new Map<string, RouterContribution | null>();
   /** how many ends have each session */
   readonly #ends = new Map<string, number>();
   readonly #unknown: Set<string>;
   readonly #incomplete = new Set<string>();
-  readonly #count: JointSignal;
-  readonly #all: JointSignal;
+  readonly #count: AggregateSignal;
+  readonly #all: AggregateSignal;
 
   constructor(
     nodes: readonly string[],
     paths: { readonly count: string; readonly all: string },
     set: SetSignal,
   ) {
-    this.#count = new JointSignal(paths.count, set);
-    this.#all = new JointSignal(paths.all, set);
+    this.#count = new AggregateSignal(paths.count, set);
+    this.#all = new AggregateSignal(paths.all, set);
     this.#unknown = new Set(nodes);
   }
 
   /** null: the router is not known */
-  set(node: string, share: Share | null): void {
-    for (const session of this.#shares.get(node)?.up ?? []) this.#add(session, -1);
-    for (const session of share?.up ?? []) this.#add(session, 1);
-    this.#shares.set(node, share);
-    if (share === null) this.#unknown.add(node);
+  set(node: string, contribution: RouterContribution | null): void {
+    for (const session of this.#contributions.get(node)?.up ?? []) this.#add(session, -1);
+    for (const session of contribution?.up ?? []) this.#add(session, 1);
+    this.#contributions.set(node, contribution);
+    if (contribution === null) this.#unknown.add(node);
     else this.#unknown.delete(node);
-    if (share?.isComplete === false) this.#incomplete.add(node);
+    if (contribution?.isComplete === false) this.#incomplete.add(node);
     else this.#incomplete.delete(node);
   }
 
@@ -47,7 +47,7 @@ export class SessionTally {
   }
 
   /** Sets both signals. A lab without any session is not complete. */
-  tell(tNs: number, sinceNs: number): void {
+  publish(tNs: number, sinceNs: number): void {
     const count = this.#unknown.size > 0 ? null : this.#ends.size;
     const hasAny = count === null ? null : count > 0;
     this.#count.set(count, tNs, sinceNs);

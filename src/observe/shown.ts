@@ -1,20 +1,20 @@
-import { instance } from './signal-path.ts';
+import { instancePath } from './signal-path.ts';
 
 /**
  * What a signal says of a part of the lab, for a picture of the lab at a moment. Plain JSON: reports carry it along with the
  * values of the signal.
  */
-export interface ShownSignal {
+export interface DiagramSignal {
   /** its path */
   readonly signal: string;
-  readonly at: ShownPlace;
+  readonly at: DiagramSignalTarget;
   /** what stands there while it has that value, as text; other values say nothing of it */
-  readonly as: Readonly<Record<string, ShownState>>;
+  readonly as: Readonly<Record<string, DiagramSignalState>>;
   /** a name for what only one part of the lab should be at a time: with two of them something is wrong */
   readonly sole?: string;
 }
 
-export type ShownPlace =
+export type DiagramSignalTarget =
   | { readonly type: 'node'; readonly node: string }
   /** an end of a link */
   | { readonly type: 'port'; readonly node: string; readonly interface: string }
@@ -24,25 +24,25 @@ export type ShownPlace =
   /** users of something: a node, and the node or the address that serves them; absent: one of several */
   | { readonly type: 'flow'; readonly from: string; readonly to?: string };
 
-export interface ShownState {
+export interface DiagramSignalState {
   /** in one to three words: 'master', 'blocks' */
   readonly say: string;
-  readonly look: ShownLook;
+  readonly look: DiagramSignalStyle;
 }
 
 /** lead: it serves, or decides; good: as it should be; wait: on its way; off: it takes no part; bad: it fails */
-export const SHOWN_LOOKS = ['lead', 'good', 'wait', 'off', 'bad'] as const;
-export type ShownLook = (typeof SHOWN_LOOKS)[number];
+export const DIAGRAM_STYLES = ['lead', 'good', 'wait', 'off', 'bad'] as const;
+export type DiagramSignalStyle = (typeof DIAGRAM_STYLES)[number];
 
 /** Of `<path>["fw-a"]`, ... for each of these nodes: what its values say of that node. */
-export function shownOfNodes(
+export function toNodeDiagramSignals(
   path: string,
   nodes: readonly string[],
-  as: ShownSignal['as'],
+  as: DiagramSignal['as'],
   sole?: string,
-): readonly ShownSignal[] {
+): readonly DiagramSignal[] {
   return nodes.map((node) => ({
-    signal: instance(path, node),
+    signal: instancePath(path, node),
     at: { type: 'node', node },
     as,
     ...(sole !== undefined && { sole }),
@@ -50,20 +50,20 @@ export function shownOfNodes(
 }
 
 /** Of `<path>["r-a","r-b"]`, ...: `good` is the state that neighbours should come to, `none` those without any contact. */
-export function shownOfNeighbours(
+export function toNeighborDiagramSignals(
   path: string,
   pairs: readonly (readonly [string, string])[],
   states: readonly string[],
   { good, none }: { readonly good: string; readonly none: readonly string[] },
-): readonly ShownSignal[] {
+): readonly DiagramSignal[] {
   const as = Object.fromEntries(
-    states.map((state): [string, ShownState] => [
+    states.map((state): [string, DiagramSignalState] => [
       state,
       { say: state, look: state === good ? 'good' : none.includes(state) ? 'bad' : 'wait' },
     ]),
   );
   return pairs.map(([from, to]) => ({
-    signal: instance(path, from, to),
+    signal: instancePath(path, from, to),
     at: { type: 'neighbours', from, to },
     as,
   }));

@@ -1,13 +1,13 @@
 import type { Topology } from '../lab/topology.ts';
-import { probeKind } from '../probe/registry.ts';
+import { findProbeKind } from '../probe/registry.ts';
 import type { SignalSpec } from './observer.ts';
 import { observerKind } from './registry.ts';
 
 /** What of a plan says which signals there are; a Plan is one of these. */
-export interface Watched {
+export interface SignalProducers {
   readonly topology: Topology;
-  readonly observers: readonly WatchedItem[];
-  readonly probes: readonly WatchedItem[];
+  readonly observers: readonly SignalProducer[];
+  readonly probes: readonly SignalProducer[];
   readonly steps?: readonly GuardedStep[];
 }
 
@@ -16,7 +16,7 @@ export interface GuardedStep {
   readonly guard?: { readonly name: string };
 }
 
-export interface WatchedItem {
+export interface SignalProducer {
   readonly id: string;
   readonly kind: string;
   /** checked by the kind's schema */
@@ -24,14 +24,14 @@ export interface WatchedItem {
 }
 
 /** Every signal of a scenario, observers first, in the scenario's order; known before anything runs. */
-export function listSignals(watched: Watched): readonly SignalSpec[] {
-  const { topology, observers, probes, steps = [] } = watched;
+export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
+  const { topology, observers, probes, steps = [] } = producers;
   return [
     ...observers.flatMap(
       ({ id, kind, params }) => observerKind(kind)?.signals(id, params, topology) ?? [],
     ),
     ...probes.flatMap(
-      ({ id, kind, params }) => probeKind(kind)?.signals(id, params, topology) ?? [],
+      ({ id, kind, params }) => findProbeKind(kind)?.signals(id, params, topology) ?? [],
     ),
     ...guardSignals(steps),
   ];

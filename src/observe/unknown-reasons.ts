@@ -1,18 +1,18 @@
 import type { WatchContext } from './watch.ts';
 
 /** Thrown by a parser for a construct that it does not understand. The message names the construct and follows the node's name. */
-export class Unsupported extends Error {}
+export class UnsupportedStateError extends Error {}
 
-export function unknownFormat(command: string): Unsupported {
-  return new Unsupported(`answers \`${command}\` in an unknown format`);
+export function createUnknownFormatError(command: string): UnsupportedStateError {
+  return new UnsupportedStateError(`answers \`${command}\` in an unknown format`);
 }
 
 /** Runs a parser, and returns its `Unsupported` instead of throwing it. */
-export function attempt<T>(parse: () => T): T | Unsupported {
+export function catchUnsupported<T>(parse: () => T): T | UnsupportedStateError {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof Unsupported) return error;
+    if (error instanceof UnsupportedStateError) return error;
     throw error;
   }
 }
@@ -54,8 +54,8 @@ export class UnknownReasons {
   #announce(reason: string): void {
     if (this.#announced.has(reason)) return;
     this.#announced.add(reason);
-    const { id, room } = this.#context;
+    const { id, linkNamespace } = this.#context;
     const message = `${id}: some signals are unknown: ${reason}`;
-    this.#context.emit(room.now(), { type: 'notice', message });
+    this.#context.emit(linkNamespace.now(), { type: 'notice', message });
   }
 }

@@ -1,15 +1,15 @@
 import type { RunEventBody } from '../record/events.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import type { Room, RoomReport } from '../wire/room.ts';
+import type { LinkNamespace, LinkNamespaceReport } from '../wire/room.ts';
 import type { SetSignal } from './seen.ts';
 import type { UndoStep } from '../undo/journal.ts';
-import type { Frame } from './decode/frame.ts';
+import type { ControlFrame } from './decode/frame.ts';
 
 /** What an observer or a probe gets from the engine. Times are lab ns (see wire/room.ts). */
 export interface WatchContext {
   readonly id: string;
   readonly lab: StartedLab;
-  readonly room: Room;
+  readonly linkNamespace: LinkNamespace;
   readonly signal: AbortSignal;
   /** set a signal; an unchanged value is not written. `sinceNs`: when it became true, if known only later */
   readonly set: SetSignal;
@@ -28,9 +28,9 @@ export interface WatchContext {
 
 /** An observer or probe at work. Each report of the room reaches every one of them. */
 export interface Watch {
-  onReport?(report: RoomReport): void;
+  onReport?(report: LinkNamespaceReport): void;
   /** a control frame of the capture, decoded once for all */
-  onFrame?(frame: Frame): void;
+  onFrame?(frame: ControlFrame): void;
   /** what keeps a signal from being what one would want, as far as it is known: sentences for people */
   explain?(path: string): readonly string[];
   /** Resolves when it knows all that it ever will of the time before `toNs`: answers may be on their way. */

@@ -1,11 +1,11 @@
 import type { PlanContext } from './plan-context.ts';
 import type { AllowedExit } from './plan.ts';
-import type { Windows } from './windows.ts';
+import type { WindowResolver } from './windows.ts';
 
 /** Resolves the nodes and windows of `may-exit`. */
-export function allowedExitsOf(
+export function planAllowedExits(
   { scenario, groups, problems }: PlanContext,
-  windows: Windows,
+  windows: WindowResolver,
 ): readonly AllowedExit[] {
   return (scenario.data['may-exit'] ?? []).flatMap((entry, index) => {
     const path = ['may-exit', index];

@@ -1,25 +1,27 @@
 import { checkExpression, checkExpressionAs } from '../scenario/expression/check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
-import { defaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedAnswer, PlannedMeasure } from './plan.ts';
-import type { WatchedContext } from './plan-context.ts';
+import type { SignalPlanContext } from './plan-context.ts';
 
 /** `{dual-master["deaf"]}` in a sentence */
-const FIGURE = /\{([^{}]*)\}/gu;
+const PLACEHOLDER = /\{([^{}]*)\}/gu;
 
 /** `answer:`, sentences with figures of the measures in them, checked like any expression. */
-export function answersOf(
-  context: WatchedContext,
+export function planAnswers(
+  context: SignalPlanContext,
   measures: readonly PlannedMeasure[],
 ): readonly PlannedAnswer[] {
   const { answer = [] } = context.scenario.data;
-  const scope = { params: context.params, signals: measuredBy(context, measures) };
-  return answer.flatMap(({ when, say }, index): readonly PlannedAnswer[] => {
+  const scope = { params: context.params, signals: toMeasureSignals(context, measures) };
+  return answer.flatMap(({ when, say: template }, index): readonly PlannedAnswer[] => {
     const path = ['answer', index];
     const isMap = context.scenario.document.has([...path, 'say']);
-    const parts = partsOf(context, isMap ? [...path, 'say'] : path, say, [...scope.signals.keys()]);
+    const parts = parseTemplate(context, isMap ? [...path, 'say'] : path, template, [
+      ...scope.signals.keys(),
+    ]);
     if (when === undefined) return [{ when: null, parts }];
     const condition = context.problems.attempt([...path, 'when'], () =>
       checkExpressionAs(parseExpression(when), scope, 'boolean'),
@@ -28,17 +30,17 @@ export function answersOf(
   });
 }
 
-function partsOf(
-  { problems }: WatchedContext,
+function parseTemplate(
+  { problems }: SignalPlanContext,
   path: YamlPath,
-  say: string,
+  template: string,
   names: readonly string[],
 ): PlannedAnswer['parts'] {
-  return say.split(FIGURE).flatMap((text, index): PlannedAnswer['parts'] => {
+  return template.split(PLACEHOLDER).flatMap((text, index): PlannedAnswer['parts'] => {
     if (index % 2 === 0) return text === '' ? [] : [text];
-    const measure = measurePath(text.trim());
+    const measure = toMeasurePath(text.trim());
     if (names.includes(measure)) return [{ measure }];
-    const near = nearName(measure, names);
+    const near = suggestName(measure, names);
     problems.add(path, `unknown measure '${text}'`, {
       ...(near !== undefined && { near }),
       expected:
@@ -49,33 +51,33 @@ function partsOf(
 }
 
 /** How expressions name a measure: that of `each step` is 'outage["cut"]' there, and 'outage[cut]' in tables. */
-export function measurePath(name: string): string {
+export function toMeasurePath(name: string): string {
   return name.replace(/\["?([^\]"]*)"?\]$/u, '["$1"]');
 }
 
 /** Measures as signals: each has one value, when the run is over. */
-function measuredBy(
-  context: WatchedContext,
+function toMeasureSignals(
+  context: SignalPlanContext,
   measures: readonly PlannedMeasure[],
 ): ReadonlyMap<string, KnownSignal> {
   return new Map(
     measures.map(({ name, form, text }) => {
-      const path = measurePath(name);
-      return [path, { path, ...valuesOf(context, form, text) }];
+      const path = toMeasurePath(name);
+      return [path, { path, ...getMeasureType(context, form, text) }];
     }),
   );
 }
 
 /** The type of a measure and the values that it can have. */
-function valuesOf(
-  context: WatchedContext,
+function getMeasureType(
+  context: SignalPlanContext,
   form: PlannedMeasure['form'],
   text: string,
 ): Omit<KnownSignal, 'path'> {
   if (form === 'time' || form === 'longest' || form === 'convergence') {
-    return { valueType: 'duration', ...defaultRange('duration') };
+    return { valueType: 'duration', ...getDefaultRange('duration') };
   }
-  if (form === 'count') return { valueType: 'count', ...defaultRange('count') };
+  if (form === 'count') return { valueType: 'count', ...getDefaultRange('count') };
   const { expression, type } = checkExpression(parseExpression(text), context);
   const signal = expression.type === 'signal' ? context.signals.get(expression.path) : undefined;
   const { states, format, range } = signal ?? {};

@@ -1,37 +1,40 @@
 import { checkExpression, foldParams } from '../scenario/expression/check.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
-import { shortNameOfType } from '../scenario/expression/dimensions.ts';
+import { getShortTypeName } from '../scenario/expression/dimensions.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { expectForms, measureForms } from '../scenario/schema-check.ts';
 import type { ExpectData, MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
-import { conditionAt } from './conditions.ts';
-import { convergenceMeasure } from './convergence-measure.ts';
-import { withFormerNames, type PlacedCheck } from './former-names.ts';
+import { parseConditionAt } from './conditions.ts';
+import { planConvergenceMeasure } from './convergence-measure.ts';
+import { withFormerNames, type CheckWithOrigin } from './former-names.ts';
 import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedMeasure } from './plan.ts';
-import { isIn, lengthAt } from './plan-context.ts';
-import type { WatchedContext } from './plan-context.ts';
-import type { NamedWindow, Windows } from './windows.ts';
+import { isIncluded, parseDurationAt } from './plan-context.ts';
+import type { SignalPlanContext } from './plan-context.ts';
+import type { NamedWindow, WindowResolver } from './windows.ts';
 
 /** `measure:`, one figure a window. */
-export function measuresOf(context: WatchedContext, windows: Windows): readonly PlannedMeasure[] {
+export function planMeasures(
+  context: SignalPlanContext,
+  windows: WindowResolver,
+): readonly PlannedMeasure[] {
   return Object.entries(context.scenario.data.measure ?? {}).flatMap(
     ([name, measure]): PlannedMeasure[] => {
       const path = ['measure', name];
       const form = measureForms.find((key) => measure[key] !== undefined);
-      if (form === undefined || !isIn(context, [...path, 'only'], measure.only)) return [];
+      if (form === undefined || !isIncluded(context, [...path, 'only'], measure.only)) return [];
       const text = measure[form] ?? '';
       const position = context.scenario.document.positionOf(path, 'key');
       const rest = { ...(measure.better !== undefined && { better: measure.better }), position };
       if (form === 'convergence') {
-        const planned = convergenceMeasure(context, windows, path, measure);
+        const planned = planConvergenceMeasure(context, windows, path, measure);
         return planned === undefined ? [] : [{ name, form, text, ...planned, ...rest }];
       }
-      const expression = measured(context, [...path, form], form, text);
-      const found = measureWindows(path, measure, windows);
+      const expression = parseMeasureExpression(context, [...path, form], form, text);
+      const found = resolveMeasureWindows(path, measure, windows);
       if (expression === undefined) return [];
       return found.map(({ window, step }) => ({
-        name: nameOf(name, step),
+        name: withStepSuffix(name, step),
         form,
         text,
         expression,
@@ -42,26 +45,27 @@ export function measuresOf(context: WatchedContext, windows: Windows): readonly 
   );
 }
 
-function measureWindows(
+function resolveMeasureWindows(
   path: YamlPath,
   measure: MeasureData,
-  windows: Windows,
+  windows: WindowResolver,
 ): readonly NamedWindow[] {
   if (measure.at === undefined) return windows.during([...path, 'during'], measure.during ?? 'run');
-  const edge = windows.moment([...path, 'at'], measure.at);
-  return edge === undefined
+  const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
+  return boundary === undefined
     ? []
-    : [{ step: null, window: { text: measure.at, from: edge, to: edge } }];
+    : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
 }
 
 /** time and longest measure a condition, count either, a value anything, the others figures. */
-function measured(
-  context: WatchedContext,
+function parseMeasureExpression(
+  context: SignalPlanContext,
   path: YamlPath,
   form: MeasureForm,
   text: string,
 ): Expression | undefined {
-  if (form === 'time' || form === 'longest') return conditionAt(context, path, text)?.expression;
+  if (form === 'time' || form === 'longest')
+    return parseConditionAt(context, path, text)?.expression;
   const typed = context.problems.attempt(path, () =>
     checkExpression(parseExpression(text), context),
   );
@@ -69,7 +73,7 @@ function measured(
   if (typed.type === 'boolean' || typed.type === 'state') {
     context.problems.add(
       path,
-      `'${form}' needs a numeric value, but ${text} is ${shortNameOfType(typed.type)}`,
+      `'${form}' needs a numeric value, but ${text} is ${getShortTypeName(typed.type)}`,
     );
     return undefined;
   }
@@ -77,21 +81,27 @@ function measured(
 }
 
 /** `expect:`, one check a window. */
-export function checksOf(context: WatchedContext, windows: Windows): readonly PlannedCheck[] {
+export function planChecks(
+  context: SignalPlanContext,
+  windows: WindowResolver,
+): readonly PlannedCheck[] {
   const checks = (context.scenario.data.expect ?? []).flatMap((expect, index) => {
     const path = ['expect', index];
     const form = expectForms.find((key) => expect[key] !== undefined);
-    if (form === undefined || !isIn(context, [...path, 'only'], expect.only)) return [];
-    return checkOf(context, windows, path, form, expect).map((one) => ({ ...one, entry: index }));
+    if (form === undefined || !isIncluded(context, [...path, 'only'], expect.only)) return [];
+    return planCheck(context, windows, path, form, expect).map((planned) => ({
+      ...planned,
+      entry: index,
+    }));
   });
   const names = new Set<string>();
-  const placed = checks.map(({ check, ...place }): PlacedCheck => {
+  const uniquelyNamed = checks.map(({ check, ...origin }): CheckWithOrigin => {
     let { name } = check;
     for (let n = 2; names.has(name); n++) name = `${check.name} (${String(n)})`;
     names.add(name);
-    return { ...place, check: { ...check, name } };
+    return { ...origin, check: { ...check, name } };
   });
-  return withFormerNames(context, placed);
+  return withFormerNames(context, uniquelyNamed);
 }
 
 /** As long as what is back must be seen to be well, where the file says nothing. */
@@ -99,19 +109,19 @@ const BACK_HOLD_NS = 1_000_000_000;
 
 type ExpectForm = (typeof expectForms)[number];
 
-function checkOf(
-  context: WatchedContext,
-  windows: Windows,
+function planCheck(
+  context: SignalPlanContext,
+  windows: WindowResolver,
   path: YamlPath,
   form: ExpectForm,
   expect: ExpectData,
-): readonly Omit<PlacedCheck, 'entry'>[] {
-  const condition = conditionAt(context, [...path, form], expect[form] ?? '');
+): readonly Omit<CheckWithOrigin, 'entry'>[] {
+  const condition = parseConditionAt(context, [...path, form], expect[form] ?? '');
   const position = context.scenario.document.positionOf(path);
   const base = (
     step: string | null,
   ): Omit<PlannedCheck, 'form' | 'during' | 'budget' | 'of' | 'at' | 'withinNs' | 'holdNs'> => ({
-    name: nameOf(expect.name ?? `${form} ${condition?.text ?? ''}`, step),
+    name: withStepSuffix(expect.name ?? `${form} ${condition?.text ?? ''}`, step),
     text: condition?.text ?? '',
     expression: condition?.expression ?? { type: 'boolean', value: false, offset: 0, length: 0 },
     known: expect.known ?? null,
@@ -119,7 +129,7 @@ function checkOf(
   });
   switch (form) {
     case 'always': {
-      const budget = budgetOf(context, [...path, 'budget'], expect);
+      const budget = planBudget(context, [...path, 'budget'], expect);
       const during = windows.during([...path, 'during'], expect.during ?? 'run');
       return during.map(({ window, step }) => ({
         step,
@@ -135,16 +145,18 @@ function checkOf(
     }
     case 'back':
     case 'eventually': {
-      const of = windows.moment([...path, 'of'], expect.of ?? '');
-      const withinNs = lengthAt(context, [...path, 'within'], expect.within, { positive: true });
-      const holdNs = lengthAt(context, [...path, 'hold'], expect.hold, {
+      const of = windows.parseTimePoint([...path, 'of'], expect.of ?? '');
+      const withinNs = parseDurationAt(context, [...path, 'within'], expect.within, {
+        positive: true,
+      });
+      const holdNs = parseDurationAt(context, [...path, 'hold'], expect.hold, {
         fallbackNs: form === 'back' ? BACK_HOLD_NS : 0,
       });
       if (of === undefined || withinNs === undefined || holdNs === undefined) return [];
       return [{ step: null, check: { ...base(null), form, of, withinNs, holdNs } }];
     }
     case 'that': {
-      const at = windows.moment([...path, 'at'], expect.at ?? '');
+      const at = windows.parseTimePoint([...path, 'at'], expect.at ?? '');
       return at === undefined ? [] : [{ step: null, check: { ...base(null), form, at } }];
     }
     default:
@@ -152,11 +164,15 @@ function checkOf(
   }
 }
 
-function budgetOf(context: WatchedContext, path: YamlPath, { budget }: ExpectData): PlannedBudget {
+function planBudget(
+  context: SignalPlanContext,
+  path: YamlPath,
+  { budget }: ExpectData,
+): PlannedBudget {
   if (budget === undefined) return {};
   const { problems, params } = context;
-  const longestNs = lengthAt(context, [...path, 'longest'], budget.longest);
-  const totalNs = lengthAt(context, [...path, 'total'], budget.total);
+  const longestNs = parseDurationAt(context, [...path, 'longest'], budget.longest);
+  const totalNs = parseDurationAt(context, [...path, 'total'], budget.total);
   const { episodes } = budget;
   const count =
     episodes === undefined
@@ -178,6 +194,6 @@ function budgetOf(context: WatchedContext, path: YamlPath, { budget }: ExpectDat
   };
 }
 
-function nameOf(name: string, step: string | null): string {
+function withStepSuffix(name: string, step: string | null): string {
   return step === null ? name : `${name}[${step}]`;
 }

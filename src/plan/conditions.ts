@@ -1,22 +1,22 @@
 import { checkExpressionAs } from '../scenario/expression/check.ts';
-import { signalsOf } from '../scenario/expression/evaluate.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedCondition, PlannedReady, PlannedRecovery } from './plan.ts';
-import { lengthAt } from './plan-context.ts';
-import type { PlanContext, WatchedContext } from './plan-context.ts';
+import { parseDurationAt } from './plan-context.ts';
+import type { PlanContext, SignalPlanContext } from './plan-context.ts';
 
 const S = 1_000_000_000;
 /** Where the file says nothing: time for daemons to come up and to agree. */
 const READY_WITHIN_NS = 120 * S;
 const READY_HOLD_NS = 5 * S;
-const RECOVERY_AT_MOST_NS = 120 * S;
+const RECOVERY_TIMEOUT_NS = 120 * S;
 /** With nothing to wait for, as long as it takes to see what the last fault left behind. */
-const RECOVERY_NS = 10 * S;
+const DEFAULT_RECOVERY_NS = 10 * S;
 
 /** The condition at `path`: it parses, its names exist, its units fit; undefined: a problem. */
-export function conditionAt(
-  { problems, signals, params }: WatchedContext,
+export function parseConditionAt(
+  { problems, signals, params }: SignalPlanContext,
   path: YamlPath,
   text: string,
 ): PlannedCondition | undefined {
@@ -27,47 +27,51 @@ export function conditionAt(
 }
 
 /** For so long after an edge these may still say how it was before. */
-export function leftoverOf(
+export function getConditionStalenessNs(
   conditions: readonly PlannedCondition[],
-  { signals }: Pick<WatchedContext, 'signals'>,
+  { signals }: Pick<SignalPlanContext, 'signals'>,
 ): number {
-  const paths = conditions.flatMap(({ expression }) => signalsOf(expression));
-  const read = paths.map((path) => signals.get(path));
-  return Math.max(0, ...read.flatMap((signal) => [signal?.resolutionNs ?? 0, signal?.lagNs ?? 0]));
+  const paths = conditions.flatMap(({ expression }) => getSignalPaths(expression));
+  const usedSignals = paths.map((path) => signals.get(path));
+  return Math.max(
+    0,
+    ...usedSignals.flatMap((signal) => [signal?.resolutionNs ?? 0, signal?.lagNs ?? 0]),
+  );
 }
 
 /** `ready: {within, hold, that}`; without it the lab is ready when it is up. */
-export function readyOf(context: WatchedContext): PlannedReady {
+export function planReady(context: SignalPlanContext): PlannedReady {
   const { ready } = context.scenario.data;
   if (ready === undefined) return { withinNs: READY_WITHIN_NS, holdNs: 0, that: [] };
   return {
     withinNs:
-      lengthAt(context, ['ready', 'within'], ready.within, {
+      parseDurationAt(context, ['ready', 'within'], ready.within, {
         fallbackNs: READY_WITHIN_NS,
         positive: true,
       }) ?? 0,
-    holdNs: lengthAt(context, ['ready', 'hold'], ready.hold, { fallbackNs: READY_HOLD_NS }) ?? 0,
-    that: conditionsAt(context, ['ready', 'that'], ready.that) ?? [],
+    holdNs:
+      parseDurationAt(context, ['ready', 'hold'], ready.hold, { fallbackNs: READY_HOLD_NS }) ?? 0,
+    that: parseConditionsAt(context, ['ready', 'that'], ready.that) ?? [],
   };
 }
 
 /** What must hold at the end; by default what `ready` asks for. */
-export function settledOf(
-  context: WatchedContext,
+export function planSettled(
+  context: SignalPlanContext,
   ready: PlannedReady,
 ): readonly PlannedCondition[] {
   const { settled } = context.scenario.data;
   if (settled === undefined) return ready.that;
-  return conditionsAt(context, ['settled'], settled, ready.that) ?? [];
+  return parseConditionsAt(context, ['settled'], settled, ready.that) ?? [];
 }
 
 /** `recovery: 60s`, or `{until: ready, at-most: 90s}` */
-export function recoveryOf(context: WatchedContext, ready: PlannedReady): PlannedRecovery {
+export function planRecovery(context: SignalPlanContext, ready: PlannedReady): PlannedRecovery {
   const { recovery } = context.scenario.data;
   if (recovery === undefined) {
-    if (ready.that.length === 0) return { type: 'time', forNs: RECOVERY_NS };
+    if (ready.that.length === 0) return { type: 'time', forNs: DEFAULT_RECOVERY_NS };
     const { that: conditions, holdNs } = ready;
-    return until(context, { conditions, holdNs, atMostNs: RECOVERY_AT_MOST_NS });
+    return createUntilRecovery(context, { conditions, holdNs, atMostNs: RECOVERY_TIMEOUT_NS });
   }
   if (typeof recovery === 'string' && recovery.trim() === 'ready') {
     context.problems.add(['recovery'], "waiting for 'ready' needs a time limit", {
@@ -76,7 +80,7 @@ export function recoveryOf(context: WatchedContext, ready: PlannedReady): Planne
     return { type: 'time', forNs: 0 };
   }
   if (typeof recovery === 'string') {
-    return { type: 'time', forNs: lengthAt(context, ['recovery'], recovery) ?? 0 };
+    return { type: 'time', forNs: parseDurationAt(context, ['recovery'], recovery) ?? 0 };
   }
   if (context.scenario.data.ready === undefined && recovery.until.includes('ready')) {
     context.problems.add(
@@ -87,22 +91,24 @@ export function recoveryOf(context: WatchedContext, ready: PlannedReady): Planne
       },
     );
   }
-  const conditions = conditionsAt(context, ['recovery', 'until'], recovery.until, ready.that);
-  const waited = waitOf(context, ['recovery'], recovery, { holdNs: ready.holdNs });
-  if (conditions === undefined || waited === undefined) return { type: 'time', forNs: 0 };
-  return until(context, { conditions, ...waited });
+  const conditions = parseConditionsAt(context, ['recovery', 'until'], recovery.until, ready.that);
+  const wait = parseWait(context, ['recovery'], recovery, { holdNs: ready.holdNs });
+  if (conditions === undefined || wait === undefined) return { type: 'time', forNs: 0 };
+  return createUntilRecovery(context, { conditions, ...wait });
 }
 
 /** `hold` and `at-most` of the map at `path`; undefined: a problem */
-export function waitOf(
+export function parseWait(
   context: PlanContext,
   path: YamlPath,
-  written: { readonly hold?: string | undefined; readonly 'at-most'?: string | undefined },
+  data: { readonly hold?: string | undefined; readonly 'at-most'?: string | undefined },
   fallback: { readonly holdNs?: number; readonly atMostNs?: number } = {},
 ): { readonly holdNs: number; readonly atMostNs: number } | undefined {
-  const { hold, 'at-most': atMost } = written;
-  const holdNs = lengthAt(context, [...path, 'hold'], hold, { fallbackNs: fallback.holdNs ?? 0 });
-  const atMostNs = lengthAt(context, [...path, 'at-most'], atMost, {
+  const { hold, 'at-most': atMost } = data;
+  const holdNs = parseDurationAt(context, [...path, 'hold'], hold, {
+    fallbackNs: fallback.holdNs ?? 0,
+  });
+  const atMostNs = parseDurationAt(context, [...path, 'at-most'], atMost, {
     fallbackNs: fallback.atMostNs,
     positive: true,
   });
@@ -114,26 +120,26 @@ export function waitOf(
 }
 
 /** What still says how it was before the last fault ended is no recovery. */
-function until(
-  context: WatchedContext,
+function createUntilRecovery(
+  context: SignalPlanContext,
   { conditions, holdNs, atMostNs }: Omit<Extract<PlannedRecovery, { type: 'until' }>, 'type'>,
 ): PlannedRecovery {
-  const leastNs = Math.min(leftoverOf(conditions, context), atMostNs);
-  return { type: 'until', conditions, holdNs: Math.max(holdNs, leastNs), atMostNs };
+  const minHoldNs = Math.min(getConditionStalenessNs(conditions, context), atMostNs);
+  return { type: 'until', conditions, holdNs: Math.max(holdNs, minHoldNs), atMostNs };
 }
 
 /** Conditions as written; the word `ready` stands for those that are given. undefined: a problem */
-export function conditionsAt(
-  context: WatchedContext,
+export function parseConditionsAt(
+  context: SignalPlanContext,
   path: YamlPath,
   texts: readonly string[],
   ready?: readonly PlannedCondition[],
 ): readonly PlannedCondition[] | undefined {
-  const found = texts.map((text, index) =>
+  const parsed = texts.map((text, index) =>
     ready !== undefined && text.trim() === 'ready'
       ? ready
-      : conditionAt(context, [...path, index], text),
+      : parseConditionAt(context, [...path, index], text),
   );
-  const known = found.filter((each) => each !== undefined);
-  return known.length < found.length ? undefined : known.flat();
+  const valid = parsed.filter((condition) => condition !== undefined);
+  return valid.length < parsed.length ? undefined : valid.flat();
 }

@@ -1,44 +1,44 @@
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { checkExpression } from '../scenario/expression/check.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import type { MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedMeasure } from './plan.ts';
-import type { WatchedContext } from './plan-context.ts';
-import type { Windows } from './windows.ts';
+import type { SignalPlanContext } from './plan-context.ts';
+import type { WindowResolver } from './windows.ts';
 
 /** The signal by which something shows that it has converged: the way of a flow, the black holes of tables. */
-const CONVERGES = /^([^.[]+)\.(?:way|black-holes)$/;
+const CONVERGENCE_SIGNAL = /^([^.[]+)\.(?:way|black-holes)$/;
 
 /** `{convergence: flow, of: cut.start}`; undefined when something is wrong with it */
-export function convergenceMeasure(
-  context: WatchedContext,
-  windows: Windows,
+export function planConvergenceMeasure(
+  context: SignalPlanContext,
+  windows: WindowResolver,
   path: YamlPath,
   { convergence: id = '', of = '' }: MeasureData,
 ): Pick<PlannedMeasure, 'expression' | 'window'> | undefined {
   const { problems, signals } = context;
-  const able = new Map(
+  const signalByOwner = new Map(
     [...signals.keys()].flatMap((signal) => {
-      const owner = CONVERGES.exec(signal)?.[1];
+      const owner = CONVERGENCE_SIGNAL.exec(signal)?.[1];
       return owner === undefined ? [] : [[owner, signal] as const];
     }),
   );
-  const signal = able.get(id);
+  const signal = signalByOwner.get(id);
   if (signal === undefined) {
     problems.add(
       [...path, 'convergence'],
       `cannot measure convergence with '${id}': it does not report a path or routes`,
       {
         expected: "the name of a probe of kind 'path', or of an observer of kind 'routes'",
-        near: nearName(id, [...able.keys()]),
+        near: suggestName(id, [...signalByOwner.keys()]),
       },
     );
   }
-  const edge = windows.stepEdge([...path, 'of'], of);
-  if (signal === undefined || edge === undefined) return undefined;
+  const boundary = windows.parseStepBoundary([...path, 'of'], of);
+  if (signal === undefined || boundary === undefined) return undefined;
   return {
     expression: checkExpression(parseExpression(signal), context).expression,
-    window: { text: of, from: edge, to: edge },
+    window: { text: of, from: boundary, to: boundary },
   };
 }

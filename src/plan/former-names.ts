@@ -3,7 +3,7 @@ import type { PlanContext } from './plan-context.ts';
 import type { PlannedCheck } from './plan.ts';
 
 /** A planned check, with the `expect` entry and the step that it was made for. */
-export interface PlacedCheck {
+export interface CheckWithOrigin {
   readonly check: PlannedCheck;
   /** the index in `expect` */
   readonly entry: number;
@@ -24,25 +24,27 @@ const BUILT_IN_CHECKS: readonly string[] = [
  */
 export function withFormerNames(
   { scenario, problems }: PlanContext,
-  placed: readonly PlacedCheck[],
+  checks: readonly CheckWithOrigin[],
 ): readonly PlannedCheck[] {
   const entries = scenario.data.expect ?? [];
   // Entries that `only:` leaves out count too, so that the file is valid for every variant or for none.
   const current = new Map<string, number>([
     ...entries.flatMap(({ name }, entry) => (name === undefined ? [] : [[name, entry] as const])),
-    ...placed.map(({ check, entry }) => [check.name, entry] as const),
+    ...checks.map(({ check, entry }) => [check.name, entry] as const),
   ]);
   const claimed = new Set<string>();
   for (const [entry, { formerly = [] }] of entries.entries()) {
-    const steps = placed.filter((one) => one.entry === entry).map(({ step }) => step);
+    const steps = checks.filter((item) => item.entry === entry).map(({ step }) => step);
     for (const [index, former] of formerly.entries()) {
-      const names = new Set([former, ...steps.flatMap((step) => storedNames(former, step))]);
+      const names = new Set([former, ...steps.flatMap((step) => getStoredNames(former, step))]);
       const conflict = [...names]
-        .map((name) => conflictOf(name, entry, current, claimed))
+        .map((name) => findNameConflict(name, entry, current, claimed))
         .find((message) => message !== undefined);
       if (conflict !== undefined) {
         const key: YamlPath = ['expect', entry, 'formerly'];
-        const owner = [...names].map((name) => current.get(name)).find((one) => one !== undefined);
+        const owner = [...names]
+          .map((name) => current.get(name))
+          .find((item) => item !== undefined);
         const isUnnamed =
           owner !== undefined && owner !== entry && entries[owner]?.name === undefined;
         problems.add(scenario.document.has([...key, index]) ? [...key, index] : key, conflict, {
@@ -54,13 +56,13 @@ export function withFormerNames(
       for (const name of names) claimed.add(name);
     }
   }
-  return placed.map(({ check, entry, step }) => {
-    const formerly = (entries[entry]?.formerly ?? []).flatMap((name) => storedNames(name, step));
+  return checks.map(({ check, entry, step }) => {
+    const formerly = (entries[entry]?.formerly ?? []).flatMap((name) => getStoredNames(name, step));
     return formerly.length === 0 ? check : { ...check, formerly };
   });
 }
 
-function conflictOf(
+function findNameConflict(
   name: string,
   entry: number,
   current: ReadonlyMap<string, number>,
@@ -76,7 +78,7 @@ function conflictOf(
 }
 
 /** The number that distinguishes checks of the same name comes after the step: `always ping.ok[cut] (2)`. */
-function storedNames(former: string, step: string | null): readonly string[] {
+function getStoredNames(former: string, step: string | null): readonly string[] {
   if (step === null) return [former];
   const numbered = former.replace(/ \(\d+\)$/u, (number) => `[${step}]${number}`);
   return [`${former}[${step}]`, ...(numbered === former ? [] : [numbered])];

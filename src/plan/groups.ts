@@ -1,11 +1,11 @@
 import type { Topology } from '../lab/topology.ts';
-import { nearName } from '../scenario/near-name.ts';
-import type { Problems } from '../scenario/problems.ts';
-import { notInLab } from '../scenario/refusal.ts';
+import { suggestName } from '../scenario/near-name.ts';
+import type { ProblemCollector } from '../scenario/problems.ts';
+import { rejectUnknownName } from '../scenario/refusal.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 
 /** Groups of nodes: those that the scenario declares, and the selectors that it uses. */
-export class Groups {
+export class NodeGroups {
   readonly #topology: Topology;
   readonly #declared = new Map<string, readonly string[]>();
   readonly #used = new Map<string, readonly string[]>();
@@ -13,7 +13,7 @@ export class Groups {
   constructor(
     topology: Topology,
     declared: Readonly<Record<string, readonly string[]>>,
-    problems: Problems,
+    problems: ProblemCollector,
   ) {
     this.#topology = topology;
     for (const [name, members] of Object.entries(declared)) {
@@ -29,24 +29,24 @@ export class Groups {
   }
 
   /** The nodes that a node's name, a group's name or a selector means; undefined (and a problem) where nothing fits. */
-  find(text: string, problems: Problems, path: YamlPath): readonly string[] | undefined {
+  find(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
     const declared = this.#declared.get(text);
     if (declared !== undefined) return declared;
     if (this.#topology.nodes.some((node) => node.name === text)) return [text];
     if (text.includes('=')) return this.#select(text, problems, path);
     const known = [...this.#declared.keys(), ...this.#topology.nodes.map((node) => node.name)];
-    problems.refuse(path, notInLab('node or group', text, known));
+    problems.addRejection(path, rejectUnknownName('node or group', text, known));
     return undefined;
   }
 
   /** The same of several, in the lab's order; there is a problem for each that does not fit. */
   findAll(
     texts: string | readonly string[],
-    problems: Problems,
+    problems: ProblemCollector,
     path: YamlPath,
   ): ReadonlySet<string> | undefined {
     const found = [texts].flat().map((text, index) => this.find(text, problems, [...path, index]));
-    const nodes = found.filter((each) => each !== undefined);
+    const nodes = found.filter((members) => members !== undefined);
     return nodes.length < found.length ? undefined : new Set(this.#inLabOrder(nodes.flat()));
   }
 
@@ -56,7 +56,7 @@ export class Groups {
   }
 
   /** `site=b`, `role=leaf|role=spine`, over node labels */
-  #select(text: string, problems: Problems, path: YamlPath): readonly string[] | undefined {
+  #select(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
     const found: string[] = [];
     for (const term of text.split('|')) {
       const [, key = '', value = ''] = /^\s*([^=\s]+)\s*=\s*(.*?)\s*$/su.exec(term) ?? [];
@@ -68,7 +68,7 @@ export class Groups {
       }
       const nodes = this.#topology.nodes.filter((node) => node.labels[key] === value);
       if (nodes.length === 0) {
-        this.#nothingSelected(key, value, problems, path);
+        this.#reportEmptySelection(key, value, problems, path);
         return undefined;
       }
       found.push(...nodes.map((node) => node.name));
@@ -78,20 +78,25 @@ export class Groups {
     return nodes;
   }
 
-  #nothingSelected(key: string, value: string, problems: Problems, path: YamlPath): void {
+  #reportEmptySelection(
+    key: string,
+    value: string,
+    problems: ProblemCollector,
+    path: YamlPath,
+  ): void {
     const labels = this.#topology.nodes.flatMap((node) => Object.keys(node.labels));
     const values = this.#topology.nodes.flatMap((node) => node.labels[key] ?? []);
     const message = `no node in the lab has the label ${key}=${value}`;
     if (values.length === 0) {
-      problems.add(path, message, { near: nearName(key, labels) });
+      problems.add(path, message, { near: suggestName(key, labels) });
     } else {
-      const expected = [...new Set(values)].map((one) => `${key}=${one}`).join(', ');
+      const expected = [...new Set(values)].map((labelValue) => `${key}=${labelValue}`).join(', ');
       problems.add(path, message, { expected });
     }
   }
 
   #inLabOrder(nodes: readonly string[]): readonly string[] {
-    const wanted = new Set(nodes);
-    return this.#topology.nodes.map((node) => node.name).filter((name) => wanted.has(name));
+    const selected = new Set(nodes);
+    return this.#topology.nodes.map((node) => node.name).filter((name) => selected.has(name));
   }
 }

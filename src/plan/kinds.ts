@@ -6,13 +6,13 @@ import type { ProbeKind } from '../probe/probe.ts';
 import { probeKinds } from '../probe/registry.ts';
 
 /** The plug-ins that a scenario can name. */
-export interface Kinds {
+export interface PluginKinds {
   readonly faults: Readonly<Record<string, FaultKind<unknown>>>;
   readonly observers: Readonly<Record<string, ObserverKind<unknown>>>;
   readonly probes: Readonly<Record<string, ProbeKind<unknown>>>;
 }
 
-export const allKinds: Kinds = {
+export const allKinds: PluginKinds = {
   faults: faultKinds,
   observers: observerKinds,
   probes: probeKinds,

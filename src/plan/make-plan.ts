@@ -1,37 +1,37 @@
 import { ChaosError } from '../errors.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
-import { refuseNotYet } from '../scenario/not-yet.ts';
-import { resolveParams, type SetParams } from '../scenario/params.ts';
+import { rejectUnsupportedFeatures } from '../scenario/not-yet.ts';
+import { resolveParams, type ParamOverrides } from '../scenario/params.ts';
 import { guardSignals } from '../observe/signals.ts';
-import { Problems } from '../scenario/problems.ts';
+import { ProblemCollector } from '../scenario/problems.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import { needsNetem } from '../want/compose.ts';
-import { allowedExitsOf } from './allowed-exits.ts';
-import { answersOf } from './answers.ts';
-import { checksOf, measuresOf } from './checks.ts';
-import { refuseCombinations, wantsOf } from './steps/combination.ts';
-import { readyOf, recoveryOf, settledOf } from './conditions.ts';
-import { Groups } from './groups.ts';
+import { planAllowedExits } from './allowed-exits.ts';
+import { planAnswers } from './answers.ts';
+import { planChecks, planMeasures } from './checks.ts';
+import { reportFaultConflicts, getStepImpairments } from './steps/combination.ts';
+import { planReady, planRecovery, planSettled } from './conditions.ts';
+import { NodeGroups } from './groups.ts';
 import { allKinds } from './kinds.ts';
-import type { Kinds } from './kinds.ts';
+import type { PluginKinds } from './kinds.ts';
 import type { Plan } from './plan.ts';
-import { lengthAt } from './plan-context.ts';
-import type { PlanContext, ScenarioFiles, WatchedContext } from './plan-context.ts';
-import { stepsLeftIn, stepsOf } from './steps/steps.ts';
-import { lastWatchedNs } from './watch-until.ts';
-import { watchedOf } from './watched.ts';
-import { lastEndNs, Windows } from './windows.ts';
+import { parseDurationAt } from './plan-context.ts';
+import type { PlanContext, ScenarioFileReader, SignalPlanContext } from './plan-context.ts';
+import { getIncludedSteps, planSteps } from './steps/steps.ts';
+import { getObservationEndNs } from './watch-until.ts';
+import { planSignalSources } from './watched.ts';
+import { getLastStepEndNs, WindowResolver } from './windows.ts';
 
 export interface PlanOptions {
   /** an integer from 0 to 2^53 - 1 */
   readonly seed: number;
   /** `--set name=value` */
-  readonly set?: SetParams;
+  readonly set?: ParamOverrides;
   /** files that a scenario names beside its lab; default: there are none */
-  readonly files?: ScenarioFiles;
+  readonly files?: ScenarioFileReader;
   /** the plug-ins; default: all */
-  readonly kinds?: Kinds;
+  readonly kinds?: PluginKinds;
 }
 
 /**
@@ -47,27 +47,41 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
       `${String(seed)} is not a valid seed; expected an integer from 0 to 2^53 - 1`,
     );
   }
-  refuseNotYet(scenario);
+  rejectUnsupportedFeatures(scenario);
   const params = resolveParams(scenario, set);
-  const problems = new Problems(scenario.document);
-  const groups = new Groups(topology, scenario.data.groups ?? {}, problems);
-  const plain: PlanContext = { scenario, seed, topology, kinds, params, problems, groups, files };
-  const { observers, probes, signals: watched } = watchedOf(plain);
-  const context: WatchedContext = { ...plain, signals: withGuards(plain, watched) };
-  const steps = stepsOf(context);
+  const problems = new ProblemCollector(scenario.document);
+  const groups = new NodeGroups(topology, scenario.data.groups ?? {}, problems);
+  const baseContext: PlanContext = {
+    scenario,
+    seed,
+    topology,
+    kinds,
+    params,
+    problems,
+    groups,
+    files,
+  };
+  const { observers, probes, signals: sourceSignals } = planSignalSources(baseContext);
+  const context: SignalPlanContext = {
+    ...baseContext,
+    signals: withGuardSignals(baseContext, sourceSignals),
+  };
+  const steps = planSteps(context);
   // what follows would only repeat that a step or a signal is missing
   problems.throwIfAny();
-  const ready = readyOf(context);
-  const recovery = recoveryOf(context, ready);
-  const settled = settledOf(context, ready);
-  const windows = new Windows(context, steps);
-  const measures = measuresOf(context, windows);
-  const checks = checksOf(context, windows);
-  const allowedExits = allowedExitsOf(context, windows);
-  const answers = answersOf(context, measures);
-  refuseCombinations(context, steps);
+  const ready = planReady(context);
+  const recovery = planRecovery(context, ready);
+  const settled = planSettled(context, ready);
+  const windows = new WindowResolver(context, steps);
+  const measures = planMeasures(context, windows);
+  const checks = planChecks(context, windows);
+  const allowedExits = planAllowedExits(context, windows);
+  const answers = planAnswers(context, measures);
+  reportFaultConflicts(context, steps);
   const { data } = scenario;
-  const wallLimitNs = lengthAt(context, ['wall-limit'], data['wall-limit'], { positive: true });
+  const wallLimitNs = parseDurationAt(context, ['wall-limit'], data['wall-limit'], {
+    positive: true,
+  });
   problems.throwIfAny();
   return {
     schema: 'chaos.plan/1',
@@ -92,33 +106,34 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
     ...(answers.length > 0 && { answers }),
     needs: {
       netem:
-        data.needs?.netem === true || steps.some((step) => wantsOf(context, step).some(needsNetem)),
+        data.needs?.netem === true ||
+        steps.some((step) => getStepImpairments(context, step).some(needsNetem)),
       ...(data.needs?.memory !== undefined && { memoryBytes: data.needs.memory }),
     },
     wallLimitNs: wallLimitNs ?? null,
     longestNs: Math.max(
-      lastEndNs(steps) + (recovery.type === 'time' ? recovery.forNs : recovery.atMostNs),
-      lastWatchedNs({ measures, checks }, (edge) => windows.latestNs(edge)),
+      getLastStepEndNs(steps) + (recovery.type === 'time' ? recovery.forNs : recovery.atMostNs),
+      getObservationEndNs({ measures, checks }, (edge) => windows.latestNs(edge)),
     ),
-    watchUntilNs: lastWatchedNs({ measures, checks }, (edge) => windows.knownNs(edge)),
+    watchUntilNs: getObservationEndNs({ measures, checks }, (edge) => windows.knownNs(edge)),
   };
 }
 
-const noFiles: ScenarioFiles = (name) => {
+const noFiles: ScenarioFileReader = (name) => {
   throw new ChaosError('not-found', `the file ${name} does not exist`);
 };
 
 /** A guard is a signal too. */
-function withGuards(
+function withGuardSignals(
   context: PlanContext,
-  watched: WatchedContext['signals'],
-): WatchedContext['signals'] {
-  const guarded = [...stepsLeftIn(context).values()].map(({ id, guard }) => ({
+  sourceSignals: SignalPlanContext['signals'],
+): SignalPlanContext['signals'] {
+  const guarded = [...getIncludedSteps(context).values()].map(({ id, guard }) => ({
     id,
     ...(guard && { guard: { name: guard.name ?? id } }),
   }));
   return new Map<string, KnownSignal>([
-    ...watched,
+    ...sourceSignals,
     ...guardSignals(guarded).map((spec) => [spec.path, spec] as const),
   ]);
 }

@@ -1,38 +1,38 @@
-import { signalName, type Direction } from '../observe/direction.ts';
+import { getSignalName, type SignalPreference } from '../observe/direction.ts';
 import { observerKind } from '../observe/registry.ts';
-import { probeKind } from '../probe/registry.ts';
+import { findProbeKind } from '../probe/registry.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
-import type { BetterWay } from '../scenario/schema-check.ts';
+import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { Plan, PlannedMeasure } from './plan.ts';
 
-type Sources = Pick<Plan, 'observers' | 'probes'>;
-type Binary = Extract<Expression, { type: 'binary' }>;
+type SignalSources = Pick<Plan, 'observers' | 'probes'>;
+type BinaryExpressionNode = Extract<Expression, { type: 'binary' }>;
 
 /** 1: a higher value, or true, is better. -1: a lower value, or false, is better. 0: not known. */
-type Sign = number;
+type BetterSign = number;
 
 /** The direction that the scenario states, or else the one that follows from the measure's signals. undefined: not known. */
-export function measureDirection(
+export function inferMeasureDirection(
   { better, form, expression }: Pick<PlannedMeasure, 'better' | 'form' | 'expression'>,
-  sources: Sources,
-): BetterWay | undefined {
+  sources: SignalSources,
+): BetterDirection | undefined {
   if (better !== undefined) return better;
   if (form === 'convergence') return 'lower';
-  const sign = signOf(expression, sources);
+  const sign = getSign(expression, sources);
   // Few episodes of something good can mean that it never broke, or that it never worked.
   if (sign === 0 || (form === 'count' && sign > 0)) return undefined;
   return sign > 0 ? 'higher' : 'lower';
 }
 
-function signOf(expression: Expression, sources: Sources): Sign {
+function getSign(expression: Expression, sources: SignalSources): BetterSign {
   switch (expression.type) {
     case 'signal': {
-      const direction = directionOf(expression.path, sources);
+      const direction = getSignalDirection(expression.path, sources);
       return Number(direction === 'higher') - Number(direction === 'lower');
     }
     case 'not':
     case 'negative':
-      return -signOf(expression.of, sources);
+      return -getSign(expression.of, sources);
     case 'binary':
       return binarySign(expression, sources);
     case 'quantity':
@@ -47,20 +47,26 @@ function signOf(expression: Expression, sources: Sources): Sign {
 }
 
 /** The direction that an observer, a probe or a guard declares for this signal. */
-export function directionOf(path: string, { observers, probes }: Sources): Direction {
+export function getSignalDirection(
+  path: string,
+  { observers, probes }: SignalSources,
+): SignalPreference {
   const id = path.slice(0, path.indexOf('.'));
-  const [observer, probe] = [observers, probes].map((all) => all.find((one) => one.id === id));
+  const [observer, probe] = [observers, probes].map((all) =>
+    all.find((source) => source.id === id),
+  );
   // A guard's signal is true once the guard has tripped.
   if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
-  const kind = observer === undefined ? probeKind(probe?.kind ?? '') : observerKind(observer.kind);
-  return kind?.better[signalName(path)] ?? 'depends';
+  const kind =
+    observer === undefined ? findProbeKind(probe?.kind ?? '') : observerKind(observer.kind);
+  return kind?.better[getSignalName(path)] ?? 'depends';
 }
 
-function binarySign(expression: Binary, sources: Sources): Sign {
+function binarySign(expression: BinaryExpressionNode, sources: SignalSources): BetterSign {
   const { operator, left, right } = expression;
-  const [a, b] = [signOf(left, sources), signOf(right, sources)];
+  const [a, b] = [getSign(left, sources), getSign(right, sources)];
   /** For a result that rises with the left side, and rises (1) or falls (-1) with the right side. */
-  const monotonic = (slope: Sign): Sign => {
+  const monotonic = (slope: BetterSign): BetterSign => {
     if (right.type === 'quantity') return a;
     if (left.type === 'quantity') return slope * b;
     return a === slope * b ? a : 0;
@@ -94,10 +100,15 @@ function binarySign(expression: Binary, sources: Sources): Sign {
 }
 
 /** An inequality on a signal that should be exactly one is good if one satisfies it. */
-function exactlyOneSign({ operator, left, right }: Binary, sources: Sources): Sign {
+function exactlyOneSign(
+  { operator, left, right }: BinaryExpressionNode,
+  sources: SignalSources,
+): BetterSign {
   const [a, b] = [left, right].map((side) => {
     if (side.type === 'quantity') return side.value;
-    return side.type === 'signal' && directionOf(side.path, sources) === 'one' ? 1 : undefined;
+    return side.type === 'signal' && getSignalDirection(side.path, sources) === 'one'
+      ? 1
+      : undefined;
   });
   if (a === undefined || b === undefined || left.type === right.type) return 0;
   const holds = a === b ? operator.endsWith('=') : a < b === operator.startsWith('<');
@@ -105,14 +116,18 @@ function exactlyOneSign({ operator, left, right }: Binary, sources: Sources): Si
 }
 
 /** Whether it is good that `subject` equals a literal, or one of a list of literals. */
-function equalitySign(subject: Expression, literal: Expression, sources: Sources): Sign {
+function equalitySign(
+  subject: Expression,
+  literal: Expression,
+  sources: SignalSources,
+): BetterSign {
   if (literal.type === 'list') {
     const signs = new Set(literal.items.map((item) => equalitySign(subject, item, sources)));
     return signs.size === 1 ? ([...signs][0] ?? 0) : 0;
   }
-  if (literal.type === 'boolean') return signOf(subject, sources) * (literal.value ? 1 : -1);
+  if (literal.type === 'boolean') return getSign(subject, sources) * (literal.value ? 1 : -1);
   if (subject.type !== 'signal') return 0;
-  const direction = directionOf(subject.path, sources);
+  const direction = getSignalDirection(subject.path, sources);
   if (literal.type === 'string' && typeof direction === 'object') {
     if ('good' in direction) return direction.good.includes(literal.value) ? 1 : -1;
     return direction.bad.includes(literal.value) ? -1 : 0;
@@ -120,5 +135,5 @@ function equalitySign(subject: Expression, literal: Expression, sources: Sources
   if (literal.type !== 'quantity') return 0;
   // Zero is the end of the range. A signal can leave any other value for the better or for the worse.
   if (direction === 'one') return Number(literal.value === 1) - Number(literal.value === 0);
-  return literal.value === 0 ? -signOf(subject, sources) : 0;
+  return literal.value === 0 ? -getSign(subject, sources) : 0;
 }

@@ -3,7 +3,7 @@ import type { PlannedStep } from './plan.ts';
 import { parseTimeReference } from './time-text.ts';
 
 /** The planned time of `--pause-at`, in ns since ready. Undefined for an invalid text. */
-export function pauseTimeNs(steps: readonly PlannedStep[], text: string): number | undefined {
+export function findPauseTimeNs(steps: readonly PlannedStep[], text: string): number | undefined {
   const time = parseTimeReference(
     text,
     steps.map(({ id }) => id),
@@ -14,8 +14,8 @@ export function pauseTimeNs(steps: readonly PlannedStep[], text: string): number
 }
 
 /** Like `pauseTimeNs`, for a text that has been validated. */
-export function knownPauseTimeNs(steps: readonly PlannedStep[], text: string): number {
-  const atNs = pauseTimeNs(steps, text);
+export function getPauseTimeNs(steps: readonly PlannedStep[], text: string): number {
+  const atNs = findPauseTimeNs(steps, text);
   if (atNs === undefined) throw new ChaosError('usage', `--pause-at: unknown step or time ${text}`);
   return atNs;
 }

@@ -2,7 +2,7 @@ import type { PlannedFault } from '../fault/planned-fault.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { Quantity } from '../scenario/quantity.ts';
-import type { BetterWay } from '../scenario/schema-check.ts';
+import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { SourcePosition } from '../errors.ts';
 
 /** A scenario with everything resolved: seed in, concrete steps out. Plain JSON; run.json carries it. Times in ns. */
@@ -95,7 +95,7 @@ export interface PlannedStep {
   readonly active: readonly { readonly fromNs: number; readonly toNs: number }[];
   readonly faults: readonly PlannedFault[];
   /** an operator's action instead of faults: it ends with its command */
-  readonly act?: PlannedAct;
+  readonly act?: PlannedAction;
   /** what ends the step, or the whole timeline, before its time */
   readonly guard?: PlannedGuard;
   readonly describe: string;
@@ -103,7 +103,7 @@ export interface PlannedStep {
   readonly describeEach?: readonly string[];
 }
 
-export interface PlannedAct {
+export interface PlannedAction {
   readonly node: string;
   readonly argv: readonly string[];
   /** the exit code of success */
@@ -122,16 +122,16 @@ export interface PlannedGuard {
 }
 
 export type PlannedStart =
-  ({ readonly type: 'when' } & PlannedWhen) | ({ readonly type: 'edge' } & WindowEdge);
+  ({ readonly type: 'when' } & PlannedTrigger) | ({ readonly type: 'edge' } & WindowBoundary);
 
 /** A step that signals trigger: it starts when the conditions have held for holdNs. */
-export interface PlannedWhen {
+export interface PlannedTrigger {
   readonly conditions: readonly PlannedCondition[];
   readonly holdNs: number;
   /** what held before `armed` has to hold on for this at least; absent in files of older versions */
   readonly leftoverNs?: number;
   /** it is looked at from then on: an edge of a step, or of 'ready' */
-  readonly armed: WindowEdge;
+  readonly armed: WindowBoundary;
   /** from `armed` on: when it has not fired by then, the step is not injected */
   readonly atMostNs: number;
 }
@@ -144,7 +144,7 @@ export type PlannedEnd =
       /** what held before the step has to hold on for this at least; absent in files of older versions */
       readonly leftoverNs?: number;
     }
-  | ({ readonly type: 'edge' } & WindowEdge)
+  | ({ readonly type: 'edge' } & WindowBoundary)
   /** with the command of `act` */
   | { readonly type: 'act' }
   /** its guard may end it before */
@@ -162,11 +162,11 @@ export type PlannedRecovery =
 /** A window in words of the language; what it is in time is a function of the events (run end, recovery). */
 export interface PlannedWindow {
   readonly text: string;
-  readonly from: WindowEdge;
-  readonly to: WindowEdge;
+  readonly from: WindowBoundary;
+  readonly to: WindowBoundary;
 }
 
-export interface WindowEdge {
+export interface WindowBoundary {
   /** 'run', 'recovery', 'baseline' or a step id; 'ready' is t = 0 */
   readonly of: string;
   readonly edge: 'start' | 'end';
@@ -193,7 +193,7 @@ export interface PlannedMeasure {
   /** one window; `each step` becomes one measure a step, named `<name>[<step>]` */
   readonly window: PlannedWindow;
   /** absent: the scenario does not say */
-  readonly better?: BetterWay;
+  readonly better?: BetterDirection;
   readonly position: SourcePosition;
 }
 
@@ -219,8 +219,8 @@ export interface PlannedAnswer {
   readonly parts: readonly (string | { readonly measure: string })[];
 }
 
-interface WithinOfEdge {
-  readonly of: WindowEdge;
+interface DeadlineFields {
+  readonly of: WindowBoundary;
   readonly withinNs: number;
   readonly holdNs: number;
 }
@@ -229,7 +229,7 @@ export type PlannedCheck = PlannedCheckBase &
   (
     | { readonly form: 'always'; readonly during: PlannedWindow; readonly budget: PlannedBudget }
     | { readonly form: 'never'; readonly during: PlannedWindow }
-    | ({ readonly form: 'back' } & WithinOfEdge)
-    | ({ readonly form: 'eventually' } & WithinOfEdge)
-    | { readonly form: 'that'; readonly at: WindowEdge }
+    | ({ readonly form: 'back' } & DeadlineFields)
+    | ({ readonly form: 'eventually' } & DeadlineFields)
+    | { readonly form: 'that'; readonly at: WindowBoundary }
   );

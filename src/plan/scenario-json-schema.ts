@@ -1,26 +1,26 @@
 import { z } from 'zod';
 import { scenarioSchema } from '../scenario/schema.ts';
 import { allKinds } from './kinds.ts';
-import type { Kinds } from './kinds.ts';
-import { writtenTargetSchema } from './target/target.ts';
+import type { PluginKinds } from './kinds.ts';
+import { targetInputSchema } from './target/target.ts';
 import { okSchema } from './watched.ts';
 
-type Json = Record<string, unknown>;
+type JsonSchemaObject = Record<string, unknown>;
 
 /** JSON Schema (draft 2020-12) of a scenario file, for editors: what it completes and what it underlines. */
-export function scenarioJsonSchema(kinds: Kinds = allKinds): Json {
-  const schema = exported(scenarioSchema);
+export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObject {
+  const schema = toJsonSchema(scenarioSchema);
   const properties = asJson(schema['properties']);
   // every kind of fault has them: said once
-  const targets = asJson(exported(writtenTargetSchema)['properties']);
+  const targets = asJson(toJsonSchema(targetInputSchema)['properties']);
   const target = Object.fromEntries(
     Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]),
   );
-  const fault = kindProperties(kinds.faults, (own, { saysWhere }) =>
-    saysWhere === true ? own : withProperties(own, target),
+  const fault = kindProperties(kinds.faults, (kindSchema, { saysWhere }) =>
+    saysWhere === true ? kindSchema : withProperties(kindSchema, target),
   );
-  const probe = kindProperties(kinds.probes, (own) =>
-    withProperties(own, { ok: exported(okSchema) }),
+  const probe = kindProperties(kinds.probes, (kindSchema) =>
+    withProperties(kindSchema, { ok: toJsonSchema(okSchema) }),
   );
   const step = asJson(asJson(properties['timeline'])['items']);
   const stepProperties = asJson(step['properties']);
@@ -31,7 +31,7 @@ export function scenarioJsonSchema(kinds: Kinds = allKinds): Json {
   Object.assign(stepProperties, fault);
   step['additionalProperties'] = false;
   asJson(properties['observe'])['additionalProperties'] = oneOf(
-    kindProperties(kinds.observers, (own) => own),
+    kindProperties(kinds.observers, (kindSchema) => kindSchema),
   );
   asJson(properties['probes'])['additionalProperties'] = oneOf(probe);
   return {
@@ -42,21 +42,21 @@ export function scenarioJsonSchema(kinds: Kinds = allKinds): Json {
   };
 }
 
-interface Kind {
+interface DocumentedKind {
   readonly about: string;
   readonly example: string;
   readonly schema: z.ZodType;
 }
 
-function kindProperties<K extends Kind>(
+function kindProperties<K extends DocumentedKind>(
   kinds: Readonly<Record<string, K>>,
-  finish: (own: Json, kind: K) => Json,
-): Json {
+  finish: (kindSchema: JsonSchemaObject, kind: K) => JsonSchemaObject,
+): JsonSchemaObject {
   return Object.fromEntries(
     Object.entries(kinds).map(([name, kind]) => [
       name,
       {
-        ...finish(exported(kind.schema), kind),
+        ...finish(toJsonSchema(kind.schema), kind),
         description: kind.about,
         examples: [kind.example],
       },
@@ -64,7 +64,7 @@ function kindProperties<K extends Kind>(
   );
 }
 
-function oneOf(properties: Json): Json {
+function oneOf(properties: JsonSchemaObject): JsonSchemaObject {
   return {
     type: 'object',
     properties,
@@ -74,15 +74,15 @@ function oneOf(properties: Json): Json {
   };
 }
 
-function withProperties(schema: Json, more: Json): Json {
-  return { ...schema, properties: { ...asJson(schema['properties']), ...more } };
+function withProperties(schema: JsonSchemaObject, extra: JsonSchemaObject): JsonSchemaObject {
+  return { ...schema, properties: { ...asJson(schema['properties']), ...extra } };
 }
 
-function exported(schema: z.ZodType): Json {
+function toJsonSchema(schema: z.ZodType): JsonSchemaObject {
   const { $schema: _, ...json } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   return json;
 }
 
-function asJson(value: unknown): Json {
-  return typeof value === 'object' && value !== null ? (value as Json) : {};
+function asJson(value: unknown): JsonSchemaObject {
+  return typeof value === 'object' && value !== null ? (value as JsonSchemaObject) : {};
 }

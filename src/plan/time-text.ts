@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import { parseQuantity } from '../scenario/units.ts';
 
 /** A time on the command line. */
@@ -18,25 +18,25 @@ export function parseTimeReference(
   text: string,
   steps: readonly string[],
 ): TimeReference | undefined {
-  const whole = parseEdge(text, steps);
+  const whole = parseBoundary(text, steps);
   if (whole !== undefined) return { ...whole, offsetNs: 0 };
   const plus = text.lastIndexOf('+');
   const origin = text.slice(0, Math.max(plus, 0)).trim();
-  const from = origin === '' ? READY : parseEdge(origin, steps);
+  const from = origin === '' ? READY : parseBoundary(origin, steps);
   const offsetNs = parseDuration(text.slice(plus + 1).trim());
   return from === undefined || offsetNs === undefined ? undefined : { ...from, offsetNs };
 }
 
 /** The hint for a text that `parseTimeReference` rejects. Undefined if nothing similar is valid. */
-export function timeReferenceHint(text: string, steps: readonly string[]): string | undefined {
+export function getTimeReferenceHint(text: string, steps: readonly string[]): string | undefined {
   if (/^\d+(?:\.\d+)?$/u.test(text)) return `a time needs a unit, such as ${text}s`;
-  const near = nearName(text, steps);
+  const near = suggestName(text, steps);
   return near === undefined ? undefined : `did you mean ${near}?`;
 }
 
 const READY = { step: undefined, edge: 'start' } as const;
 
-function parseEdge(
+function parseBoundary(
   text: string,
   steps: readonly string[],
 ): Omit<TimeReference, 'offsetNs'> | undefined {

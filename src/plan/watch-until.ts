@@ -1,27 +1,27 @@
-import type { Plan, WindowEdge } from './plan.ts';
+import type { Plan, WindowBoundary } from './plan.ts';
 
 /**
  * Since ready: when the last window and the last deadline of a check or a measure is over, as far as `edgeNs` knows
  * where the edges are. A run that has recovered earlier is watched until then, so that its checks can be judged.
  */
-export function lastWatchedNs(
+export function getObservationEndNs(
   { measures, checks }: Pick<Plan, 'measures' | 'checks'>,
-  edgeNs: (edge: WindowEdge) => number | undefined,
+  resolveBoundaryNs: (boundary: WindowBoundary) => number | undefined,
 ): number {
   const ends = [
-    ...measures.map(({ window }) => edgeNs(window.to)),
+    ...measures.map(({ window }) => resolveBoundaryNs(window.to)),
     ...checks.map((check) => {
       switch (check.form) {
         case 'always':
         case 'never':
-          return edgeNs(check.during.to);
+          return resolveBoundaryNs(check.during.to);
         case 'back':
         case 'eventually': {
-          const fromNs = edgeNs(check.of);
+          const fromNs = resolveBoundaryNs(check.of);
           return fromNs === undefined ? undefined : fromNs + check.withinNs + check.holdNs;
         }
         case 'that':
-          return edgeNs(check.at);
+          return resolveBoundaryNs(check.at);
         default:
           return check satisfies never;
       }

@@ -1,47 +1,47 @@
 import { z } from 'zod';
 import type { SignalSpec } from '../observe/observer.ts';
-import { durationOf } from '../scenario/expression/time.ts';
+import { evaluateDuration } from '../scenario/expression/time.ts';
 import { foldParams } from '../scenario/expression/check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
-import { defaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
+import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
 import { isMap } from '../scenario/is-map.ts';
 import { substituteParams } from '../scenario/params.ts';
-import type { Refused } from '../scenario/refusal.ts';
+import type { ParamRejectionInput } from '../scenario/refusal.ts';
 import { addIssues, addUnknownKey } from '../scenario/schema-problems.ts';
-import { length } from '../scenario/schema-text.ts';
+import { durationField } from '../scenario/schema-text.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedObserver, PlannedProbe, PlannedProbeOk } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
 import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
-export interface Watched {
+export interface PlannedSignalSources {
   readonly observers: readonly PlannedObserver[];
   readonly probes: readonly PlannedProbe[];
   readonly signals: ReadonlyMap<string, KnownSignal>;
 }
 
 /** Observers and probes with checked parameters, and every signal that they will give. */
-export function watchedOf(context: PlanContext): Watched {
+export function planSignalSources(context: PlanContext): PlannedSignalSources {
   const { scenario, kinds } = context;
   const specs: SignalSpec[] = [];
   const observers: PlannedObserver[] = [];
   const probes: PlannedProbe[] = [];
   for (const [id, entry] of Object.entries(scenario.data.observe ?? {})) {
-    const found = readEntry(context, ['observe', id], entry, kinds.observers, specs);
-    if (found !== undefined) observers.push({ id, ...found });
+    const planned = planSource(context, ['observe', id], entry, kinds.observers, specs);
+    if (planned !== undefined) observers.push({ id, ...planned });
   }
   for (const [id, entry] of Object.entries(scenario.data.probes ?? {})) {
     const [name = ''] = Object.keys(entry);
-    const { ok: written, ...params } = asMap(entry[name]);
-    const ok = probeOk(context, ['probes', id, name, 'ok'], written);
-    const found = readEntry(context, ['probes', id], { [name]: params }, kinds.probes, specs, [
+    const { ok: okData, ...params } = asMap(entry[name]);
+    const ok = planProbeOk(context, ['probes', id, name, 'ok'], okData);
+    const planned = planSource(context, ['probes', id], { [name]: params }, kinds.probes, specs, [
       'ok',
     ]);
-    if (found !== undefined && ok !== undefined) probes.push({ id, ...found, ok });
+    if (planned !== undefined && ok !== undefined) probes.push({ id, ...planned, ok });
   }
-  const lags = lagsOf(probes);
+  const lags = getProbeLags(probes);
   const signals = specs.map((spec) => ({
-    ...defaultRange(spec.valueType),
+    ...getDefaultRange(spec.valueType),
     ...spec,
     lagNs: lags.get(spec.path) ?? 0,
   }));
@@ -49,25 +49,25 @@ export function watchedOf(context: PlanContext): Watched {
 }
 
 /** What a probe's `ok` says of a moment is about the window before it: for so long it may still say how it was. */
-export function lagsOf(
+export function getProbeLags(
   probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[],
 ): ReadonlyMap<string, number> {
   return new Map(probes.map(({ id, ok }) => [`${id}.ok`, ok.windowNs]));
 }
 
-interface WatchedKind {
+interface SignalSourceKind {
   readonly schema: z.ZodType;
   signals(id: string, params: unknown, topology: PlanContext['topology']): readonly SignalSpec[];
-  refuse?(params: unknown, topology: PlanContext['topology']): Refused | undefined;
+  refuse?(params: unknown, topology: PlanContext['topology']): ParamRejectionInput | undefined;
 }
 
-function readEntry(
+function planSource(
   context: PlanContext,
   path: YamlPath,
   entry: Readonly<Record<string, unknown>>,
-  kinds: Readonly<Record<string, WatchedKind>>,
+  kinds: Readonly<Record<string, SignalSourceKind>>,
   specs: SignalSpec[],
-  alsoKnown: readonly string[] = [],
+  extraKeys: readonly string[] = [],
 ): { readonly kind: string; readonly params: unknown } | undefined {
   const { problems, topology } = context;
   const [name = ''] = Object.keys(entry);
@@ -76,16 +76,16 @@ function readEntry(
     addUnknownKey(problems, [...path, name], Object.keys(kinds));
     return undefined;
   }
-  const at = [...path, name];
-  const given = substituteParams(problems, at, entry[name] ?? {}, context.params);
-  const result = kind.schema.safeParse(given, PLAIN_MESSAGES);
+  const kindPath = [...path, name];
+  const substituted = substituteParams(problems, kindPath, entry[name] ?? {}, context.params);
+  const result = kind.schema.safeParse(substituted, PLAIN_MESSAGES);
   if (!result.success) {
-    addIssues(problems, at, result.error, kind.schema, alsoKnown);
+    addIssues(problems, kindPath, result.error, kind.schema, extraKeys);
     return undefined;
   }
-  const refusal = kind.refuse?.(result.data, topology);
-  if (refusal !== undefined) {
-    problems.refuse(at, refusal);
+  const problem = kind.refuse?.(result.data, topology);
+  if (problem !== undefined) {
+    problems.addRejection(kindPath, problem);
     return undefined;
   }
   specs.push(...kind.signals(String(path.at(-1)), result.data, topology));
@@ -96,21 +96,21 @@ function readEntry(
 export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string | undefined }> = z
   .strictObject({
     loss: z.string().describe('a limit such as "< 5%"'),
-    over: length
+    over: durationField
       .optional()
       .describe('the sliding window for the loss; default: each packet counts by itself'),
   })
   .describe('the probe is ok while its loss is below a limit');
 
 /** `ok: {loss: "< 5%", over: 1s}`; without it every single packet says whether the probe is ok. */
-function probeOk(
+function planProbeOk(
   context: PlanContext,
   path: YamlPath,
-  written: unknown,
+  okData: unknown,
 ): PlannedProbeOk | undefined {
   const { problems, params } = context;
-  if (written === undefined) return { lossBelow: 1, windowNs: 0 };
-  const result = okSchema.safeParse(written, PLAIN_MESSAGES);
+  if (okData === undefined) return { lossBelow: 1, windowNs: 0 };
+  const result = okSchema.safeParse(okData, PLAIN_MESSAGES);
   if (!result.success) {
     addIssues(problems, path, result.error, okSchema);
     return undefined;
@@ -139,7 +139,7 @@ function probeOk(
   const windowNs =
     over === undefined
       ? 0
-      : problems.attempt(overPath, () => durationOf(parseExpression(over), params));
+      : problems.attempt(overPath, () => evaluateDuration(parseExpression(over), params));
   return windowNs === undefined ? undefined : { lossBelow: ratio.value, windowNs };
 }
 

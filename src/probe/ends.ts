@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { familyOf, type IpFamily } from '../ip-address.ts';
+import { getIpFamily, type IpFamily } from '../ip-address.ts';
 import type { Topology } from '../lab/topology.ts';
-import { refuseNodes } from '../observe/lab-view.ts';
-import type { ShownSignal } from '../observe/shown.ts';
-import type { Refusal } from '../scenario/refusal.ts';
+import { validateNodeNames } from '../observe/lab-view.ts';
+import type { DiagramSignal } from '../observe/shown.ts';
+import type { ParamRejection } from '../scenario/refusal.ts';
 
 /** Between what a probe measures. */
-export interface ProbeEnds {
+export interface ProbeEndpoints {
   /** the node that sends */
   readonly from: string;
   /** the node that answers or receives, or an address */
@@ -28,52 +28,60 @@ export function isAddress(text: string): boolean {
   );
 }
 
-export const address: z.ZodType<string> = z
+export const probeAddressSchema: z.ZodType<string> = z
   .string()
   .refine(isAddress, 'expected an IP address such as 10.0.0.1, 2001:db8::1 or fe80::1%eth1');
 
 /** The keys of these, as written in YAML. */
-export const endsShape = {
+export const endpointsShape = {
   from: z.string().describe('source node'),
   to: z.string().describe('destination node or IP address'),
-  address: address.optional().describe('destination address, if the destination node has several'),
+  address: probeAddressSchema
+    .optional()
+    .describe('destination address, if the destination node has several'),
   family: z
     .enum(['ipv4', 'ipv6'])
     .optional()
     .describe('address family, if the destination node has both (default: IPv4 if available)'),
-  source: address
+  source: probeAddressSchema
     .optional()
     .describe('source address, such as a loopback address (default: selected by the route)'),
 };
 
-export function refuseEnds(ends: ProbeEnds, topology: Topology): Refusal | undefined {
-  const { from, to, address: own, family, source } = ends;
+export function validateEndpoints(
+  endpoints: ProbeEndpoints,
+  topology: Topology,
+): ParamRejection | undefined {
+  const { from, to, address: explicitAddress, family, source } = endpoints;
   const unknown =
-    refuseNodes(from, topology, ['from']) ??
-    (isAddress(to) ? undefined : refuseNodes(to, topology, ['to']));
+    validateNodeNames(from, topology, ['from']) ??
+    (isAddress(to) ? undefined : validateNodeNames(to, topology, ['to']));
   if (unknown !== undefined) return unknown;
   if (from === to) return { message: `'from' and 'to' are both '${from}'`, path: ['to'] };
-  if (isAddress(to) && own !== undefined) {
+  if (isAddress(to) && explicitAddress !== undefined) {
     return { message: `'to' is already an address; remove 'address'`, path: ['address'] };
   }
-  const addresses = { ...(isAddress(to) ? { to } : { address: own }), source };
-  const given = Object.entries(addresses).flatMap(([key, text]) =>
-    text === undefined ? [] : [{ path: [key], text, family: familyOf(text) }],
+  const addresses = { ...(isAddress(to) ? { to } : { address: explicitAddress }), source };
+  const configured = Object.entries(addresses).flatMap(([key, text]) =>
+    text === undefined ? [] : [{ path: [key], text, family: getIpFamily(text) }],
   );
-  const other = given.find((each) => family !== undefined && each.family !== family);
-  if (other !== undefined) {
-    return { message: `'${other.text}' is not an ${String(family)} address`, path: other.path };
+  const mismatch = configured.find((entry) => family !== undefined && entry.family !== family);
+  if (mismatch !== undefined) {
+    return {
+      message: `'${mismatch.text}' is not an ${String(family)} address`,
+      path: mismatch.path,
+    };
   }
-  const [first, second] = given;
+  const [first, second] = configured;
   if (first !== undefined && second !== undefined && first.family !== second.family) {
     const message = `'${second.text}' is ${second.family} but ${first.text} is ${first.family}; use the same address family`;
     return { message, path: second.path };
   }
-  const bare = given.find(({ text }) => needsZone(text));
+  const withoutZone = configured.find(({ text }) => needsZone(text));
   return (
-    bare && {
-      message: `'${bare.text}' is a link-local address; add an interface of ${from}, for example ${bare.text}%eth1`,
-      path: bare.path,
+    withoutZone && {
+      message: `'${withoutZone.text}' is a link-local address; add an interface of ${from}, for example ${withoutZone.text}%eth1`,
+      path: withoutZone.path,
     }
   );
 }
@@ -84,13 +92,18 @@ function needsZone(text: string): boolean {
 }
 
 /** The family that a probe's parameters leave it, undefined: either. */
-export function familyAsked({ to, address: own, family, source }: ProbeEnds): IpFamily | undefined {
-  const given = isAddress(to) ? to : (own ?? source);
-  return given === undefined ? family : familyOf(given);
+export function getRequestedFamily({
+  to,
+  address: explicitAddress,
+  family,
+  source,
+}: ProbeEndpoints): IpFamily | undefined {
+  const configured = isAddress(to) ? to : (explicitAddress ?? source);
+  return configured === undefined ? family : getIpFamily(configured);
 }
 
 /** In a picture of the lab: are its users served? */
-export function shownFlow(id: string, { from, to }: ProbeEnds): readonly ShownSignal[] {
+export function getFlowDisplay(id: string, { from, to }: ProbeEndpoints): readonly DiagramSignal[] {
   return [
     {
       signal: `${id}.ok`,

@@ -7,15 +7,15 @@ export interface PortRange {
 }
 
 /** that another probe, or somebody in the node, may have already */
-const TRIES = 100;
+const MAX_ATTEMPTS = 100;
 
 /** Ports to try in turn, from the one that `hash` falls on. */
-export function portsFrom(hash: number, { first, count }: PortRange): readonly number[] {
-  return Array.from({ length: TRIES }, (_, i) => first + ((hash + i) % count));
+export function listCandidatePorts(hash: number, { first, count }: PortRange): readonly number[] {
+  return Array.from({ length: MAX_ATTEMPTS }, (_, i) => first + ((hash + i) % count));
 }
 
 /** What `bind` gives for the first of these ports that is free in `node`. */
-export function onFreePort<T>(
+export function bindFreePort<T>(
   node: string,
   ports: readonly number[],
   bind: (port: number) => T,

@@ -6,6 +6,6 @@ export const probeKinds: Readonly<Record<string, ProbeKind<unknown>>> = Object.f
   Object.values(kinds).map((kind) => [kind.name, kind]),
 );
 
-export function probeKind(name: string): ProbeKind<unknown> | undefined {
+export function findProbeKind(name: string): ProbeKind<unknown> | undefined {
   return Object.hasOwn(probeKinds, name) ? probeKinds[name] : undefined;
 }

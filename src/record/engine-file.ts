@@ -11,13 +11,13 @@ export type EngineFile = Pick<
   'plan' | 'kernel' | 'clock' | 'driver' | 'noFaults' | 'pauseAt' | 'images' | 'holdAtNs'
 >;
 
-const NOWHERE: SourcePosition = { file: '', line: 0, column: 0 };
+const EMPTY_POSITION: SourcePosition = { file: '', line: 0, column: 0 };
 
 /** The file is read by a system call per so many bytes. */
 const BLOCK_BYTES = 64 * 1024;
 
 /** engine.json as text, in whole blocks. */
-export function engineFileText(run: RunFile): string {
+export function serializeEngineFile(run: RunFile): string {
   const { kernel, clock, driver, noFaults, pauseAt, images, holdAtNs } = run;
   const { answers: _answers, ...plan } = run.plan;
   const { drawing: _drawing, ...lab } = plan.topology;
@@ -31,7 +31,7 @@ export function engineFileText(run: RunFile): string {
     ...(clock === 'real' && holdAtNs !== undefined && { holdAtNs }),
   };
   const text = JSON.stringify(file, (_key, value: unknown) =>
-    isPosition(value) ? NOWHERE : value,
+    isPosition(value) ? EMPTY_POSITION : value,
   );
   const bytes = Buffer.byteLength(text);
   return text + ' '.repeat(Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES - bytes);

@@ -1,7 +1,11 @@
 import type { Dimension } from '../scenario/quantity.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { LabEvent } from './lab-events.ts';
-import type { StoreClosed, StoreContent, StoreRequest } from './ledger-events.ts';
+import type {
+  DatabaseClosedEvent,
+  DatabaseContentEvent,
+  DatabaseRequestEvent,
+} from './ledger-events.ts';
 import type {
   FlowDisordered,
   FlowStarted,
@@ -10,26 +14,26 @@ import type {
   RoutingTimers,
 } from './routing-events.ts';
 import type {
-  ActDone,
+  ActionFinishedEvent,
   ConditionState,
   GuardTripped,
-  StepEdge,
+  StepBoundaryEvent,
   StepSkipped,
   StepTriggered,
-  TargetNamed,
+  TargetResolvedEvent,
 } from './step-events.ts';
 
 import type {
-  FrameSeen,
-  FramesLeftOut,
+  FrameEvent,
+  FramesOmittedEvent,
   ProbeSecond,
   RequestFailed,
   StormAborted,
 } from './wire-events.ts';
 import type { Direction } from '../want/want.ts';
 
-export type { ConditionState, TargetNamed } from './step-events.ts';
-export type { FrameSeen, ProbeSecond, RequestFailed } from './wire-events.ts';
+export type { ConditionState, TargetResolvedEvent } from './step-events.ts';
+export type { FrameEvent, ProbeSecond, RequestFailed } from './wire-events.ts';
 
 /**
  * events.ndjson, one JSON object a line: the truth. Written by the engine alone, lab clock only, digested.
@@ -39,33 +43,33 @@ export type RunEvent = { readonly t: number } & RunEventBody;
 
 export type SignalType = 'boolean' | 'count' | 'state' | Dimension;
 
-export type Phase = 'set-up' | 'ready' | 'timeline' | 'recovery' | 'settled' | 'tear-down';
+export type RunPhase = 'set-up' | 'ready' | 'timeline' | 'recovery' | 'settled' | 'tear-down';
 
 export type RunEventBody =
   | { readonly type: 'run-started'; readonly scenario: string; readonly seed: number }
-  | { readonly type: 'phase'; readonly phase: Phase }
+  | { readonly type: 'phase'; readonly phase: RunPhase }
   | LabEvent
   | SignalDeclared
   | SignalChanged
   | { readonly type: 'ready' }
   | { readonly type: 'never-ready'; readonly conditions: readonly ConditionState[] }
-  | StepEdge
+  | StepBoundaryEvent
   | StepTriggered
   | StepSkipped
-  | TargetNamed
+  | TargetResolvedEvent
   | GuardTripped
-  | ActDone
-  | FaultInForce
-  | FaultDose
-  | NodeFaultActed
+  | ActionFinishedEvent
+  | FaultActiveEvent
+  | FaultVerificationEvent
+  | NodeFaultEvent
   /** what faults had ended was started again, and does not run: 'r1: zebra was started again, and ...' */
   | { readonly type: 'not-back'; readonly what: readonly string[] }
   /** what was done to nodes and could not be undone, at the end of the run */
   | { readonly type: 'not-undone'; readonly what: readonly string[] }
   /** a storm that multiplied beyond its limit was stopped, and its frames were taken out of every wire */
   | StormAborted
-  | FrameSeen
-  | FramesLeftOut
+  | FrameEvent
+  | FramesOmittedEvent
   | ProbeSecond
   | RequestFailed
   | RoutingStep
@@ -73,9 +77,9 @@ export type RunEventBody =
   | RoutesChanged
   | FlowStarted
   | FlowDisordered
-  | StoreRequest
-  | StoreContent
-  | StoreClosed
+  | DatabaseRequestEvent
+  | DatabaseContentEvent
+  | DatabaseClosedEvent
   /** records of a source were lost: what depends on it is unknown from `since` until `t` */
   | { readonly type: 'gap'; readonly source: string; readonly lost: number; readonly since: number }
   /** the recovery condition: held (with the moment from which it holds) or not within its limit */
@@ -112,7 +116,7 @@ export interface SignalChanged {
 }
 
 /** Read back from the kernel after an edge: what the wire does now. */
-export interface FaultInForce {
+export interface FaultActiveEvent {
   readonly type: 'in-force';
   readonly step: string;
   readonly link: string;
@@ -122,7 +126,7 @@ export interface FaultInForce {
 }
 
 /** A fault that acts in nodes was brought into force or out of it. */
-export interface NodeFaultActed {
+export interface NodeFaultEvent {
   readonly type: 'node-fault';
   readonly step: string;
   /** index of the fault in its step */
@@ -142,7 +146,7 @@ export interface NodeFaultActed {
 }
 
 /** What a fault really did, per direction, from the counters where it acts. */
-export interface FaultDose {
+export interface FaultVerificationEvent {
   readonly type: 'dose';
   readonly step: string;
   /** index of the fault in its step */
@@ -162,10 +166,10 @@ export interface FaultDose {
   /** of a fault for large frames: those that were nearly as large, or larger; with nothing `seen` senders keep to that */
   readonly near?: number;
   /** how alike neighbouring frames fare: it makes the spread of a measured ratio wider than that of independent frames */
-  readonly dependence?: DoseDependence;
+  readonly dependence?: VerificationDependence;
 }
 
-export type DoseDependence =
+export type VerificationDependence =
   /** correlation time of the process behind it */
   | { readonly per: 'time'; readonly correlationNs: number }
   /** correlation of one frame's state with the next one's */

@@ -23,17 +23,24 @@ export interface ProgramExited {
 }
 
 /** For example 'a: cmd exited with code 3. Last output: fatal'. */
-export function exitText({ node, program, role, code, signal, output }: ProgramExited): string {
+export function formatProgramExit({
+  node,
+  program,
+  role,
+  code,
+  signal,
+  output,
+}: ProgramExited): string {
   const kind = { service: '', background: 'background program ', child: 'child process ' }[role];
-  return `${node}: ${kind}${program} ${statusText({ code, signal })}${outputText(output)}`;
+  return `${node}: ${kind}${program} ${formatStatus({ code, signal })}${formatOutput(output)}`;
 }
 
-function statusText({ code, signal }: ExitStatus): string {
+function formatStatus({ code, signal }: ExitStatus): string {
   if (signal !== null) return `was terminated by ${signal}`;
   return code === null ? 'exited with an unknown status' : `exited with code ${code}`;
 }
 
-function outputText(output: ProgramExited['output']): string {
+function formatOutput(output: ProgramExited['output']): string {
   if (output === null) return ' (its output was not captured)';
   return output.length === 0 ? ' without any output' : `. Last output: ${output.join(' | ')}`;
 }

@@ -4,7 +4,7 @@ import type { ProgramExited } from './exit-events.ts';
 export type LabEvent =
   | { readonly type: 'node-up'; readonly node: string; readonly level: NodeLevel }
   /** `end`: its first process ended by itself, or by somebody else's hand; absent where we turned it off */
-  | { readonly type: 'node-down'; readonly node: string; readonly end?: NodeEnd }
+  | { readonly type: 'node-down'; readonly node: string; readonly end?: NodeInitExit }
   | { readonly type: 'service-started'; readonly node: string; readonly service: string }
   | {
       readonly type: 'service-exited';
@@ -25,7 +25,7 @@ export type LabEvent =
     };
 
 /** What the first process of a node ended by. */
-export interface NodeEnd {
+export interface NodeInitExit {
   /** exit code; null where a signal ended it */
   readonly code: number | null;
   readonly signal: string | null;

@@ -1,10 +1,10 @@
 /** Events of record/events.ts that tell what clients asked of a store, what they were told, and what it holds in the end. */
 
 /** What a client was told. 'failed': surely not applied. 'unknown': no answer, or one that leaves it open. */
-export type Told = 'acked' | 'failed' | 'unknown';
+export type DatabaseRequestOutcome = 'acked' | 'failed' | 'unknown';
 
 /** What was asked: a numbered record was added, or a register (a key with one value) was written or read. */
-export type Asked =
+export type DatabaseOperation =
   | { readonly does: 'append'; readonly record: number }
   | ({ readonly does: 'write'; readonly value: string } & RegisterAccess)
   /** null: nothing was ever written there */
@@ -17,20 +17,20 @@ interface RegisterAccess {
 }
 
 /** One request of a client, written down when its outcome was known; `since` is when it was begun. */
-export type StoreRequest = {
+export type DatabaseRequestEvent = {
   readonly type: 'store-request';
   readonly ledger: string;
   readonly client: string;
   /** the node or address that was asked */
   readonly member: string;
   readonly since: number;
-  readonly told: Told;
+  readonly told: DatabaseRequestOutcome;
   /** why it was not acked: the store's own code, or that of the connection */
   readonly problem?: string;
-} & Asked;
+} & DatabaseOperation;
 
 /** What a member of the store held after everything: read after the last request. */
-export interface StoreContent {
+export interface DatabaseContentEvent {
   readonly type: 'store-content';
   readonly ledger: string;
   readonly member: string;
@@ -44,7 +44,7 @@ export interface StoreContent {
 }
 
 /** No client asks any more. Requests without an outcome are in the log as unknown. */
-export interface StoreClosed {
+export interface DatabaseClosedEvent {
   readonly type: 'store-closed';
   readonly ledger: string;
 }

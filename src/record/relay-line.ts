@@ -8,28 +8,28 @@ export type RelayLine = `talk ${number} ${string}`;
  * That input is a terminal in there, which holds 4096 bytes and then has its driver stand still. So a line is half as long at
  * most, and the next one is sent when it has been heard.
  */
-const PIECE_BYTES = 1500;
+const CHUNK_BYTES = 1500;
 
-export function relayLines(conversation: number, data: Buffer): readonly RelayLine[] {
-  const count = Math.ceil(data.length / PIECE_BYTES);
+export function encodeRelayLines(conversation: number, data: Buffer): readonly RelayLine[] {
+  const count = Math.ceil(data.length / CHUNK_BYTES);
   return Array.from({ length: count }, (_, k): RelayLine => {
-    const piece = data.subarray(k * PIECE_BYTES, (k + 1) * PIECE_BYTES);
-    return `talk ${conversation} ${piece.toString('base64')}`;
+    const chunk = data.subarray(k * CHUNK_BYTES, (k + 1) * CHUNK_BYTES);
+    return `talk ${conversation} ${chunk.toString('base64')}`;
   });
 }
 
-export function endOfRelay(conversation: number): RelayLine {
+export function encodeRelayEnd(conversation: number): RelayLine {
   return `talk ${conversation} `;
 }
 
-export interface RelayPiece {
+export interface RelayChunk {
   readonly conversation: number;
   /** null: it is over */
   readonly data: Buffer | null;
 }
 
 /** undefined: it is another line */
-export function readRelayLine(line: string): RelayPiece | undefined {
+export function parseRelayLine(line: string): RelayChunk | undefined {
   const [word, conversation, base64 = ''] = line.trimEnd().split(' ');
   if (word !== 'talk') return undefined;
   const data = base64 === '' ? null : Buffer.from(base64, 'base64');

@@ -13,8 +13,8 @@ export interface RunDocker {
  * What the logs of a run hold beyond those of the first version, so that its absence says something: 'pace', whether the
  * machine kept up with the real clock; 'seal', the digests of both logs.
  */
-export const RECORDS = ['pace', 'seal'] as const;
-export type PromisedRecord = (typeof RECORDS)[number];
+export const PROMISED_RECORDS = ['pace', 'seal'] as const;
+export type PromisedRecord = (typeof PROMISED_RECORDS)[number];
 
 /** SHA-256, 16 hex digits each. */
 export interface RunSources {

@@ -18,7 +18,7 @@ export interface ConditionState {
  * One edge of a step: a fault goes into force (`on`), out of force (`off`), or on to the next row of its trace (`row`);
  * start/end bound the step's window.
  */
-export interface StepEdge {
+export interface StepBoundaryEvent {
   readonly type: 'edge';
   readonly step: string;
   readonly edge: 'start' | 'on' | 'off' | 'end' | 'row';
@@ -44,7 +44,7 @@ export interface StepTriggered {
 }
 
 /** On what a fault acts where the plan did not say it: a signal has named it, or chance has. Said at its start. */
-export interface TargetNamed {
+export interface TargetResolvedEvent {
   readonly type: 'target';
   readonly step: string;
   /** index of the fault in its step */
@@ -70,7 +70,7 @@ export interface GuardTripped {
 }
 
 /** An operator's action, done or failed. */
-export interface ActDone {
+export interface ActionFinishedEvent {
   readonly type: 'act';
   readonly step: string;
   readonly node: string;

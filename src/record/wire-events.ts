@@ -17,7 +17,7 @@ export interface StormAborted {
 }
 
 /** A control frame seen entering (`in`: before any fault) or leaving (`out`: after drop and delay) a wire. */
-export interface FrameSeen {
+export interface FrameEvent {
   readonly type: 'frame';
   readonly protocol: string;
   readonly link: string;
@@ -28,7 +28,7 @@ export interface FrameSeen {
 }
 
 /** Control frames came so thick that not all of them are written: so many were not, from `since` until `t`. */
-export interface FramesLeftOut {
+export interface FramesOmittedEvent {
   readonly type: 'frames-left-out';
   readonly link: string;
   readonly direction: Direction;

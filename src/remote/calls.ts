@@ -1,83 +1,87 @@
-import type { ImageTree } from '../image/tree.ts';
+import type { ImageManifest } from '../image/tree.ts';
 import type { EngineMessage } from '../record/engine-message.ts';
 import type { LabReply, LabRequest } from '../record/lab-control.ts';
 import type { KernelName, RunFile } from '../record/run-file.ts';
 import type { InterruptSignal } from '../runner/interrupts.ts';
-import type { Place } from '../runner/place.ts';
-import type { LabText } from '../runner/read/read-lab.ts';
-import type { AskedRun, RunParts } from '../runner/run.ts';
-import type { Machine } from '../runner/turns.ts';
-import type { Piece } from './archive.ts';
-import type { SentError } from './sent-error.ts';
+import type { RunPlacement } from '../runner/place.ts';
+import type { LoadedLab } from '../runner/read/read-lab.ts';
+import type { RunRequest, RunSetup } from '../runner/run.ts';
+import type { MachineCapacity } from '../runner/turns.ts';
+import type { ArchiveChunk } from './archive.ts';
+import type { SerializedError } from './sent-error.ts';
 
 /** A channel is opened with a request; then the lab host answers, and home may say more. */
-interface Call<Request, Answer, More = never> {
+interface RemoteCall<Request, Response, FollowUp = never> {
   readonly request: Request;
-  readonly answer: Answer;
-  readonly more: More;
+  readonly answer: Response;
+  readonly more: FollowUp;
 }
 
 /** All that home asks of a lab host. Both are the same build, so none of it has a version. */
-export interface Calls {
-  readonly facts: Call<null, HostFacts>;
-  readonly runningLab: Call<
+export interface RemoteCalls {
+  readonly facts: RemoteCall<null, LabHostFacts>;
+  readonly runningLab: RemoteCall<
     { readonly name: string; readonly environment: Readonly<Record<string, string>> },
-    LabText
+    LoadedLab
   >;
   /** answers with the directory that the archive is in from then on, until the connection ends */
-  readonly files: Call<null, string, Piece>;
+  readonly files: RemoteCall<null, string, ArchiveChunk>;
   /** take the kernel of such a directory; answers why it is of no use there, or null */
-  readonly kernel: Call<string, string | null>;
+  readonly kernel: RemoteCall<string, string | null>;
   /** take the images of an archive in such a directory */
-  readonly images: Call<string, null, Order>;
+  readonly images: RemoteCall<string, null, ControlCommand>;
   /** where it would run; throws where it cannot */
-  readonly place: Call<AskedRun, Place>;
-  readonly parts: Call<
-    AskedRun,
-    Line | { readonly type: 'parts'; readonly parts: RunParts },
-    Order
+  readonly place: RemoteCall<RunRequest, RunPlacement>;
+  readonly parts: RemoteCall<
+    RunRequest,
+    LineUpdate | { readonly type: 'parts'; readonly parts: RunSetup },
+    ControlCommand
   >;
-  readonly run: Call<{ readonly asked: AskedRun; readonly reports: Reports }, RunNews, Order>;
+  readonly run: RemoteCall<
+    { readonly asked: RunRequest; readonly reports: RemoteReportsDirectory },
+    RunUpdate,
+    ControlCommand
+  >;
   /** the logs of a run directory; home says when it has them */
-  readonly fetch: Call<string, Piece, 'arrived'>;
+  readonly fetch: RemoteCall<string, ArchiveChunk, 'arrived'>;
   /** answers with its id, after all runs have come */
-  readonly detach: Call<Job, string, JobRun>;
+  readonly detach: RemoteCall<JobSpec, string, JobRunSpec>;
   /** of an id, or the only one: the job, then its runs */
-  readonly attach: Call<string | null, Job | JobRun>;
-  readonly follow: Call<
+  readonly attach: RemoteCall<string | null, JobSpec | JobRunSpec>;
+  readonly follow: RemoteCall<
     { readonly id: string; readonly run: number; readonly attempt: number },
-    RunNews,
-    Order
+    RunUpdate,
+    ControlCommand
   >;
-  readonly stop: Call<string, null>;
+  readonly stop: RemoteCall<string, null>;
   /** answers whether it has ended, and all that came of it has been fetched */
-  readonly forget: Call<string, boolean>;
+  readonly forget: RemoteCall<string, boolean>;
   /** with a lab that is up, or the only one */
-  readonly talk: Call<string | null, LabReply, LabRequest>;
+  readonly talk: RemoteCall<string | null, LabReply, LabRequest>;
   /** what the program of errands does, which is the command line's */
-  readonly errand: Call<unknown, ErrandNews, Order>;
+  readonly errand: RemoteCall<unknown, RemoteCommandUpdate, ControlCommand>;
 }
 
-export interface HostFacts {
-  readonly machine: Machine;
+export interface LabHostFacts {
+  readonly machine: MachineCapacity;
   /** those that this user can take on either kernel */
-  readonly trees: Readonly<Record<KernelName, readonly ImageTree[]>>;
+  readonly trees: Readonly<Record<KernelName, readonly ImageManifest[]>>;
   /** digests */
   readonly kernels: readonly string[];
 }
 
 /** Where the lab host keeps runs; null: no longer than their connection or job. */
-export type Reports = string | null;
+export type RemoteReportsDirectory = string | null;
 
 /** 'start': home has a directory for the run. 'resume': after `--pause-at`. */
-export type Order = InterruptSignal | 'start' | 'resume';
+export type ControlCommand = InterruptSignal | 'start' | 'resume';
 
-interface Line {
+interface LineUpdate {
   readonly type: 'line';
   readonly text: string;
 }
 
-export interface RunEnd {
+export interface RemoteRunEnd {
   readonly type: 'end';
   readonly directory: string;
   /** of its events */
@@ -87,25 +91,25 @@ export interface RunEnd {
   readonly stays: boolean;
 }
 
-export type RunNews = (
-  | Line
+export type RunUpdate = (
+  | LineUpdate
   | { readonly type: 'prepared'; readonly run: RunFile; readonly name: string }
   | { readonly type: 'engine'; readonly message: EngineMessage }
-  | RunEnd
+  | RemoteRunEnd
 ) & {
   /** of a detached run: how long ago it was */
   readonly ageMs?: number;
 };
 
-export type ErrandNews =
+export type RemoteCommandUpdate =
   | { readonly type: 'out' | 'err'; readonly text: string }
   | { readonly type: 'exit'; readonly code: number }
-  | { readonly type: 'error'; readonly error: SentError };
+  | { readonly type: 'error'; readonly error: SerializedError };
 
 /** The runs of one command with `--detach`. */
-export interface Job {
+export interface JobSpec {
   readonly id: string;
-  readonly reports: Reports;
+  readonly reports: RemoteReportsDirectory;
   /** places of its runs, as they start */
   readonly order: readonly number[];
   readonly atOnce: number;
@@ -114,8 +118,8 @@ export interface Job {
   readonly note: unknown;
 }
 
-export interface JobRun {
-  readonly asked: AskedRun;
+export interface JobRunSpec {
+  readonly asked: RunRequest;
   /** for whoever attaches */
   readonly note: unknown;
 }

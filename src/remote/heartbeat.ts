@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 const BEAT = '\0';
 const BEATS_PER_TIMEOUT = 10;
 
-export interface Pipes {
+export interface StreamPair {
   readonly input: Readable;
   readonly output: Writable;
 }
@@ -15,18 +15,18 @@ export interface Pipes {
  * @returns why nothing comes from the connection any more
  */
 export function relayWithHeartbeat(
-  connection: Pipes,
-  worker: Pipes,
+  connection: StreamPair,
+  worker: StreamPair,
   timeoutMs: number,
 ): Promise<'closed' | 'silent'> {
   return new Promise((resolve) => {
     // counted, not read from a clock: while this machine stood still it has missed none
     let missed = 0;
-    const beating = setInterval(() => {
+    const timer = setInterval(() => {
       if (connection.output.writable) connection.output.write(BEAT);
       if (++missed > BEATS_PER_TIMEOUT) resolve('silent');
     }, timeoutMs / BEATS_PER_TIMEOUT);
-    beating.unref();
+    timer.unref();
     // neither way is ever paused, or beats would wait in it; channels limit what is on its way
     connection.input.on('data', (chunk: Buffer) => {
       missed = 0;

@@ -1,13 +1,15 @@
 /** Whole lines. Not readline: some versions of it end one at U+2028 too, which JSON does not escape. */
-export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
-  let begun: Buffer[] = [];
+export async function* splitStreamLines(
+  chunks: AsyncIterable<Buffer>,
+): AsyncGenerator<string, void> {
+  let partial: Buffer[] = [];
   for await (const chunk of chunks) {
     let from = 0;
     for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', from)) {
-      yield Buffer.concat([...begun, chunk.subarray(from, end)]).toString();
-      begun = [];
+      yield Buffer.concat([...partial, chunk.subarray(from, end)]).toString();
+      partial = [];
       from = end + 1;
     }
-    begun.push(chunk.subarray(from));
+    partial.push(chunk.subarray(from));
   }
 }

@@ -1,83 +1,89 @@
 import type { RunResult } from '../check/result.ts';
-import { textOfNs, trimmed } from '../check/words.ts';
-import { measurePath } from '../plan/answers.ts';
+import { formatNs, formatDecimal } from '../check/words.ts';
+import { toMeasurePath } from '../plan/answers.ts';
 import type { Plan, PlannedAnswer } from '../plan/plan.ts';
 import { evaluate } from '../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import { SHOWN_UNITS } from '../scenario/signal-text.ts';
-import { measureText } from './figures.ts';
+import { DISPLAY_UNITS } from '../scenario/signal-text.ts';
+import { formatMeasure } from './figures.ts';
 
-type Measure = RunResult['measures'][number];
-type Measures = ReadonlyMap<string, Measure>;
+type AnswerMeasure = RunResult['measures'][number];
+type MeasuresByPath = ReadonlyMap<string, AnswerMeasure>;
 
 /**
  * The first sentence of `answer` whose condition holds and whose figures are all known; undefined: there is none. A run
  * that is no proof of anything answers nothing, and where nobody knows whether a condition holds, nobody knows whether what
  * comes after it is true.
  */
-export function answerOf(
+export function selectAnswer(
   { answers = [] }: Pick<Plan, 'answers'>,
   { outcome, measures }: Pick<RunResult, 'outcome' | 'measures'>,
 ): string | undefined {
   if (outcome !== 'pass' && outcome !== 'fail') return undefined;
-  const byPath = new Map(measures.map((measure) => [measurePath(measure.name), measure]));
+  const byPath = new Map(measures.map((measure) => [toMeasurePath(measure.name), measure]));
   for (const answer of answers) {
-    const holds = whetherHolds(answer, byPath);
-    if (holds === null) return undefined;
-    const text = holds ? sentenceOf(answer, byPath) : undefined;
+    const applies = evaluateAnswerCondition(answer, byPath);
+    if (applies === null) return undefined;
+    const text = applies ? renderAnswer(answer, byPath) : undefined;
     if (text !== undefined) return text;
   }
   return undefined;
 }
 
 /** A measure that was not known all the time may be more than it says; null: then it would be another answer. */
-function whetherHolds({ when }: PlannedAnswer, measures: Measures): boolean | null {
+function evaluateAnswerCondition(
+  { when }: PlannedAnswer,
+  measures: MeasuresByPath,
+): boolean | null {
   if (when === null) return true;
-  const least = evaluate(when, (path) => canonical(measures.get(path), 'least'));
-  const most = evaluate(when, (path) => canonical(measures.get(path), 'most'));
-  return typeof least === 'boolean' && least === most ? least : null;
+  const atMin = evaluate(when, (path) => toExpressionValue(measures.get(path), 'least'));
+  const atMax = evaluate(when, (path) => toExpressionValue(measures.get(path), 'most'));
+  return typeof atMin === 'boolean' && atMin === atMax ? atMin : null;
 }
 
-function sentenceOf({ parts }: PlannedAnswer, measures: Measures): string | undefined {
+function renderAnswer({ parts }: PlannedAnswer, measures: MeasuresByPath): string | undefined {
   const texts = parts.map((part) => {
     if (typeof part === 'string') return part;
     const measure = measures.get(part.measure);
-    return measure === undefined || measure.value === null ? undefined : figureText(measure);
+    return measure === undefined || measure.value === null ? undefined : formatAnswerValue(measure);
   });
   if (texts.includes(undefined)) return undefined;
   return texts.join('').replaceAll(/\s+/gu, ' ').trim();
 }
 
 /** Counts have no unit here: the sentence says what is counted. */
-function figureText(measure: Measure): string {
+function formatAnswerValue(measure: AnswerMeasure): string {
   const { value, unit } = measure;
-  const least = mayBeMore(measure) ? 'at least ' : '';
-  if (unit === 'ms' && typeof value === 'number') return least + textOfNs(value * 1e6);
+  const prefix = isLowerBound(measure) ? 'at least ' : '';
+  if (unit === 'ms' && typeof value === 'number') return prefix + formatNs(value * 1e6);
   if (typeof value === 'number' && !isDimension(unit))
-    return least + trimmed(value, Math.abs(value) >= 100 ? 0 : 2);
-  return least + measureText(measure);
+    return prefix + formatDecimal(value, Math.abs(value) >= 100 ? 0 : 2);
+  return prefix + formatMeasure(measure);
 }
 
 function isDimension(unit: string): boolean {
   return (
     unit === 's' ||
     unit.includes('/') ||
-    Object.values(SHOWN_UNITS).some((each) => each?.unit === unit)
+    Object.values(DISPLAY_UNITS).some((each) => each?.unit === unit)
   );
 }
 
 /** What is not known of a window is left out of these. */
-function mayBeMore({ form, unknownNs }: Measure): boolean {
+function isLowerBound({ form, unknownNs }: AnswerMeasure): boolean {
   return unknownNs > 0 && (form === 'time' || form === 'longest' || form === 'count');
 }
 
 /** As expressions have it: durations in ns, ratios below 1. */
-function canonical(measure: Measure | undefined, bound: 'least' | 'most'): SignalValue {
+function toExpressionValue(
+  measure: AnswerMeasure | undefined,
+  bound: 'least' | 'most',
+): SignalValue {
   if (measure === undefined || typeof measure.value !== 'number') return measure?.value ?? null;
   const { value, unit, form, unknownNs } = measure;
-  const isMore = bound === 'most' && mayBeMore(measure);
-  if (unit === 's') return value * 1e9 + (isMore ? unknownNs : 0);
-  if (isMore && form === 'count') return Infinity;
-  const shown = Object.values(SHOWN_UNITS).find((each) => each?.unit === unit);
+  const addUnknown = bound === 'most' && isLowerBound(measure);
+  if (unit === 's') return value * 1e9 + (addUnknown ? unknownNs : 0);
+  if (addUnknown && form === 'count') return Infinity;
+  const shown = Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit);
   return value / (shown?.factor ?? 1);
 }

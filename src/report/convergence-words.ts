@@ -1,6 +1,6 @@
-import { countText, listText } from '../check/words.ts';
+import { formatCount, formatList } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
-import { msText } from './figures.ts';
+import { formatMs } from './figures.ts';
 import type {
   Report,
   ReportConvergence,
@@ -12,7 +12,7 @@ import type {
 
 /** Convergence as text, the same in every format. */
 
-export const STAGE_WORDS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
+export const STAGE_LABELS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
   detected: 'detected',
   flooded: 'flooded',
   computed: 'computed',
@@ -22,37 +22,37 @@ export const STAGE_WORDS: Readonly<Record<ReportPhase['stage'] | 'packet', strin
 };
 
 /** 'cut starts at 5 s' */
-export function eventText({ causes, span }: ReportConvergenceEvent): string {
+export function formatConvergenceEvent({ causes, span }: ReportConvergenceEvent): string {
   const verbs = { failing: 'starts', healing: 'is cleared', action: 'runs' };
-  return `${listText(causes.map(({ step, kind }) => `${step} ${verbs[kind]}`))} at ${msText(span.fromMs)}`;
+  return `${formatList(causes.map(({ step, kind }) => `${step} ${verbs[kind]}`))} at ${formatMs(span.fromMs)}`;
 }
 
-export function lossText({ loss }: ReportFlow): string {
+export function formatFlowLoss({ loss }: ReportFlow): string {
   if (loss === null) return 'unknown';
-  if (loss.count <= 1) return loss.count === 0 ? 'none' : msText(loss.totalMs);
-  return `${msText(loss.totalMs)} in ${loss.count} outages, longest ${msText(loss.longestMs)}`;
+  if (loss.count <= 1) return loss.count === 0 ? 'none' : formatMs(loss.totalMs);
+  return `${formatMs(loss.totalMs)} in ${loss.count} outages, longest ${formatMs(loss.longestMs)}`;
 }
 
-export function harmText({ unreachableMs, loopsMs }: ReportTables): string {
+export function formatRoutingImpact({ unreachableMs, loopsMs }: ReportTables): string {
   if (unreachableMs === null || loopsMs === null) return 'unknown';
   const parts = [
-    ...(unreachableMs > 0 ? [msText(unreachableMs)] : []),
-    ...(loopsMs > 0 ? [`loops ${msText(loopsMs)}`] : []),
+    ...(unreachableMs > 0 ? [formatMs(unreachableMs)] : []),
+    ...(loopsMs > 0 ? [`loops ${formatMs(loopsMs)}`] : []),
   ];
   return parts.join(', ') || 'none';
 }
 
-export function firstText({ firstMs }: { readonly firstMs: number | null }): string {
-  return firstMs === null ? '-' : msText(firstMs);
+export function formatFirstRouteTime({ firstMs }: { readonly firstMs: number | null }): string {
+  return firstMs === null ? '-' : formatMs(firstMs);
 }
 
-export function fullText(
+export function formatFullConvergence(
   { outcome, fullMs, resolutionMs }: ReportFlow | ReportTables,
   { isLast }: ReportConvergenceEvent,
 ): string {
   return {
-    converged: `${msText(fullMs ?? 0)} ± ${msText(resolutionMs)}`,
-    restored: `at least ${msText(fullMs ?? 0)}`,
+    converged: `${formatMs(fullMs ?? 0)} ± ${formatMs(resolutionMs)}`,
+    restored: `at least ${formatMs(fullMs ?? 0)}`,
     unaffected: 'no change seen',
     'no-reroute': 'no reroute',
     'too-early': isLast === true ? 'the run ended too early' : 'the next event came too early',
@@ -62,10 +62,10 @@ export function fullText(
 }
 
 /** The milestones up to the end of a convergence, each with how long it took since the one before. */
-export function phaseLengths(
+export function phaseDurations(
   phases: readonly ReportPhase[],
   endMs: number,
-): readonly { readonly stage: keyof typeof STAGE_WORDS; readonly lengthMs: number }[] {
+): readonly { readonly stage: keyof typeof STAGE_LABELS; readonly lengthMs: number }[] {
   const lengths = phases.map(({ stage, afterMs }, i) => {
     return { stage, lengthMs: afterMs - (phases[i - 1]?.afterMs ?? 0) };
   });
@@ -74,15 +74,17 @@ export function phaseLengths(
 }
 
 /** 'detected 3.5 s, flooded +1 ms, ...' */
-export function phasesText(phases: readonly ReportPhase[], endMs: number | null): string {
+export function formatPhases(phases: readonly ReportPhase[], endMs: number | null): string {
   if (phases.length === 0) return '';
-  return phaseLengths(phases, endMs ?? 0)
-    .map(({ stage, lengthMs }, i) => `${STAGE_WORDS[stage]} ${i > 0 ? '+' : ''}${msText(lengthMs)}`)
+  return phaseDurations(phases, endMs ?? 0)
+    .map(
+      ({ stage, lengthMs }, i) => `${STAGE_LABELS[stage]} ${i > 0 ? '+' : ''}${formatMs(lengthMs)}`,
+    )
     .join(', ');
 }
 
 /** Says how to get the times that are missing because an observation was too short. */
-function remedies(events: readonly ReportConvergenceEvent[]): readonly string[] {
+function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly string[] {
   const cutShort = events.filter(({ flows, tables }) =>
     [...flows, ...tables].some(({ outcome }) => outcome === 'too-early'),
   );
@@ -107,16 +109,18 @@ export function convergenceNotes({
   timers,
   leftOut,
 }: ReportConvergence): readonly string[] {
-  const lines = [...groupBy(timers, ({ protocol }) => protocol)].map(([protocol, own]) => {
-    const all = new Set(own.flatMap(({ nodes }) => nodes)).size;
-    const texts = own.map(({ name, valueMs, nodes }) => {
-      const who = nodes.length > 3 ? countText(nodes.length, 'node') : listText(nodes);
-      return `${name} ${msText(valueMs)}${nodes.length < all ? ` (${who})` : ''}`;
-    });
-    return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
-  });
-  const rest = `Not shown: ${countText(leftOut, 'event')} with the shortest time until the next event`;
-  return [...remedies(events), ...lines, ...(leftOut === 0 ? [] : [rest])];
+  const lines = [...groupBy(timers, ({ protocol }) => protocol)].map(
+    ([protocol, protocolTimers]) => {
+      const nodeCount = new Set(protocolTimers.flatMap(({ nodes }) => nodes)).size;
+      const texts = protocolTimers.map(({ name, valueMs, nodes }) => {
+        const nodeList = nodes.length > 3 ? formatCount(nodes.length, 'node') : formatList(nodes);
+        return `${name} ${formatMs(valueMs)}${nodes.length < nodeCount ? ` (${nodeList})` : ''}`;
+      });
+      return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
+    },
+  );
+  const rest = `Not shown: ${formatCount(leftOut, 'event')} with the shortest time until the next event`;
+  return [...suggestRemedies(events), ...lines, ...(leftOut === 0 ? [] : [rest])];
 }
 
 const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
@@ -127,7 +131,7 @@ const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
   ospf6: 'OSPFv3',
 };
 
-export const CONVERGENCE_HEAD: readonly string[] = [
+export const CONVERGENCE_HEADER: readonly string[] = [
   ...['event', 'measured by', 'loss of connectivity'],
   ...['first route', 'full convergence', 'phases'],
 ];
@@ -136,16 +140,22 @@ export const CONVERGENCE_HEAD: readonly string[] = [
 export function convergenceRows({ convergence }: Report): readonly (readonly string[])[] {
   return (convergence?.events ?? []).flatMap((event) => {
     const row = (
-      of: ReportFlow | ReportTables,
+      source: ReportFlow | ReportTables,
       loss: string,
       phases: readonly ReportPhase[],
     ): string[] => [
-      ...[eventText(event), of.name, loss],
-      ...[firstText(of), fullText(of, event), phasesText(phases, 'loss' in of ? of.fullMs : null)],
+      ...[formatConvergenceEvent(event), source.name, loss],
+      ...[
+        formatFirstRouteTime(source),
+        formatFullConvergence(source, event),
+        formatPhases(phases, 'loss' in source ? source.fullMs : null),
+      ],
     ];
     return [
-      ...event.flows.map((flow) => row(flow, lossText(flow), flow.phases)),
-      ...event.tables.map((all) => row(all, harmText(all), all.nodes[0]?.phases ?? [])),
+      ...event.flows.map((flow) => row(flow, formatFlowLoss(flow), flow.phases)),
+      ...event.tables.map((tables) =>
+        row(tables, formatRoutingImpact(tables), tables.nodes[0]?.phases ?? []),
+      ),
     ];
   });
 }

@@ -1,8 +1,8 @@
 import type { CheckContext } from '../check/check-context.ts';
 import type { ConvergenceEvent } from '../check/convergence/convergence-events.ts';
-import { flowConvergence } from '../check/convergence/flow-convergence.ts';
+import { computeFlowConvergence } from '../check/convergence/flow-convergence.ts';
 import type { Milestone } from '../check/convergence/routing-log.ts';
-import { tableConvergence } from '../check/convergence/table-convergence.ts';
+import { computeTableConvergence } from '../check/convergence/table-convergence.ts';
 import { longestNs, totalNs, type Span } from '../check/truth.ts';
 import { groupBy } from '../group-by.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -11,10 +11,10 @@ import { toMs } from './figures.ts';
 import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from './report.ts';
 
 /** A flap has thousands of edges, and after few of them anything has the time to converge. */
-const MOST_EVENTS = 100;
+const MAX_EVENTS = 100;
 
 /** undefined: the run has watched neither routes nor the way of a flow, or nothing happened in it */
-export function reportConvergence(
+export function buildConvergenceReport(
   plan: Plan,
   events: readonly RunEvent[],
   context: CheckContext,
@@ -29,23 +29,23 @@ export function reportConvergence(
   if (all.length === 0) return undefined;
   const longest = all
     .toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))
-    .slice(0, MOST_EVENTS)
+    .slice(0, MAX_EVENTS)
     .sort((a, b) => a.fromNs - b.fromNs);
   return {
     events: longest.map((event) => ({
       causes: [...event.causes],
       span: { fromMs: toMs(event.fromNs), toMs: toMs(event.toNs) },
       isLast: event === all.at(-1),
-      flows: flows.map((id) => flowFacts(id, event, context)),
-      tables: observers.map((id) => tableFacts(id, event, context)),
+      flows: flows.map((id) => toReportFlow(id, event, context)),
+      tables: observers.map((id) => toReportTables(id, event, context)),
     })),
     leftOut: all.length - longest.length,
-    timers: timersOf(events),
+    timers: collectTimers(events),
   };
 }
 
-function flowFacts(name: string, event: Span, context: CheckContext): ReportFlow {
-  const flow = flowConvergence(name, event, context);
+function toReportFlow(name: string, event: Span, context: CheckContext): ReportFlow {
+  const flow = computeFlowConvergence(name, event, context);
   const { outcome, losses, ways } = flow;
   return {
     ...{ name, outcome, ways, resolutionMs: toMs(flow.resolutionNs) },
@@ -56,12 +56,16 @@ function flowFacts(name: string, event: Span, context: CheckContext): ReportFlow
     },
     firstMs: msOrNull(flow.firstNs),
     fullMs: msOrNull(flow.fullNs),
-    phases: flow.milestones.map(phaseOf),
+    phases: flow.milestones.map(toReportPhase),
   };
 }
 
-function tableFacts(name: string, event: ConvergenceEvent, context: CheckContext): ReportTables {
-  const tables = tableConvergence(name, event, context);
+function toReportTables(
+  name: string,
+  event: ConvergenceEvent,
+  context: CheckContext,
+): ReportTables {
+  const tables = computeTableConvergence(name, event, context);
   return {
     ...{ name, outcome: tables.outcome, resolutionMs: toMs(tables.resolutionNs) },
     firstMs: msOrNull(tables.firstNs),
@@ -70,26 +74,26 @@ function tableFacts(name: string, event: ConvergenceEvent, context: CheckContext
     loopsMs: msOrNull(tables.loopsNs),
     nodes: tables.nodes.map(({ node, changes, firstNs, lastNs, milestones }) => ({
       ...{ node, changes, firstMs: msOrNull(firstNs), lastMs: toMs(lastNs) },
-      phases: milestones.map(phaseOf),
+      phases: milestones.map(toReportPhase),
     })),
   };
 }
 
 /** Each value that was in force at ready or later, once, with who had it. */
-function timersOf(events: readonly RunEvent[]): ReportConvergence['timers'] {
-  const told = events.filter((event) => event.type === 'routing-timers');
-  const inForce = [...groupBy(told, ({ node, protocol }) => `${node} ${protocol}`).values()]
-    .flatMap((own) => own.filter((_, i) => (own[i + 1]?.t ?? Infinity) > 0))
+function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
+  const timerEvents = events.filter((event) => event.type === 'routing-timers');
+  const active = [...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values()]
+    .flatMap((nodeEvents) => nodeEvents.filter((_, i) => (nodeEvents[i + 1]?.t ?? Infinity) > 0))
     .flatMap(({ node, protocol, timers }) => timers.map((timer) => ({ node, protocol, ...timer })));
-  const equal = groupBy(inForce, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
-  return [...equal.values()].map((same) => {
-    const { protocol, name, valueNs } = same[0]!;
-    const nodes = [...new Set(same.map(({ node }) => node))];
+  const groups = groupBy(active, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
+  return [...groups.values()].map((group) => {
+    const { protocol, name, valueNs } = group[0]!;
+    const nodes = [...new Set(group.map(({ node }) => node))];
     return { protocol, name, valueMs: toMs(valueNs), nodes };
   });
 }
 
-function phaseOf({ afterNs, ...rest }: Milestone): ReportPhase {
+function toReportPhase({ afterNs, ...rest }: Milestone): ReportPhase {
   return { ...rest, afterMs: toMs(afterNs) };
 }
 

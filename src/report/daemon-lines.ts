@@ -3,13 +3,13 @@ import type { PageLine } from './html/page-data.ts';
 import type { Report } from './report.ts';
 
 /** Of all logs together: what is nearer to what happened comes first. */
-const MOST_BYTES = 4 * 2 ** 20;
-const LONGEST_LINE = 400;
+const MAX_BYTES = 4 * 2 ** 20;
+const MAX_LINE_LENGTH = 400;
 /** of a check that is violated all the time */
-const MOST_VIOLATIONS = 300;
+const MAX_VIOLATIONS = 300;
 
 /** So much of a log was written at one moment. */
-export interface LogPiece {
+export interface DaemonLogChunk {
   /** 'fw-a/keepalived.log' */
   readonly log: string;
   /** ms since ready */
@@ -22,8 +22,11 @@ export interface LogPiece {
  * The pieces that logs grew by.
  * @param startedNs of the event `run-started`, since ready
  */
-export function logPieces(times: Iterable<LogTime>, startedNs: number): readonly LogPiece[] {
-  const pieces: LogPiece[] = [];
+export function toLogChunks(
+  times: Iterable<LogTime>,
+  startedNs: number,
+): readonly DaemonLogChunk[] {
+  const chunks: DaemonLogChunk[] = [];
   const bytes = new Map<string, number>();
   let originNs = 0;
   for (const time of times) {
@@ -37,81 +40,86 @@ export function logPieces(times: Iterable<LogTime>, startedNs: number): readonly
     // one that was emptied is written from its beginning
     const from = time.bytes < fromByte ? 0 : fromByte;
     const tMs = Math.round((atNs - originNs) / 1e3) / 1e3;
-    pieces.push({ log, tMs, fromByte: from, toByte: time.bytes });
+    chunks.push({ log, tMs, fromByte: from, toByte: time.bytes });
   }
-  return pieces;
+  return chunks;
 }
 
 /** Where there is too much, what is nearest to a fault's edge or to a violation. */
-export function choosePieces(
-  pieces: readonly LogPiece[],
+export function selectLogChunks(
+  chunks: readonly DaemonLogChunk[],
   { faults, checks }: Pick<Report, 'faults' | 'checks'>,
-  mostBytes: number = MOST_BYTES,
-): readonly LogPiece[] {
-  const all = pieces.reduce((sum, { fromByte, toByte }) => sum + toByte - fromByte, 0);
-  if (all <= mostBytes) return pieces;
+  maxBytes: number = MAX_BYTES,
+): readonly DaemonLogChunk[] {
+  const totalBytes = chunks.reduce((sum, { fromByte, toByte }) => sum + toByte - fromByte, 0);
+  if (totalBytes <= maxBytes) return chunks;
   const violations = checks.flatMap((check) =>
-    check.outcome === 'pass' ? [] : check.violations.slice(0, MOST_VIOLATIONS),
+    check.outcome === 'pass' ? [] : check.violations.slice(0, MAX_VIOLATIONS),
   );
   const moments = [
     ...faults.flatMap(({ startMs, endMs }) => [startMs, endMs]),
     ...violations.flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
   ].filter((ms) => ms !== null);
-  const away = (ms: number): number =>
-    moments.reduce((least, moment) => Math.min(least, Math.abs(moment - ms)), Infinity);
-  const ranked = pieces.map((piece, index) => ({ piece, index, awayMs: away(piece.tMs) }));
+  const distanceMs = (ms: number): number =>
+    moments.reduce((min, moment) => Math.min(min, Math.abs(moment - ms)), Infinity);
+  const ranked = chunks.map((chunk, index) => ({
+    piece: chunk,
+    index,
+    awayMs: distanceMs(chunk.tMs),
+  }));
   ranked.sort((a, b) => a.awayMs - b.awayMs || a.index - b.index);
-  const chosen: { readonly piece: LogPiece; readonly index: number }[] = [];
-  let left = mostBytes;
-  for (const { piece, index } of ranked) {
-    const { fromByte } = piece;
-    const toByte = Math.min(piece.toByte, fromByte + left);
-    if (toByte > fromByte) chosen.push({ piece: { ...piece, toByte }, index });
-    left -= toByte - fromByte;
-    if (left === 0) break;
+  const chosen: { readonly piece: DaemonLogChunk; readonly index: number }[] = [];
+  let remainingBytes = maxBytes;
+  for (const { piece: chunk, index } of ranked) {
+    const { fromByte } = chunk;
+    const toByte = Math.min(chunk.toByte, fromByte + remainingBytes);
+    if (toByte > fromByte) chosen.push({ piece: { ...chunk, toByte }, index });
+    remainingBytes -= toByte - fromByte;
+    if (remainingBytes === 0) break;
   }
   chosen.sort((a, b) => a.index - b.index);
-  return chosen.map(({ piece }) => piece);
+  return chosen.map(({ piece: chunk }) => chunk);
 }
 
 /** What daemons put before a line: its moment by their own clock, which is of whole seconds mostly. */
-const OWN_TIME =
+const TIMESTAMP_PREFIX =
   /^(?:\[?(?:[A-Z][a-z]{2} )?[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?(?: \d{4})?\]?:? |\[?\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[A-Z]{3,4}| ?[+-]\d\d:?\d\d)?\]?:? )/u;
 
 /**
  * The lines of these pieces, as the page has them. One that is written in parts belongs to the moment at which it ends.
  * @param read gives bytes of a log, each as a character (latin1)
  */
-export function daemonLines(
-  pieces: readonly LogPiece[],
-  read: (piece: LogPiece) => string,
+export function toDaemonPageLines(
+  chunks: readonly DaemonLogChunk[],
+  read: (chunk: DaemonLogChunk) => string,
   mask: (line: string) => string,
 ): readonly PageLine[] {
   /** by log: where reading has come to, and what there has no line feed yet */
-  const begun = new Map<
+  const partialLines = new Map<
     string,
     { readonly at: number; readonly tMs: number; readonly text: string }
   >();
   const lines: PageLine[] = [];
-  const add = ({ log, tMs }: Pick<LogPiece, 'log' | 'tMs'>, line: string): void => {
+  const add = ({ log, tMs }: Pick<DaemonLogChunk, 'log' | 'tMs'>, line: string): void => {
     const text = Buffer.from(line, 'latin1').toString('utf8');
-    const said = mask(text.replace(OWN_TIME, '').trimEnd());
-    if (said === '') return;
+    const message = mask(text.replace(TIMESTAMP_PREFIX, '').trimEnd());
+    if (message === '') return;
     const [node = '', ...file] = log.split('/');
     const service = file.join('/').replace(/\.log$/u, '');
-    const short = said.length <= LONGEST_LINE ? said : `${said.slice(0, LONGEST_LINE)} ...`;
+    const short =
+      message.length <= MAX_LINE_LENGTH ? message : `${message.slice(0, MAX_LINE_LENGTH)} ...`;
     lines.push({ t: tMs, kind: 'daemon', node, text: `${node} ${service}: ${short}` });
   };
-  for (const piece of pieces) {
-    const { log, tMs, fromByte, toByte } = piece;
-    const before = begun.get(log);
+  for (const chunk of chunks) {
+    const { log, tMs, fromByte, toByte } = chunk;
+    const before = partialLines.get(log);
     const isNext = before?.at === fromByte;
     if (before !== undefined && !isNext) add({ log, tMs: before.tMs }, before.text);
-    const whole = `${isNext ? before.text : ''}${read(piece)}`.split('\n');
-    const text = whole.pop() ?? '';
-    for (const line of whole) add(piece, line);
-    begun.set(log, { at: toByte, tMs, text });
+    const completeLines = `${isNext ? before.text : ''}${read(chunk)}`.split('\n');
+    const text = completeLines.pop() ?? '';
+    for (const line of completeLines) add(chunk, line);
+    partialLines.set(log, { at: toByte, tMs, text });
   }
-  for (const [log, { tMs, text }] of begun) add({ log, tMs }, text);
+  for (const [log, { tMs, text }] of partialLines) add({ log, tMs }, text);
   return lines;
 }

@@ -1,4 +1,4 @@
-import { countText, textOfNs, trimmed } from '../check/words.ts';
+import { formatCount, formatNs, formatDecimal } from '../check/words.ts';
 import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
 
 /** Figures of a report as text, the same in every format. */
@@ -8,42 +8,46 @@ export function toMs(ns: number): number {
   return Math.round(ns) / 1e6;
 }
 
-export function msText(ms: number): string {
-  return textOfNs(ms * 1e6);
+export function formatMs(ms: number): string {
+  return formatNs(ms * 1e6);
 }
 
 /** '+4.2 s in total', '-1 episode' */
-export function marginText(margin: ReportCheck['margin']): string {
+export function formatMargin(margin: ReportCheck['margin']): string {
   if (margin === null) return '';
   const sign = margin.value > 0 ? '+' : '';
-  const of = { longest: ' for the longest episode', total: ' in total', within: '', episodes: '' }[
-    margin.of
-  ];
+  const suffix = {
+    longest: ' for the longest episode',
+    total: ' in total',
+    within: '',
+    episodes: '',
+  }[margin.of];
   if (margin.unit === 'episodes') {
     const plural = Math.abs(margin.value) === 1 ? 'episode' : 'episodes';
     return `${sign}${String(margin.value)} ${plural}`;
   }
-  return `${sign}${msText(margin.value)}${of}`;
+  return `${sign}${formatMs(margin.value)}${suffix}`;
 }
 
 /** '61.2 s to 69.3 s' */
-export function spanMsText({ fromMs, toMs }: ReportSpan): string {
-  const at = (ms: number): string => `${trimmed(ms / 1e3, 2)} s`;
+export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
+  const at = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
   return at(fromMs) === at(toMs) ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
 }
 
 /** The first few violations, and how many more. */
-export function whenText(violations: readonly ReportSpan[], most = 3): string {
-  const shown = violations.slice(0, most).map(spanMsText);
+export function formatViolationTimes(violations: readonly ReportSpan[], maxShown = 3): string {
+  const shown = violations.slice(0, maxShown).map(formatSpanMs);
   const more = violations.length - shown.length;
   return shown.join(', ') + (more > 0 ? `, and ${String(more)} more` : '');
 }
 
 /** 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)' */
-export function budgetText(budget: ReportCheck['budget']): string {
+export function formatBudget(budget: ReportCheck['budget']): string {
   return budget
     .map(
-      (use) => `${use.of === 'longest' || use.of === 'total' ? `${use.of} ` : ''}${limitText(use)}`,
+      (use) =>
+        `${use.of === 'longest' || use.of === 'total' ? `${use.of} ` : ''}${formatValueWithLimit(use)}`,
     )
     .join(', ');
 }
@@ -52,52 +56,54 @@ export function budgetText(budget: ReportCheck['budget']): string {
  * An observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'.
  * @param missing shown when the awaited state was not observed, for example 'pending' while the run is in progress
  */
-export function limitText(
+export function formatValueWithLimit(
   { unit, observed, allowed }: ReportCheck['budget'][number],
   missing = 'not reached',
 ): string {
   if (unit === 'episodes')
-    return `${countText(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
-  return `${observed === null ? missing : msText(observed)} (limit ${msText(allowed)})`;
+    return `${formatCount(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
+  return `${observed === null ? missing : formatMs(observed)} (limit ${formatMs(allowed)})`;
 }
 
 /** '31.25 s', '6', 'true', '-' */
-export function measureText({ value, unit }: Pick<ReportMeasure, 'value' | 'unit'>): string {
+export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'unit'>): string {
   if (value === null) return '-';
   if (typeof value !== 'number') return String(value);
-  if (unit === 's') return textOfNs(value * 1e9);
-  const text = trimmed(value, Math.abs(value) >= 100 ? 1 : 3);
+  if (unit === 's') return formatNs(value * 1e9);
+  const text = formatDecimal(value, Math.abs(value) >= 100 ? 1 : 3);
   return unit === '' ? text : `${text} ${unit}`;
 }
 
 /** '± 10 ms', or nothing where it is exact or not known */
-export function resolutionText({ resolution, unit }: ReportMeasure): string {
+export function formatResolution({ resolution, unit }: ReportMeasure): string {
   if (resolution === null || resolution === 0) return '';
-  return unit === 's' ? `± ${textOfNs(resolution * 1e9)}` : `± ${trimmed(resolution, 3)} ${unit}`;
+  return unit === 's'
+    ? `± ${formatNs(resolution * 1e9)}`
+    : `± ${formatDecimal(resolution, 3)} ${unit}`;
 }
 
 /** 'host kernel, real time', 'embedded kernel, warp clock' */
-export function kernelText({ kernel, clock }: ReportRun): string {
+export function formatKernelAndClock({ kernel, clock }: ReportRun): string {
   return `${kernel} kernel, ${clock === 'real' ? 'real time' : 'warp clock'}`;
 }
 
 /** '10 min of lab time in 9.1 s (66x)' */
-export function paceText({ durationMs, wallMs }: ReportRun): string {
-  const lab = `${msText(durationMs)} of lab time`;
+export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
+  const lab = `${formatMs(durationMs)} of lab time`;
   if (wallMs === null || wallMs <= 0) return lab;
   const ratio = durationMs / wallMs;
-  const pace = ratio >= 2 ? ` (${trimmed(ratio, ratio >= 10 ? 0 : 1)}x)` : '';
-  return `${lab} in ${msText(wallMs)}${pace}`;
+  const pace = ratio >= 2 ? ` (${formatDecimal(ratio, ratio >= 10 ? 0 : 1)}x)` : '';
+  return `${lab} in ${formatMs(wallMs)}${pace}`;
 }
 
 /** A command that a shell reads back as the same words. */
-export function commandText(command: readonly string[]): string {
+export function formatShellCommand(command: readonly string[]): string {
   return command
     .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
     .join(' ');
 }
 
-export const OUTCOME_WORDS: Readonly<
+export const OUTCOME_LABELS: Readonly<
   Record<'pass' | 'fail' | 'inconclusive' | 'not-clean' | 'known', string>
 > = {
   pass: 'Pass',

@@ -1,40 +1,40 @@
 import type { Report, ReportSpan } from './report.ts';
 
 /** A row of a chart, which may have several bars. */
-interface Row {
+interface GanttRow {
   readonly name: string;
   readonly spans: readonly ReportSpan[];
-  readonly look: 'active' | 'crit' | 'done';
+  readonly style: 'active' | 'crit' | 'done';
 }
 
 /** More of them are in the report: Mermaid draws at most 50,000 characters. */
-const MOST = { rows: 24, bars: 20, letters: 40 } as const;
+const LIMITS = { rows: 24, bars: 20, letters: 40 } as const;
 
 /** Bars that are narrower are not seen. */
-const NARROWEST_PART = 1 / 400;
+const MIN_BAR_FRACTION = 1 / 400;
 
 /**
  * When steps were in force and when checks did not hold, as a Gantt chart of Mermaid, which GitHub and GitLab draw; '' for a run
  * without steps. A row is a section, whose name stands beside its bars: a bar has no text of its own.
  */
-export function runGantt({ run, faults, checks }: Report): string {
+export function renderGanttChart({ run, faults, checks }: Report): string {
   const steps = new Map<string, ReportSpan[]>();
   for (const { step, startMs, endMs } of faults) {
     if (startMs === null) continue;
     const spans = steps.get(step) ?? [];
     steps.set(step, [...spans, { fromMs: startMs, toMs: endMs ?? run.durationMs }]);
   }
-  const rows: readonly Row[] = [
-    ...[...steps].map(([name, spans]): Row => ({ name, spans, look: 'active' })),
+  const rows: readonly GanttRow[] = [
+    ...[...steps].map(([name, spans]): GanttRow => ({ name, spans, style: 'active' })),
     ...checks
       .filter(({ violations }) => violations.length > 0)
-      .map(({ name, violations, outcome }): Row => {
-        return { name, spans: violations, look: outcome === 'fail' ? 'crit' : 'done' };
+      .map(({ name, violations, outcome }): GanttRow => {
+        return { name, spans: violations, style: outcome === 'fail' ? 'crit' : 'done' };
       }),
   ];
   if (steps.size === 0) return '';
-  const shown = rows.slice(0, MOST.rows);
-  const letters = Math.max(...shown.map(({ name }) => Math.min(name.length, MOST.letters)));
+  const shown = rows.slice(0, LIMITS.rows);
+  const letters = Math.max(...shown.map(({ name }) => Math.min(name.length, LIMITS.letters)));
   return [
     '```mermaid',
     '---',
@@ -52,7 +52,7 @@ export function runGantt({ run, faults, checks }: Report): string {
 }
 
 /** Spans that meet are one: a step may have several faults, on several links. */
-function joined(spans: readonly ReportSpan[]): readonly ReportSpan[] {
+function mergeSpans(spans: readonly ReportSpan[]): readonly ReportSpan[] {
   const out: ReportSpan[] = [];
   for (const span of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {
     const last = out.at(-1);
@@ -62,15 +62,18 @@ function joined(spans: readonly ReportSpan[]): readonly ReportSpan[] {
   return out;
 }
 
-function rowLines({ name, spans, look }: Row, durationMs: number): readonly string[] {
-  const seen = spans.map(({ fromMs, toMs }) => {
-    return { fromMs, toMs: Math.max(toMs, fromMs + durationMs * NARROWEST_PART, fromMs + 1) };
+function rowLines({ name, spans, style: look }: GanttRow, durationMs: number): readonly string[] {
+  const widened = spans.map(({ fromMs, toMs }) => {
+    return { fromMs, toMs: Math.max(toMs, fromMs + durationMs * MIN_BAR_FRACTION, fromMs + 1) };
   });
   return [
-    `  section ${label(name)}`,
-    ...joined(seen)
-      .slice(0, MOST.bars)
-      .map(({ fromMs, toMs }) => `  \u200b :${look}, ${moment(fromMs)}, ${moment(toMs)}`),
+    `  section ${escapeLabel(name)}`,
+    ...mergeSpans(widened)
+      .slice(0, LIMITS.bars)
+      .map(
+        ({ fromMs, toMs }) =>
+          `  \u200b :${look}, ${formatTimestamp(fromMs)}, ${formatTimestamp(toMs)}`,
+      ),
   ];
 }
 
@@ -80,16 +83,18 @@ const LOOKALIKES: Readonly<Record<string, string>> = {
   ...{ '\\': '∖', '%%': '%' },
 };
 
-function label(name: string): string {
+function escapeLabel(name: string): string {
   const text = name
     .replaceAll(/\s+/gu, ' ')
     .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKES[found.slice(0, 2)] ?? '');
   const letters = Array.from(text);
-  return letters.length <= MOST.letters ? text : `${letters.slice(0, MOST.letters - 1).join('')}…`;
+  return letters.length <= LIMITS.letters
+    ? text
+    : `${letters.slice(0, LIMITS.letters - 1).join('')}…`;
 }
 
 /** Of a day without a change of clocks: Mermaid reads and shows local time. */
-function moment(ms: number): string {
+function formatTimestamp(ms: number): string {
   const since = new Date(Date.UTC(2001, 0, 1) + ms).toISOString();
   return since.slice(0, 23).replace('T', ' ');
 }

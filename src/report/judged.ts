@@ -1,7 +1,7 @@
 import type { ReportDose } from './report.ts';
 
 /** What people read of how the dose of a fault was judged. */
-const JUDGED = {
+const VERIFICATION_RESULTS = {
   'as-asked': 'matches',
   off: 'does not match',
   'nothing-met-it': 'no traffic',
@@ -10,7 +10,7 @@ const JUDGED = {
 } as const;
 
 /** Labels for the quantities whose stored name does not say what is counted. */
-const EFFECTS: Readonly<Record<string, string>> = {
+const EFFECT_LABELS: Readonly<Record<string, string>> = {
   cut: 'loss',
   carrier: 'carrier removed',
   duplicate: 'duplicates',
@@ -21,13 +21,13 @@ const EFFECTS: Readonly<Record<string, string>> = {
   refused: 'rejections sent',
 };
 
-export function effectText({ quantity }: Pick<ReportDose, 'quantity'>): string {
-  return EFFECTS[quantity] ?? quantity;
+export function formatEffectName({ quantity }: Pick<ReportDose, 'quantity'>): string {
+  return EFFECT_LABELS[quantity] ?? quantity;
 }
 
-export function verificationText({
+export function formatVerificationResult({
   quantity,
   judged,
 }: Pick<ReportDose, 'quantity' | 'judged'>): string {
-  return quantity === 'carrier' ? 'no packets to measure' : JUDGED[judged];
+  return quantity === 'carrier' ? 'no packets to measure' : VERIFICATION_RESULTS[judged];
 }

@@ -1,10 +1,10 @@
-import { failureSentence } from '../check/failure-sentence.ts';
-import { sentence } from '../check/words.ts';
-import { markup } from './markup.ts';
+import { formatFailureSentence } from '../check/failure-sentence.ts';
+import { toSentence } from '../check/words.ts';
+import { escapeMarkup } from './markup.ts';
 import type { Report, ReportCheck } from './report.ts';
-import { commandText, marginText, whenText } from './figures.ts';
-import { visibleTexts } from './visible-texts.ts';
-import { chainLines } from './chain/chain-lines.ts';
+import { formatShellCommand, formatMargin, formatViolationTimes } from './figures.ts';
+import { sanitizeStrings } from './visible-texts.ts';
+import { formatChainLines } from './chain/chain-lines.ts';
 
 /** A run as JUnit tells it: what came of it, or why there is nothing. */
 export type JunitEntry =
@@ -12,7 +12,7 @@ export type JunitEntry =
       readonly report: Report;
       /** several runs differ by nothing but their seeds */
       readonly namesSeed?: boolean;
-      readonly place: RunPlace;
+      readonly place: JunitRunLocation;
       /** why it is here though it did not run now */
       readonly kept?: string | undefined;
     }
@@ -29,7 +29,7 @@ export type JunitEntry =
     };
 
 /** Where the reader of the document finds a run. */
-interface RunPlace {
+interface JunitRunLocation {
   readonly directory: string;
   /** report.html, or what there is instead */
   readonly report: string;
@@ -37,17 +37,17 @@ interface RunPlace {
   readonly artifact?: string | undefined;
 }
 
-interface Suite {
+interface JunitSuite {
   readonly name: string;
   readonly seconds: number;
   readonly attributes: Readonly<Record<string, string>>;
   readonly properties: Readonly<Record<string, string>>;
   /** of the scenario */
   readonly file: string;
-  readonly cases: readonly Case[];
+  readonly cases: readonly JunitCase[];
 }
 
-interface Case {
+interface JunitCase {
   readonly name: string;
   readonly seconds: number;
   readonly result: 'passed' | 'failure' | 'error' | 'skipped';
@@ -55,7 +55,7 @@ interface Case {
 }
 
 /** What each case of a run says beside what is its own: readers show one at a time. */
-interface Around {
+interface JunitCaseContext {
   /** what the scenario asked, answered: the first line of all */
   readonly answer: readonly string[];
   /** where the run and its report are */
@@ -68,8 +68,8 @@ interface Around {
  * One run, for its own directory, from where its report is named. Its seed is a property and no part of a name: names are the same
  * from night to night.
  */
-export function junitXml(report: Report): string {
-  return junitOf([{ report, place: { directory: report.run.id, report: 'report.html' } }]);
+export function renderRunJunit(report: Report): string {
+  return renderJunit([{ report, place: { directory: report.run.id, report: 'report.html' } }]);
 }
 
 /**
@@ -77,27 +77,27 @@ export function junitXml(report: Report): string {
  * The reason is in `message` and in the text, since some show one and some the other. Times are those of the wall clock,
  * all of it in the case `run`: readers add up the cases.
  */
-export function junitOf(entries: readonly JunitEntry[]): string {
-  const suites = visibleTexts(entries).map((entry) =>
-    'report' in entry ? suiteOf(entry) : suiteOfNone(entry),
+export function renderJunit(entries: readonly JunitEntry[]): string {
+  const suites = sanitizeStrings(entries).map((entry) =>
+    'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry),
   );
   const all = suites.flatMap(({ cases }) => cases);
   const seconds = suites.reduce((sum, suite) => sum + suite.seconds, 0);
-  const unique = new UniqueNames();
+  const unique = new UniqueCaseNames();
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="chaos" ${countsOf(all)} time="${seconds.toFixed(3)}">`,
+    `<testsuites name="chaos" ${formatCounts(all)} time="${seconds.toFixed(3)}">`,
     ...suites.flatMap((suite) => suiteLines(suite, unique)),
     '</testsuites>',
     '',
   ].join('\n');
 }
 
-function suiteOf(entry: Extract<JunitEntry, { report: Report }>): Suite {
+function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
   const { report, namesSeed = false, place, kept } = entry;
   const { run } = report;
   const { answer } = report.verdict;
-  const around: Around = {
+  const context: JunitCaseContext = {
     answer: answer === undefined ? [] : [answer],
     where: [
       ...(kept === undefined ? [] : [kept]),
@@ -107,11 +107,11 @@ function suiteOf(entry: Extract<JunitEntry, { report: Report }>): Suite {
     link:
       place.artifact === undefined ? '' : `\n${systemOut([`[[ATTACHMENT|${place.artifact}]]`])}`,
   };
-  const suffix = namesSeed ? seedText(run.seed) : '';
+  const suffix = namesSeed ? seedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
   const cases = [
-    runCase(report, seconds, around),
-    ...report.checks.map((check) => checkCase(check, around)),
+    toRunCase(report, seconds, context),
+    ...report.checks.map((check) => toCheckCase(check, context)),
   ];
   return {
     name: className(run.scenario, run.variant),
@@ -126,7 +126,7 @@ function suiteOf(entry: Extract<JunitEntry, { report: Report }>): Suite {
       clock: run.clock,
       'lab-seconds': (run.durationMs / 1e3).toFixed(3),
       digest: report.digest,
-      command: commandText(run.command),
+      command: formatShellCommand(run.command),
       run: place.directory,
       report: place.report,
       ...(kept !== undefined && { kept }),
@@ -135,9 +135,9 @@ function suiteOf(entry: Extract<JunitEntry, { report: Report }>): Suite {
   };
 }
 
-function suiteOfNone(entry: Exclude<JunitEntry, { report: Report }>): Suite {
+function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): JunitSuite {
   const { seed, type, reason, details } = entry;
-  const name = `run${entry.namesSeed === true && seed !== null ? seedText(seed) : ''}`;
+  const name = `run${entry.namesSeed === true && seed !== null ? seedSuffix(seed) : ''}`;
   return {
     name: className(entry.scenario, entry.variant),
     seconds: 0,
@@ -148,7 +148,7 @@ function suiteOfNone(entry: Exclude<JunitEntry, { report: Report }>): Suite {
   };
 }
 
-function seedText(seed: number): string {
+function seedSuffix(seed: number): string {
   return `, seed ${String(seed)}`;
 }
 
@@ -161,39 +161,43 @@ function className(scenario: string, variant: readonly string[]): string {
  * Readers know a case again by its class and name, GitLab with everything but letters and digits turned into '-': for it
  * `loss < 5%` and `loss > 5%` are one, and only one of them is shown. The second of such names gets a number.
  */
-class UniqueNames {
+class UniqueCaseNames {
   readonly #taken = new Set<string>();
 
-  of(classname: string, name: string): string {
+  reserve(classname: string, name: string): string {
     for (let count = 1; ; count++) {
-      const tried = count === 1 ? name : `${name} (${String(count)})`;
-      const key = `${classname}_${tried}`.replaceAll(/[^0-9A-Za-z]/g, '-').toLowerCase();
+      const candidate = count === 1 ? name : `${name} (${String(count)})`;
+      const key = `${classname}_${candidate}`.replaceAll(/[^0-9A-Za-z]/g, '-').toLowerCase();
       if (this.#taken.has(key)) continue;
       this.#taken.add(key);
-      return tried;
+      return candidate;
     }
   }
 }
 
-function countsOf(cases: readonly Case[]): string {
-  const count = (result: Case['result']): string =>
+function formatCounts(cases: readonly JunitCase[]): string {
+  const count = (result: JunitCase['result']): string =>
     String(cases.filter((each) => each.result === result).length);
   return `tests="${String(cases.length)}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
 }
 
-function suiteLines(suite: Suite, unique: UniqueNames): readonly string[] {
+function suiteLines(suite: JunitSuite, unique: UniqueCaseNames): readonly string[] {
   const { name, attributes, properties, file, cases } = suite;
-  const classname = attribute(name);
-  const inFile = isOfProject(file) ? ` file="${attribute(file.replace(/^(?:\.\/)+/u, ''))}"` : '';
-  const more = Object.entries(attributes).map(([key, value]) => ` ${key}="${attribute(value)}"`);
+  const classname = escapeAttribute(name);
+  const inFile = isProjectPath(file)
+    ? ` file="${escapeAttribute(file.replace(/^(?:\.\/)+/u, ''))}"`
+    : '';
+  const extraAttributes = Object.entries(attributes).map(
+    ([key, value]) => ` ${key}="${escapeAttribute(value)}"`,
+  );
   const listed = Object.entries(properties).map(
-    ([key, value]) => `      <property name="${key}" value="${attribute(value)}"/>`,
+    ([key, value]) => `      <property name="${key}" value="${escapeAttribute(value)}"/>`,
   );
   return [
-    `  <testsuite name="${classname}" ${countsOf(cases)} time="${suite.seconds.toFixed(3)}"${more.join('')}>`,
+    `  <testsuite name="${classname}" ${formatCounts(cases)} time="${suite.seconds.toFixed(3)}"${extraAttributes.join('')}>`,
     ...(listed.length === 0 ? [] : ['    <properties>', ...listed, '    </properties>']),
-    ...cases.map(({ name: own, seconds, body }) => {
-      const shown = attribute(unique.of(name, own));
+    ...cases.map(({ name: caseName, seconds, body }) => {
+      const shown = escapeAttribute(unique.reserve(name, caseName));
       const head = `    <testcase classname="${classname}" name="${shown}"${inFile} time="${seconds.toFixed(3)}"`;
       return body === '' ? `${head}/>` : `${head}>\n${body}\n    </testcase>`;
     }),
@@ -202,71 +206,74 @@ function suiteLines(suite: Suite, unique: UniqueNames): readonly string[] {
 }
 
 /** GitLab links a case to it, GitHub's annotations stand on it: a path below the directory of the job. */
-function isOfProject(file: string): boolean {
+function isProjectPath(file: string): boolean {
   return !/^(?:$|-$|\/|\.\.)/u.test(file);
 }
 
 /** The run itself: what spoils all checks at once, and a machine that was not left as found. */
-function runCase(report: Report, seconds: number, around: Around): Case {
+function toRunCase(report: Report, seconds: number, context: JunitCaseContext): JunitCase {
   const { outcome, reason, checks, details } = report.verdict;
-  const judged = report.checks.some((check) => check.outcome === 'inconclusive');
+  const hasInconclusiveCheck = report.checks.some((check) => check.outcome === 'inconclusive');
   // one check that could not be judged says so itself
-  const ofOneCheck =
+  const isExplainedByCheck =
     checks === 'inconclusive' &&
-    judged &&
+    hasInconclusiveCheck &&
     report.run.endReason === 'completed' &&
     report.host.outcome !== 'spoiled' &&
     report.dose.outcome !== 'not-delivered';
-  const spoiled = outcome === 'not-clean' || (outcome === 'inconclusive' && !ofOneCheck);
-  if (!spoiled) {
-    const said = systemOut([report.verdict.reason, ...around.where]);
-    return { name: 'run', seconds, result: 'passed', body: said };
+  const isError = outcome === 'not-clean' || (outcome === 'inconclusive' && !isExplainedByCheck);
+  if (!isError) {
+    const output = systemOut([report.verdict.reason, ...context.where]);
+    return { name: 'run', seconds, result: 'passed', body: output };
   }
   const facts = [
     ...details,
     ...report.host.problems,
     ...report.dose.problems,
     ...report.clean.left,
-    ...around.where,
+    ...context.where,
   ];
-  const body = element('error', outcome, reason, facts.join('\n')) + around.link;
+  const body = element('error', outcome, reason, facts.join('\n')) + context.link;
   return { name: 'run', seconds, result: 'error', body };
 }
 
-function checkCase(check: ReportCheck, { answer, where, link }: Around): Case {
-  const own = { name: check.name, seconds: 0 };
-  const story = [...storyOf(check), ...where].join('\n');
+function toCheckCase(check: ReportCheck, { answer, where, link }: JunitCaseContext): JunitCase {
+  const base = { name: check.name, seconds: 0 };
+  const details = [...describeCheck(check), ...where].join('\n');
   switch (check.outcome) {
     case 'pass':
-      return { ...own, result: 'passed', body: systemOut([...answer, ...check.notes, ...where]) };
+      return { ...base, result: 'passed', body: systemOut([...answer, ...check.notes, ...where]) };
     case 'fail': {
       const body =
-        element('failure', 'fail', sentence(failureSentence(check)), story, answer) + link;
-      return { ...own, result: 'failure', body };
+        element('failure', 'fail', toSentence(formatFailureSentence(check)), details, answer) +
+        link;
+      return { ...base, result: 'failure', body };
     }
     case 'inconclusive': {
-      const why = sentence(
+      const message = toSentence(
         `could not evaluate "${check.name}": ${check.notes[0] ?? check.observed}`,
       );
-      const body = element('error', 'inconclusive', why, story, answer) + link;
-      return { ...own, result: 'error', body };
+      const body = element('error', 'inconclusive', message, details, answer) + link;
+      return { ...base, result: 'error', body };
     }
     case 'known': {
-      const why = `expected failure: ${check.known ?? ''}`;
-      const skipped = `      <skipped message="${attribute(why)}">${escape(why)}</skipped>`;
-      return { ...own, result: 'skipped', body: `${skipped}\n${systemOut([...answer, story])}` };
+      const message = `expected failure: ${check.known ?? ''}`;
+      const skipped = `      <skipped message="${escapeAttribute(message)}">${escapeText(message)}</skipped>`;
+      return { ...base, result: 'skipped', body: `${skipped}\n${systemOut([...answer, details])}` };
     }
     default:
       return check.outcome satisfies never;
   }
 }
 
-function storyOf(check: ReportCheck): readonly string[] {
+function describeCheck(check: ReportCheck): readonly string[] {
   const lines = [`expected: ${check.expected}`, `observed: ${check.observed}`];
-  if (check.margin !== null) lines.push(`margin: ${marginText(check.margin)}`);
-  if (check.violations.length > 0) lines.push(`when: ${whenText(check.violations, 10)}`);
+  if (check.margin !== null) lines.push(`margin: ${formatMargin(check.margin)}`);
+  if (check.violations.length > 0)
+    lines.push(`when: ${formatViolationTimes(check.violations, 10)}`);
   lines.push(...check.notes.map((note) => `note: ${note}`));
-  if (check.chain !== undefined) lines.push('', 'chain of events:', ...chainLines(check.chain));
+  if (check.chain !== undefined)
+    lines.push('', 'chain of events:', ...formatChainLines(check.chain));
   if (check.excerpt.length > 0) lines.push('', ...check.excerpt, '');
   return lines;
 }
@@ -278,27 +285,27 @@ function element(
   details: string,
   answer: readonly string[] = [],
 ): string {
-  const isTold = details.split('\n')[0] === message;
-  const text = [...answer, ...(isTold ? [] : [message]), details]
+  const startsWithMessage = details.split('\n')[0] === message;
+  const text = [...answer, ...(startsWithMessage ? [] : [message]), details]
     .filter((part) => part !== '')
     .join('\n');
-  return `      <${tag} type="${type}" message="${attribute(message)}">${escape(text)}</${tag}>`;
+  return `      <${tag} type="${type}" message="${escapeAttribute(message)}">${escapeText(text)}</${tag}>`;
 }
 
 function systemOut(lines: readonly string[]): string {
-  return `      <system-out>${escape(lines.join('\n'))}</system-out>`;
+  return `      <system-out>${escapeText(lines.join('\n'))}</system-out>`;
 }
 
 /** XML 1.0 has no way to write most control characters, nor half a surrogate pair. */
-function escape(text: string): string {
-  const known = text
+function escapeText(text: string): string {
+  const valid = text
     .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\ufffe\uffff]/g, '')
     .replace(/\p{Surrogate}/gu, '');
-  return markup(known);
+  return escapeMarkup(valid);
 }
 
-function attribute(text: string): string {
-  return escape(text)
+function escapeAttribute(text: string): string {
+  return escapeText(text)
     .replaceAll('"', '&quot;')
     .replaceAll('\t', '&#9;')
     .replaceAll('\n', '&#10;')

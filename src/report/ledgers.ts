@@ -1,28 +1,30 @@
 import type { RunTimes } from '../check/run-times.ts';
-import { ledgerAccount, type LedgerAccount } from '../ledger/account.ts';
-import { ledgerLogs } from '../ledger/ledger-log.ts';
-import { operationText } from '../ledger/register-operation.ts';
+import { computeLedgerStats, type LedgerStats } from '../ledger/account.ts';
+import { extractLedgerLogs } from '../ledger/ledger-log.ts';
+import { formatRegisterOperation } from '../ledger/register-operation.ts';
 import type { RunEvent } from '../record/events.ts';
-import { ledgerSentences } from './ledger-words.ts';
+import { describeLedger } from './ledger-words.ts';
 import type { ReportLedger } from './report.ts';
 
 /** Outages are counted from ready on. */
-export function ledgerAccounts(
+export function tallyLedgers(
   events: readonly RunEvent[],
   { endNs }: RunTimes,
-): readonly LedgerAccount[] {
-  return ledgerLogs(events).map((log) => ledgerAccount(log, { fromNs: 0, toNs: endNs }));
+): readonly LedgerStats[] {
+  return extractLedgerLogs(events).map((log) =>
+    computeLedgerStats(log, { fromNs: 0, toNs: endNs }),
+  );
 }
 
-export function reportLedger(account: LedgerAccount): ReportLedger {
-  const { ledger, clients, members, lost, classes, registers, reordered } = account;
+export function toReportLedger(tally: LedgerStats): ReportLedger {
+  const { ledger, clients, members, lost, classes, registers, reordered } = tally;
   return {
     name: ledger,
-    sentences: ledgerSentences(account),
-    clients: clients.map(({ client, told, lost: ofClient, outage }) => ({
+    sentences: describeLedger(tally),
+    clients: clients.map(({ client, told: responses, lost: lostByClient, outage }) => ({
       name: client,
-      ...told,
-      lost: ofClient,
+      ...responses,
+      lost: lostByClient,
       outage: {
         fromMs: outage.fromNs / 1e6,
         toMs: outage.toNs / 1e6,
@@ -37,6 +39,8 @@ export function reportLedger(account: LedgerAccount): ReportLedger {
     records: { ...classes, reordered },
     lost: lost === null ? null : { fromMs: lost.fromNs / 1e6, toMs: lost.toNs / 1e6 },
     registers:
-      registers === null ? null : { ...registers, proof: registers.proof.map(operationText) },
+      registers === null
+        ? null
+        : { ...registers, proof: registers.proof.map(formatRegisterOperation) },
   };
 }

@@ -1,5 +1,5 @@
-import { countText } from '../check/words.ts';
-import { markup } from './markup.ts';
+import { formatCount } from '../check/words.ts';
+import { escapeMarkup } from './markup.ts';
 
 /** A part of a document. Where there is no room for all of it, lines go from its middle: a table stays one, a fence is closed. */
 export interface MarkdownBlock {
@@ -10,7 +10,7 @@ export interface MarkdownBlock {
 }
 
 /** Longer than anybody reads in a cell or a bullet; what has more says it in the page. */
-const MOST_CHARACTERS = 1000;
+const MAX_CHARACTERS = 1000;
 
 /**
  * Blocks as one document of at most so many bytes. What comes first matters most, and yet no block takes more than half of what is
@@ -19,28 +19,32 @@ const MOST_CHARACTERS = 1000;
  */
 export function joinBlocks(
   blocks: readonly MarkdownBlock[],
-  { mostBytes, rest }: { readonly mostBytes: number; readonly rest: string },
+  { mostBytes: maxBytes, rest }: { readonly mostBytes: number; readonly rest: string },
 ): string {
-  let left = mostBytes;
+  let remainingBytes = maxBytes;
   const texts: string[] = [];
-  const wanted = blocks.filter(({ text }) => text !== '');
-  for (const [i, block] of wanted.entries()) {
-    if (left < NO_ROOM_BYTES) {
-      texts.push(`_${countText(wanted.length - i, 'more section')}: ${rest}_`);
+  const nonEmpty = blocks.filter(({ text }) => text !== '');
+  for (const [i, block] of nonEmpty.entries()) {
+    if (remainingBytes < MIN_BLOCK_BYTES) {
+      texts.push(`_${formatCount(nonEmpty.length - i, 'more section')}: ${rest}_`);
       break;
     }
-    const text = cut(block, left / 2, rest);
-    left -= Buffer.byteLength(text) + 2;
+    const text = truncateBlock(block, remainingBytes / 2, rest);
+    remainingBytes -= Buffer.byteLength(text) + 2;
     texts.push(text);
   }
   return `${texts.join('\n\n')}\n`;
 }
 
 /** For the next part to say anything. */
-const NO_ROOM_BYTES = 4096;
+const MIN_BLOCK_BYTES = 4096;
 
-function cut({ text, head = 0, end = 0 }: MarkdownBlock, most: number, rest: string): string {
-  if (Buffer.byteLength(text) <= most) return text;
+function truncateBlock(
+  { text, head = 0, end = 0 }: MarkdownBlock,
+  maxBytes: number,
+  rest: string,
+): string {
+  if (Buffer.byteLength(text) <= maxBytes) return text;
   const lines = text.split('\n');
   const last = lines.length - end;
   const ends = [...lines.slice(0, head), ...lines.slice(last)];
@@ -48,16 +52,16 @@ function cut({ text, head = 0, end = 0 }: MarkdownBlock, most: number, rest: str
   let at = head;
   while (at < last) {
     size += Buffer.byteLength(lines[at] ?? '') + 1;
-    if (size > most) break;
+    if (size > maxBytes) break;
     at += 1;
   }
-  const kept = at === head && size > most ? [] : [...lines.slice(0, at), ...lines.slice(last)];
-  const note = `_${countText(last - at, 'more line')}: ${rest}_`;
+  const kept = at === head && size > maxBytes ? [] : [...lines.slice(0, at), ...lines.slice(last)];
+  const note = `_${formatCount(last - at, 'more line')}: ${rest}_`;
   return [...kept, ...(kept.length === 0 ? [] : ['']), note].join('\n');
 }
 
 /** '' when there are no rows; columns in which nothing stands are left out. */
-export function markdownTable(
+export function renderMarkdownTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
 ): string {
@@ -65,17 +69,19 @@ export function markdownTable(
   const used = head.map((_, i) => rows.some((row) => (row[i] ?? '') !== ''));
   const line = (cells: readonly string[]): string =>
     `| ${cells.filter((_, i) => used[i] === true).join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map((row) => line(row.map(plain)))].join(
-    '\n',
-  );
+  return [
+    line(head),
+    line(head.map(() => '---')),
+    ...rows.map((row) => line(row.map(escapeMarkdown))),
+  ].join('\n');
 }
 
-export function bullets(lines: readonly string[]): string {
-  return lines.map((line) => `- ${paragraph(line)}`).join('\n');
+export function bulletList(lines: readonly string[]): string {
+  return lines.map((line) => `- ${escapeParagraph(line)}`).join('\n');
 }
 
 /** Lines as they are; more backticks than any of them has keep them so. */
-export function fenced(lines: readonly string[], language = 'text'): string {
+export function codeBlock(lines: readonly string[], language = 'text'): string {
   const longest = Math.max(3, ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(lengthOf));
   const fence = '`'.repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence].join('\n');
@@ -86,8 +92,8 @@ function lengthOf({ length }: string): number {
 }
 
 /** The same as a paragraph of its own: no heading, list or rule either. */
-export function paragraph(text: string): string {
-  return plain(text)
+export function escapeParagraph(text: string): string {
+  return escapeMarkdown(text)
     .replace(/^(?=[#+=-])/u, '\\')
     .replace(/^(\d+)(?=[.)])/u, '$1\\');
 }
@@ -96,9 +102,9 @@ export function paragraph(text: string): string {
  * Text that no Markdown reader takes for markup, on one line. What mentions a user or an issue where the document is put into a
  * comment is parted by a comment: a backslash does not keep GitHub from it.
  */
-export function plain(text: string): string {
-  const short = text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}...` : text;
-  return markup(short)
+export function escapeMarkdown(text: string): string {
+  const short = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;
+  return escapeMarkup(short)
     .replace(/[\\`*_[\]|~]/g, '\\$&')
     .replace(/\s+/g, ' ')
     .replace(/(?<!\w)[@#](?=\w)/g, '$&<!-- -->');

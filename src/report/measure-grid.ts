@@ -17,22 +17,22 @@ export interface MeasureRow {
 }
 
 /** `dual-master[bursts]`, `dual-master[deaf]`: one row `dual-master` with a column for each step. */
-export function measureGrid(measures: readonly ReportMeasure[]): MeasureGrid {
+export function buildMeasureGrid(measures: readonly ReportMeasure[]): MeasureGrid {
   const split = measures.map((measure) => {
     const [, base, step] = /^([^[]+)\[(.+)\]$/.exec(measure.name) ?? [];
     return { measure, base, step };
   });
   const isRow = (base: string | undefined): base is string =>
-    base !== undefined && split.filter((one) => one.base === base).length > 1;
+    base !== undefined && split.filter((item) => item.base === base).length > 1;
   const inRows = split.filter(({ base }) => isRow(base));
   const steps = [...new Set(inRows.flatMap(({ step }) => (step === undefined ? [] : [step])))];
   const bases = [...new Set(inRows.flatMap(({ base }) => (base === undefined ? [] : [base])))];
   const rows = bases.flatMap((name) => {
-    const own = inRows.filter(({ base }) => base === name);
-    const [first] = own;
+    const rowMeasures = inRows.filter(({ base }) => base === name);
+    const [first] = rowMeasures;
     if (first === undefined) return [];
     const { form, text } = first.measure;
-    const cells = steps.map((step) => own.find((one) => one.step === step)?.measure);
+    const cells = steps.map((step) => rowMeasures.find((item) => item.step === step)?.measure);
     return [{ name, form, text, cells }];
   });
   return { steps, rows, others: split.filter(({ base }) => !isRow(base)).map((s) => s.measure) };

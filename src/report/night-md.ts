@@ -1,23 +1,29 @@
-import { countText, listText } from '../check/words.ts';
-import { fenced, joinBlocks, markdownTable, paragraph, type MarkdownBlock } from './markdown.ts';
+import { formatCount, formatList } from '../check/words.ts';
+import {
+  codeBlock,
+  joinBlocks,
+  renderMarkdownTable,
+  escapeParagraph,
+  type MarkdownBlock,
+} from './markdown.ts';
 import type { Report } from './report.ts';
-import { ICONS, MOST_SUMMARY_BYTES } from './summary-md.ts';
+import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-md.ts';
 
 /** Something that was asked for, and what came of it. */
-export interface NightEntry {
+export interface BatchSummaryEntry {
   /** `flaky-wan[loss=30%] seed 3`, or the file of what is no scenario */
   readonly label: string;
   /** of a run: its report, and where that is */
   readonly report?: Report | undefined;
   readonly path?: string | undefined;
   /** why there is no run, as the terminal was told */
-  readonly said?: string | undefined;
+  readonly message?: string | undefined;
 }
 
-type Kind = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
+type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
 
 /** What to look at first, and how a headline counts it. */
-const KINDS: readonly (readonly [Kind, string])[] = [
+const OUTCOMES: readonly (readonly [BatchEntryOutcome, string])[] = [
   ['fail', 'failed'],
   ['not-clean', 'with failed cleanup'],
   ['not run', 'could not run'],
@@ -30,50 +36,53 @@ const KINDS: readonly (readonly [Kind, string])[] = [
  * what could not run, as it was said, then the rest.
  * @param mostBytes GitHub drops a summary that is larger than 1 MiB, whole
  */
-export function nightMarkdown(
-  entries: readonly NightEntry[],
-  mostBytes: number = MOST_SUMMARY_BYTES,
+export function renderBatchMarkdown(
+  entries: readonly BatchSummaryEntry[],
+  maxBytes: number = MAX_SUMMARY_BYTES,
 ): string {
-  const of = (kind: Kind): readonly NightEntry[] => entries.filter((one) => kindOf(one) === kind);
-  const counts = KINDS.map(([kind, word]) => [kind, word, of(kind).length] as const).filter(
-    ([, , count]) => count > 0,
-  );
+  const withOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
+    entries.filter((entry) => getOutcome(entry) === kind);
+  const counts = OUTCOMES.map(
+    ([kind, label]) => [kind, label, withOutcome(kind).length] as const,
+  ).filter(([, , count]) => count > 0);
   const worst = counts[0]?.[0] ?? 'not run';
-  const said = counts.map(([, word, count]) => `${String(count)} ${word}`);
-  const failed = KINDS.flatMap(([kind]) => (kind === 'pass' ? [] : of(kind)));
+  const countLabels = counts.map(([, label, count]) => `${String(count)} ${label}`);
+  const failed = OUTCOMES.flatMap(([kind]) => (kind === 'pass' ? [] : withOutcome(kind)));
   const blocks: readonly MarkdownBlock[] = [
-    { text: `## ${iconOf(worst)} ${countText(entries.length, 'run')}: ${listText(said)}` },
-    { text: table(failed), head: 2 },
-    ...of('not run').map(({ label, said: why = '' }): MarkdownBlock => {
-      const text = [paragraph(label), '', fenced(why.split('\n'))].join('\n');
-      return { text: why.includes('\n') ? text : '', head: 3, end: 1 };
+    {
+      text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}`,
+    },
+    { text: renderRunTable(failed), head: 2 },
+    ...withOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
+      const text = [escapeParagraph(label), '', codeBlock(message.split('\n'))].join('\n');
+      return { text: message.includes('\n') ? text : '', head: 3, end: 1 };
     }),
-    { text: table(of('pass')), head: 2 },
+    { text: renderRunTable(withOutcome('pass')), head: 2 },
   ];
-  return joinBlocks(blocks, { mostBytes, rest: 'see the reports and the job log' });
+  return joinBlocks(blocks, { mostBytes: maxBytes, rest: 'see the reports and the job log' });
 }
 
-function kindOf({ report }: NightEntry): Kind {
+function getOutcome({ report }: BatchSummaryEntry): BatchEntryOutcome {
   return report?.verdict.outcome ?? 'not run';
 }
 
-function iconOf(kind: Kind): string {
-  return kind === 'not run' ? '🚫' : ICONS[kind];
+function getIcon(kind: BatchEntryOutcome): string {
+  return kind === 'not run' ? '🚫' : OUTCOME_ICONS[kind];
 }
 
-function table(entries: readonly NightEntry[]): string {
-  return markdownTable(
+function renderRunTable(entries: readonly BatchSummaryEntry[]): string {
+  return renderMarkdownTable(
     ['', 'run', 'result', 'checks', 'report'],
-    entries.map((one) => {
-      const { label, report, path = '', said = '' } = one;
+    entries.map((entry) => {
+      const { label, report, path = '', message = '' } = entry;
       const failed = report?.checks.filter(({ outcome }) => outcome === 'fail') ?? [];
       const { answer, judgement = '', reason = '' } = report?.verdict ?? {};
       return [
-        iconOf(kindOf(one)),
+        getIcon(getOutcome(entry)),
         label,
-        answer ?? (report === undefined ? (said.split('\n')[0] ?? '') : reason),
+        answer ?? (report === undefined ? (message.split('\n')[0] ?? '') : reason),
         failed.length > 0
-          ? `Failed: ${listText(failed.map(({ name }) => `"${name}"`))}`
+          ? `Failed: ${formatList(failed.map(({ name }) => `"${name}"`))}`
           : answer && judgement,
         path,
       ].map((cell) => cell ?? '');

@@ -1,7 +1,7 @@
-export type Paint = (style: Style, text: string) => string;
-export type Style = 'bold' | 'dim' | 'good' | 'bad' | 'unsure';
+export type Paint = (style: PaintStyle, text: string) => string;
+export type PaintStyle = 'bold' | 'dim' | 'good' | 'bad' | 'unsure';
 
-const CODES: Readonly<Record<Style, string>> = {
+const ANSI_CODES: Readonly<Record<PaintStyle, string>> = {
   bold: '1',
   dim: '2',
   good: '32',
@@ -17,20 +17,20 @@ export const OUTCOME_STYLES = {
   known: 'dim',
 } as const;
 
-export const MARKS = { pass: '✓', fail: '✗', inconclusive: '?', known: '~' } as const;
+export const OUTCOME_MARKS = { pass: '✓', fail: '✗', inconclusive: '?', known: '~' } as const;
 
 export const unpainted: Paint = (_style, text) => text;
 
-export function painter(color: boolean): Paint {
+export function createPaint(color: boolean): Paint {
   if (!color) return unpainted;
-  return (style, text) => (text === '' ? '' : `\u001b[${CODES[style]}m${text}\u001b[0m`);
+  return (style, text) => (text === '' ? '' : `\u001b[${ANSI_CODES[style]}m${text}\u001b[0m`);
 }
 
 /**
  * Makes a text safe to print on one line: a daemon's output or a file name must not control the terminal. Line breaks and tabs
  * are ordinary text, so they become separators. Other control characters become U+FFFD.
  */
-export function printable(text: string): string {
+export function toPrintableLine(text: string): string {
   const lines = text.split(/\r?\n/u);
   const joined =
     lines.length === 1
@@ -43,11 +43,11 @@ export function printable(text: string): string {
 }
 
 /** A line of the block that ends a run's output. The values line up under each other. */
-export function labeled(label: string, value: string): string {
+export function formatLabeledLine(label: string, value: string): string {
   return `${label.padEnd('reproduce'.length)}  ${value}`;
 }
 
-export function textOfBlocks(blocks: readonly (readonly string[])[]): string {
+export function joinLineBlocks(blocks: readonly (readonly string[])[]): string {
   const shown = blocks.filter((block) => block.length > 0);
   return `${shown.map((block) => block.join('\n')).join('\n\n')}\n`;
 }

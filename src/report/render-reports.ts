@@ -1,22 +1,22 @@
-import { checkContext, evaluateRun } from '../check/evaluate-run.ts';
-import { jsonText } from '../errors.ts';
-import { playedRun } from '../check/played-plan.ts';
-import { digestOf, stateOfHostFile } from '../check/log-state.ts';
+import { createCheckContext, evaluateRun } from '../check/evaluate-run.ts';
+import { toSafeJson } from '../errors.ts';
+import { withResolvedTargets } from '../check/played-plan.ts';
+import { computeLogChecksum, getHostFileState } from '../check/log-state.ts';
 import { readEvents, readHostEvents } from '../check/read-log.ts';
 import type { RunResult } from '../check/result.ts';
-import { whyTruncated } from '../check/why-truncated.ts';
+import { explainUnloggedEnd } from '../check/why-truncated.ts';
 import type { RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { frameStories } from './frames.ts';
-import { pageDataOf } from './html/page-data-of.ts';
+import { matchFrameTransits } from './frames.ts';
+import { buildPageData } from './html/page-data-of.ts';
 import type { PageAssets } from './html/html-page.ts';
-import { reportHtml } from './html/report-html.ts';
-import { ledgerAccounts } from './ledgers.ts';
-import { junitXml } from './junit.ts';
-import { reportOf, type ReportSource } from './report-json.ts';
+import { renderReportHtml } from './html/report-html.ts';
+import { tallyLedgers } from './ledgers.ts';
+import { renderRunJunit } from './junit.ts';
+import { buildReport, type ReportSource } from './report-json.ts';
 import type { Report } from './report.ts';
-import { summaryMarkdown } from './summary-md.ts';
-import { visibleTexts } from './visible-texts.ts';
+import { renderSummaryMarkdown } from './summary-md.ts';
+import { sanitizeStrings } from './visible-texts.ts';
 
 /** What a run directory holds, as text. */
 export interface RunText {
@@ -37,7 +37,7 @@ export interface RenderedReports {
 }
 
 /** A run with its verdict, of which no document is made yet. */
-export interface JudgedRun {
+export interface EvaluatedRun {
   readonly source: ReportSource;
   readonly report: Report;
   readonly result: RunResult;
@@ -53,57 +53,60 @@ export interface RunLogs extends Pick<RunText, 'run'> {
   /** why a compressed events.ndjson could not be read to its end */
   readonly damage?: string | undefined;
   /** the run writes to them still */
-  readonly isGoingOn?: boolean;
+  readonly isInProgress?: boolean;
   readonly daemonLines?: ReportSource['daemonLines'];
 }
 
 /** Every report of a run. Pure: the same three files give the same reports, now and in a year. */
 export function renderReports({ run, events, host, page }: RunText): RenderedReports {
-  const judged = judgeLogs({
+  const evaluated = evaluateLogs({
     run,
     events: readEvents(events).records,
-    digest: digestOf(events),
+    digest: computeLogChecksum(events),
     host: host === '' ? undefined : host,
   });
-  const files = Object.entries(documentsOf(judged, page)).map(([name, make]) => [name, make()]);
+  const files = Object.entries(reportRenderers(evaluated, page)).map(([name, render]) => [
+    name,
+    render(),
+  ]);
   return {
     files: Object.fromEntries(files) as Record<string, string>,
-    report: judged.report,
-    result: judged.result,
+    report: evaluated.report,
+    result: evaluated.result,
   };
 }
 
-export function judgeLogs(logs: RunLogs): JudgedRun {
-  const { events, digest, damage, isGoingOn = false } = logs;
-  const run = playedRun(logs.run, events);
+export function evaluateLogs(logs: RunLogs): EvaluatedRun {
+  const { events, digest, damage, isInProgress: isGoingOn = false } = logs;
+  const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
   const host = hostLog.records;
-  const hostFile = stateOfHostFile(run, logs.host, hostLog);
+  const hostFile = getHostFileState(run, logs.host, hostLog);
   const state = { digest, hostFile, damage, isGoingOn };
-  const context = checkContext(run, events, whyTruncated(host, state));
+  const context = createCheckContext(run, events, explainUnloggedEnd(host, state));
   const result = evaluateRun(run, events, host, context, state);
-  const frames = frameStories(events);
-  const ledgers = ledgerAccounts(events, context.times);
+  const frames = matchFrameTransits(events);
+  const ledgers = tallyLedgers(events, context.times);
   const { daemonLines } = logs;
   const source = {
     ...{ run, events, host, result, digest, context, frames, ledgers },
     ...(daemonLines && { daemonLines }),
   };
-  return { source, report: reportOf(source), result };
+  return { source, report: buildReport(source), result };
 }
 
 /** File name in the run directory -> what makes its content: who only asks for a verdict pays for none of them. */
-export function documentsOf(
-  { source, report }: JudgedRun,
+export function reportRenderers(
+  { source, report }: EvaluatedRun,
   page: PageAssets | undefined,
 ): Readonly<Record<string, () => string>> {
-  const shown = visibleTexts(report);
+  const sanitized = sanitizeStrings(report);
   return {
-    'report.json': () => jsonText(report),
-    'junit.xml': () => junitXml(report),
-    'summary.md': () => summaryMarkdown(shown),
+    'report.json': () => toSafeJson(report),
+    'junit.xml': () => renderRunJunit(report),
+    'summary.md': () => renderSummaryMarkdown(sanitized),
     ...(page !== undefined && {
-      'report.html': () => reportHtml(visibleTexts(pageDataOf(source, report)), page),
+      'report.html': () => renderReportHtml(sanitizeStrings(buildPageData(source, report)), page),
     }),
   };
 }

@@ -1,21 +1,21 @@
 import type { CheckContext } from '../check/check-context.ts';
-import { doseText } from '../check/dose-text.ts';
-import { manualChange } from '../check/manual-changes.ts';
+import { formatVerificationValue } from '../check/dose-text.ts';
+import { describeManualChange } from '../check/manual-changes.ts';
 import type { BudgetUse, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { Span } from '../check/truth.ts';
-import { capitalized, countText, sentence } from '../check/words.ts';
-import { attachedLines } from '../plan/describe/describe-attached.ts';
-import type { LedgerAccount } from '../ledger/account.ts';
+import { capitalizeMessage, formatCount, toSentence } from '../check/words.ts';
+import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
+import type { LedgerStats } from '../ledger/account.ts';
 import type { HostEvent, RunEvent } from '../record/events.ts';
 import type { RunFile, RunSources } from '../record/run-file.ts';
-import { answerOf } from './answer.ts';
-import { chainOf, spanOfInterest } from './chain/chain-of.ts';
-import { excerptAround } from './excerpt.ts';
-import { reportConvergence } from './convergence.ts';
+import { selectAnswer } from './answer.ts';
+import { buildChain, findRelevantSpan } from './chain/chain-of.ts';
+import { buildExcerpt } from './excerpt.ts';
+import { buildConvergenceReport } from './convergence.ts';
 import { toMs } from './figures.ts';
-import type { FrameStory } from './frames.ts';
-import { reportLedger } from './ledgers.ts';
+import type { FrameTransit } from './frames.ts';
+import { toReportLedger } from './ledgers.ts';
 import type { PageLine } from './html/page-data.ts';
 import {
   REPORT_SCHEMA,
@@ -37,26 +37,26 @@ export interface ReportSource {
   readonly digest: string;
   /** the step functions and the frame of the run, made once for all */
   readonly context: CheckContext;
-  readonly frames: readonly FrameStory[];
-  readonly ledgers: readonly LedgerAccount[];
+  readonly frames: readonly FrameTransit[];
+  readonly ledgers: readonly LedgerStats[];
   /** what daemons have said, for the page: read from their logs when it is made. Absent: there are none at hand */
   readonly daemonLines?: (report: Report) => readonly PageLine[];
   /** it is looked at while it goes on: nothing is decided */
-  readonly isGoingOn?: true;
+  readonly isInProgress?: true;
 }
 
 /** The content of report.json, of which every other format is a rendering. */
-export function reportOf(source: ReportSource): Report {
+export function buildReport(source: ReportSource): Report {
   const { run, events, result, digest, context } = source;
   const { verdict, dose, host, clean } = result;
-  const answer = answerOf(run.plan, result);
-  const convergence = reportConvergence(run.plan, events, context);
+  const answer = selectAnswer(run.plan, result);
+  const convergence = buildConvergenceReport(run.plan, events, context);
   return {
     schema: REPORT_SCHEMA,
-    run: runFacts(run, source.host, result),
+    run: toReportRun(run, source.host, result),
     verdict: {
       outcome: result.outcome,
-      reason: withAnswer(answer, result.reason),
+      reason: prependAnswer(answer, result.reason),
       ...(answer !== undefined && { answer }),
       judgement: result.reason,
       details: [...result.details],
@@ -71,33 +71,33 @@ export function reportOf(source: ReportSource): Report {
       lateCount: host.lateCount,
     },
     clean: { outcome: clean.outcome, left: [...clean.left] },
-    checks: checkFacts(source, context.histories),
+    checks: toReportChecks(source, context.histories),
     measures: result.measures.map(({ window, windowText, notes, unknownNs: _, ...rest }) => ({
       ...rest,
       window: windowText,
-      span: spanMs(window),
+      span: toOptionalSpan(window),
       notes: [...notes],
     })),
-    faults: dose.faults.map((fault) => faultFacts(fault, run)),
+    faults: dose.faults.map((fault) => toReportFault(fault, run)),
     signals: describeSignals(context.histories, result.endNs),
-    ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(reportLedger) }),
+    ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
     ...(convergence !== undefined && { convergence }),
     notes: [
       ...manualChangeNotes(source),
       ...unknownNotes(result),
-      ...notesOf(run, events, context.times.skipped),
+      ...collectNotes(run, events, context.times.skipped),
     ],
     digest,
   };
 }
 
 /** The answer comes first, and what the checks made of it after it. */
-function withAnswer(answer: string | undefined, reason: string): string {
+function prependAnswer(answer: string | undefined, reason: string): string {
   if (answer === undefined) return reason;
-  return `${answer.replace(/[.]$/u, '')}. ${capitalized(reason)}`;
+  return `${answer.replace(/[.]$/u, '')}. ${capitalizeMessage(reason)}`;
 }
 
-function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): ReportRun {
+function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult): ReportRun {
   const { plan } = run;
   const { topology } = plan;
   return {
@@ -105,7 +105,7 @@ function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): 
     scenario: plan.name,
     about: plan.about,
     file: plan.file,
-    variant: variantOfRun(run),
+    variant: getRunVariant(run),
     seed: plan.seed,
     kernel: run.kernel,
     clock: run.clock,
@@ -125,20 +125,20 @@ function runFacts(run: RunFile, host: readonly HostEvent[], result: RunResult): 
       links: topology.links.length,
     },
     build: { ...run.build },
-    ...(run.sources !== undefined && { sources: reportedSources(run.sources) }),
+    ...(run.sources !== undefined && { sources: toReportSources(run.sources) }),
     versions: { ...run.versions },
     git: run.git === null ? null : { ...run.git },
   };
 }
 
 /** Only runs of the same variant are compared. A run with a pause is a variant of its own. */
-export function variantOfRun({ command, pauseAt }: RunFile): string[] {
-  const parameters = optionValues(command, '--set');
+export function getRunVariant({ command, pauseAt }: RunFile): string[] {
+  const parameters = getOptionValues(command, '--set');
   return typeof pauseAt === 'string' ? [...parameters, `--pause-at ${pauseAt}`] : parameters;
 }
 
 /** What a command gives to an option: those of `--set` tell the cells of a sweep apart. */
-export function optionValues(command: readonly string[], option: string): string[] {
+export function getOptionValues(command: readonly string[], option: string): string[] {
   return command.flatMap((argument, i) => {
     if (argument.startsWith(`${option}=`)) return [argument.slice(option.length + 1)];
     const value = command[i + 1];
@@ -153,7 +153,7 @@ function wallMs(host: readonly HostEvent[]): number | null {
   return first === undefined || last === undefined ? null : last.wall - first.wall;
 }
 
-function checkFacts(source: ReportSource, histories: SignalHistories): ReportCheck[] {
+function toReportChecks(source: ReportSource, histories: SignalHistories): ReportCheck[] {
   const first = source.result.checks.find((check) => check.outcome === 'fail');
   return source.result.checks.map((check) => ({
     name: check.name,
@@ -162,28 +162,32 @@ function checkFacts(source: ReportSource, histories: SignalHistories): ReportChe
     outcome: check.outcome,
     expected: check.expected,
     observed: check.observed,
-    margin: marginMs(check.margin),
+    margin: toReportMargin(check.margin),
     notes: [...check.notes],
     known: check.known,
-    window: spanMs(check.window),
-    violations: check.violations.map((violation) => sureSpan(violation)),
+    window: toOptionalSpan(check.window),
+    violations: check.violations.map((violation) => toReportSpan(violation)),
     unknownMs: toMs(check.unknownNs),
-    budget: check.budget.map(budgetMs),
+    budget: check.budget.map(toReportBudget),
     signals: [...check.signals],
-    excerpt: check === first ? excerptOf(check, source, histories) : [],
-    ...chainFacts(check, source),
+    excerpt: check === first ? buildCheckExcerpt(check, source, histories) : [],
+    ...toChainField(check, source),
   }));
 }
 
-function chainFacts(check: CheckResult, source: ReportSource): Pick<ReportCheck, 'chain'> {
-  const chain = chainOf(check, source);
+function toChainField(check: CheckResult, source: ReportSource): Pick<ReportCheck, 'chain'> {
+  const chain = buildChain(check, source);
   return chain === undefined ? {} : { chain };
 }
 
-function excerptOf(check: CheckResult, source: ReportSource, histories: SignalHistories): string[] {
+function buildCheckExcerpt(
+  check: CheckResult,
+  source: ReportSource,
+  histories: SignalHistories,
+): string[] {
   const first = check.violations[0];
   if (first === undefined) return [];
-  const violation = spanOfInterest(first, check, source);
+  const violation = findRelevantSpan(first, check, source);
   const {
     run,
     events,
@@ -191,12 +195,12 @@ function excerptOf(check: CheckResult, source: ReportSource, histories: SignalHi
     context: { times },
   } = source;
   const { signals } = check;
-  return excerptAround({ violation, signals, events, frames, histories, plan: run.plan, times });
+  return buildExcerpt({ violation, signals, events, frames, histories, plan: run.plan, times });
 }
 
-function budgetMs(use: BudgetUse): ReportCheck['budget'][number] {
+function toReportBudget(use: BudgetUse): ReportCheck['budget'][number] {
   const { of, unit, observed, allowed, resolution } = use;
-  const scale = scaleOf(unit);
+  const scale = getUnitScale(unit);
   return {
     of,
     unit: scale.unit,
@@ -206,24 +210,24 @@ function budgetMs(use: BudgetUse): ReportCheck['budget'][number] {
   };
 }
 
-function marginMs(margin: Margin | null): ReportCheck['margin'] {
+function toReportMargin(margin: Margin | null): ReportCheck['margin'] {
   if (margin === null) return null;
-  const scale = scaleOf(margin.unit);
+  const scale = getUnitScale(margin.unit);
   return { of: margin.of, unit: scale.unit, value: margin.value * scale.factor };
 }
 
-function scaleOf(unit: BudgetUse['unit']): { factor: number; unit: 'ms' | 'episodes' } {
+function getUnitScale(unit: BudgetUse['unit']): { factor: number; unit: 'ms' | 'episodes' } {
   return unit === 'ns' ? { factor: 1e-6, unit: 'ms' } : { factor: 1, unit };
 }
 
-function faultFacts(fault: FaultResult, run: RunFile): ReportFault {
-  const several = run.plan.steps.find(({ id }) => id === fault.step)?.faults.length ?? 1;
+function toReportFault(fault: FaultResult, run: RunFile): ReportFault {
+  const faultCount = run.plan.steps.find(({ id }) => id === fault.step)?.faults.length ?? 1;
   const measured = fault.doses.map(
     (dose) =>
-      `${dose.quantity} ${doseText(dose.quantity, dose.measured)} on ${dose.way} (n = ${String(dose.seen)})`,
+      `${dose.quantity} ${formatVerificationValue(dose.quantity, dose.measured)} on ${dose.way} (n = ${String(dose.seen)})`,
   );
   return {
-    id: several > 1 ? `${fault.step}#${String(fault.index)}` : fault.step,
+    id: faultCount > 1 ? `${fault.step}#${String(fault.index)}` : fault.step,
     step: fault.step,
     kind: fault.kind,
     target: fault.target,
@@ -243,18 +247,18 @@ const EARLY_PAUSE_NOTE =
 
 function manualChangeNotes({ run, host, result }: ReportSource): string[] {
   const wasPaused = host.some(({ type }) => type === 'paused');
-  const text = manualChange(run, host) ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
+  const text = describeManualChange(run, host) ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
   if (text === undefined || result.reason.includes(text)) return [];
-  return [sentence(text)];
+  return [toSentence(text)];
 }
 
 /** What nobody knows, where the verdict does not say it already. */
 function unknownNotes({ unknown, reason }: RunResult): string[] {
   if (unknown === '' || reason.includes(unknown)) return [];
-  return [sentence(unknown)];
+  return [toSentence(unknown)];
 }
 
-function notesOf(
+function collectNotes(
   run: RunFile,
   events: readonly RunEvent[],
   skipped: ReadonlyMap<string, string>,
@@ -265,9 +269,9 @@ function notesOf(
       'Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.',
     );
   }
-  const about = attachedLines(run.plan.topology);
-  notes.push(...about.map(sentence));
-  for (const [step, why] of skipped) notes.push(`Step ${step} was not injected: ${why}.`);
+  const about = describeAttachedLab(run.plan.topology);
+  notes.push(...about.map(toSentence));
+  for (const [step, reason] of skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
   if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
   for (const event of events) {
     if (event.type === 'notice') {
@@ -281,20 +285,20 @@ function notesOf(
   for (const gap of lost) {
     const when = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
     notes.push(
-      `Lost ${countText(gap.lost, 'record')} from ${gap.source} in the period from ${when}.`,
+      `Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${when}.`,
     );
   }
   return [...new Set(notes)];
 }
 
-function spanMs(span: Span | null): ReportSpan | null {
-  return span === null ? null : sureSpan(span);
+function toOptionalSpan(span: Span | null): ReportSpan | null {
+  return span === null ? null : toReportSpan(span);
 }
 
-function sureSpan({ fromNs, toNs }: Span): ReportSpan {
+function toReportSpan({ fromNs, toNs }: Span): ReportSpan {
   return { fromMs: toMs(fromNs), toMs: toMs(toNs) };
 }
 
-function reportedSources({ scenario, lab, files, plan }: RunSources): Report['run']['sources'] {
+function toReportSources({ scenario, lab, files, plan }: RunSources): Report['run']['sources'] {
   return { scenario, lab, ...(files !== undefined && { files }), plan };
 }

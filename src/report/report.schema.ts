@@ -15,8 +15,8 @@ import {
 } from './report.ts';
 
 const unit = z.enum(['ms', 'episodes']);
-const part = z.enum(['longest', 'total', 'episodes', 'within']);
-const plain = z.union([z.number(), z.boolean(), z.string()]).nullable();
+const budgetPart = z.enum(['longest', 'total', 'episodes', 'within']);
+const scalar = z.union([z.number(), z.boolean(), z.string()]).nullable();
 
 const span: z.ZodType<ReportSpan> = z
   .strictObject({ fromMs: z.number(), toMs: z.number() })
@@ -81,7 +81,7 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
   observed: z.string(),
   margin: z
     .strictObject({
-      of: part,
+      of: budgetPart,
       unit,
       value: z.number().describe('Distance to the limit. Negative if the limit was exceeded.'),
     })
@@ -93,7 +93,7 @@ const check: z.ZodType<ReportCheck> = z.strictObject({
   unknownMs: z.number(),
   budget: z.array(
     z.strictObject({
-      of: part,
+      of: budgetPart,
       unit,
       observed: z.number().nullable().describe('null if the expected state was not reached.'),
       allowed: z.number(),
@@ -126,7 +126,7 @@ const measure: z.ZodType<ReportMeasure> = z.strictObject({
   name: z.string(),
   form: z.string(),
   text: z.string(),
-  value: plain.describe('null if there is no value. `notes` gives the reason.'),
+  value: scalar.describe('null if there is no value. `notes` gives the reason.'),
   unit: z.string(),
   status: z
     .enum(MEASURE_STATUSES)
@@ -191,7 +191,7 @@ const signal: z.ZodType<ReportSignal> = z.strictObject({
   summary: z.strictObject({
     text: z.string(),
     changes: z.int(),
-    last: plain,
+    last: scalar,
     min: z.number().nullable(),
     max: z.number().nullable(),
     unknownMs: z.number(),
@@ -209,7 +209,7 @@ const phases = z.array(
     afterMs: z.number().describe('Time since the event, in ms.'),
   }),
 );
-const converging = {
+const convergenceFields = {
   name: z.string(),
   outcome: z.enum([
     'converged',
@@ -225,13 +225,13 @@ const converging = {
   resolutionMs: z.number(),
 };
 const flow = z.strictObject({
-  ...converging,
+  ...convergenceFields,
   loss: z.strictObject({ count: z.int(), totalMs: z.number(), longestMs: z.number() }).nullable(),
   ways: z.strictObject({ before: z.string(), after: z.string() }).nullable(),
   phases,
 });
 const tables = z.strictObject({
-  ...converging,
+  ...convergenceFields,
   unreachableMs: z.number().nullable(),
   loopsMs: z.number().nullable(),
   nodes: z.array(

@@ -192,7 +192,7 @@ export interface ReportLedger {
   name: string;
   /** what was lost, for people */
   sentences: string[];
-  clients: ReportStoreClient[];
+  clients: ReportLedgerClient[];
   members: {
     name: string;
     /** acknowledged records that it lacks; null: it was not read */ missing: number | null;
@@ -212,7 +212,7 @@ export interface ReportLedger {
   } | null;
 }
 
-export interface ReportStoreClient {
+export interface ReportLedgerClient {
   name: string;
   acked: number;
   failed: number;
@@ -240,7 +240,7 @@ export interface ReportConvergenceEvent {
   tables: ReportTables[];
 }
 
-interface Converging {
+interface ConvergenceFields {
   /** of the probe or the observer */
   name: string;
   outcome:
@@ -250,14 +250,14 @@ interface Converging {
   resolutionMs: number;
 }
 
-export interface ReportFlow extends Converging {
+export interface ReportFlow extends ConvergenceFields {
   /** null: not known */
   loss: { count: number; totalMs: number; longestMs: number } | null;
   ways: { before: string; after: string } | null;
   phases: ReportPhase[];
 }
 
-export interface ReportTables extends Converging {
+export interface ReportTables extends ConvergenceFields {
   unreachableMs: number | null;
   loopsMs: number | null;
   /** the slowest first */

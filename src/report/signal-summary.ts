@@ -1,7 +1,7 @@
-import { dimensionUnit } from '../check/shown-unit.ts';
+import { getDimensionUnit } from '../check/shown-unit.ts';
 import type { SignalHistories, SignalHistory } from '../check/signal-history.ts';
-import { countText, trimmed } from '../check/words.ts';
-import { signalText } from '../scenario/signal-text.ts';
+import { formatCount, formatDecimal } from '../check/words.ts';
+import { formatSignalValue } from '../scenario/signal-text.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { ReportSignal } from './report.ts';
 
@@ -9,25 +9,28 @@ import type { ReportSignal } from './report.ts';
 export function describeSignals(histories: SignalHistories, endNs: number): ReportSignal[] {
   return [...histories.values()].map((history) => {
     const { declared, name } = history;
-    const unit = signalUnit(history);
+    const unit = getSignalDisplayUnit(history);
     return {
       name,
       about: declared?.about ?? '',
       type: declared?.valueType ?? 'state',
       unit: unit.unit,
       resolutionMs: (declared?.resolutionNs ?? 0) / 1e6,
-      summary: summarise(history, unit.factor, endNs),
+      summary: summarize(history, unit.factor, endNs),
     };
   });
 }
 
 /** The factor and unit in which a signal is shown. */
-export function signalUnit({ declared }: SignalHistory): { factor: number; unit: string } {
-  const shown = dimensionUnit(declared?.valueType ?? '');
+export function getSignalDisplayUnit({ declared }: SignalHistory): {
+  factor: number;
+  unit: string;
+} {
+  const shown = getDimensionUnit(declared?.valueType ?? '');
   return shown ?? { factor: 1, unit: declared?.unit ?? '' };
 }
 
-function summarise(history: SignalHistory, factor: number, endNs: number): ReportSignal['summary'] {
+function summarize(history: SignalHistory, factor: number, endNs: number): ReportSignal['summary'] {
   const scale = (value: SignalValue): SignalValue =>
     typeof value === 'number' ? value * factor : value;
   let changes = 0;
@@ -44,7 +47,7 @@ function summarise(history: SignalHistory, factor: number, endNs: number): Repor
   const last = scale(history.values.at(-1) ?? null);
   const range = min <= max ? { min, max } : { min: null, max: null };
   return {
-    text: summaryText(last, range, changes),
+    text: formatSummary(last, range, changes),
     changes,
     last,
     ...range,
@@ -52,30 +55,30 @@ function summarise(history: SignalHistory, factor: number, endNs: number): Repor
   };
 }
 
-function summaryText(
+function formatSummary(
   last: SignalValue,
   { min, max }: { readonly min: number | null; readonly max: number | null },
   changes: number,
 ): string {
   if (last === null && changes === 0) return 'no data';
-  const end = last === null ? 'unknown at the end' : `${valueText(last)} at the end`;
+  const end = last === null ? 'unknown at the end' : `${formatScaledValue(last)} at the end`;
   const span =
     min === null || max === null || min === max
       ? ''
-      : `range ${valueText(min)} to ${valueText(max)}, `;
+      : `range ${formatScaledValue(min)} to ${formatScaledValue(max)}, `;
   return changes === 0
-    ? `always ${valueText(last)}`
-    : `${span}${countText(changes, 'change')}, ${end}`;
+    ? `always ${formatScaledValue(last)}`
+    : `${span}${formatCount(changes, 'change')}, ${end}`;
 }
 
 /** A value of a signal, already in its shown unit. */
-export function valueText(value: SignalValue): string {
+export function formatScaledValue(value: SignalValue): string {
   if (value === null) return 'unknown';
-  if (typeof value === 'number') return trimmed(value, Math.abs(value) >= 100 ? 1 : 3);
+  if (typeof value === 'number') return formatDecimal(value, Math.abs(value) >= 100 ? 1 : 3);
   return String(value);
 }
 
 /** A value as the log has it, in the unit that people read: '40.8 ms', 'fw-a', '2'. */
-export function shownValue(value: SignalValue, history: SignalHistory | undefined): string {
-  return signalText(value, history?.declared?.valueType);
+export function formatHistoryValue(value: SignalValue, history: SignalHistory | undefined): string {
+  return formatSignalValue(value, history?.declared?.valueType);
 }

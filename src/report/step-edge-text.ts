@@ -1,6 +1,6 @@
-import type { StepEdge } from '../record/step-events.ts';
+import type { StepBoundaryEvent } from '../record/step-events.ts';
 
-const EDGE_TEXTS: Readonly<Record<StepEdge['edge'], string>> = {
+const BOUNDARY_LABELS: Readonly<Record<StepBoundaryEvent['edge'], string>> = {
   start: 'starts',
   on: 'is active',
   off: 'is cleared',
@@ -9,6 +9,6 @@ const EDGE_TEXTS: Readonly<Record<StepEdge['edge'], string>> = {
 };
 
 /** 'is active', 'row 3' */
-export function stepEdgeText({ edge, row }: StepEdge): string {
-  return row === undefined ? EDGE_TEXTS[edge] : `${EDGE_TEXTS[edge]} ${String(row)}`;
+export function formatBoundaryLabel({ edge, row }: StepBoundaryEvent): string {
+  return row === undefined ? BOUNDARY_LABELS[edge] : `${BOUNDARY_LABELS[edge]} ${String(row)}`;
 }

@@ -1,36 +1,36 @@
-import { doseText } from '../check/dose-text.ts';
-import { sentence } from '../check/words.ts';
+import { formatVerificationValue } from '../check/dose-text.ts';
+import { toSentence } from '../check/words.ts';
 import {
-  budgetText,
-  commandText,
-  kernelText,
-  marginText,
-  measureText,
-  OUTCOME_WORDS,
-  paceText,
-  resolutionText,
-  whenText,
+  formatBudget,
+  formatShellCommand,
+  formatKernelAndClock,
+  formatMargin,
+  formatMeasure,
+  OUTCOME_LABELS,
+  formatRunSpeed,
+  formatResolution,
+  formatViolationTimes,
 } from './figures.ts';
-import { CONVERGENCE_HEAD, convergenceNotes, convergenceRows } from './convergence-words.ts';
-import { countedDoses, framesOf, gotText } from './counted-doses.ts';
-import { sentencesOf } from './ledger-words.ts';
-import { runGantt } from './gantt.ts';
+import { CONVERGENCE_HEADER, convergenceNotes, convergenceRows } from './convergence-words.ts';
+import { relevantMeasurements, sampleFrameCount, formatMeasuredEffect } from './counted-doses.ts';
+import { allLedgerSentences } from './ledger-words.ts';
+import { renderGanttChart } from './gantt.ts';
 import {
-  bullets,
-  fenced,
+  bulletList,
+  codeBlock,
   joinBlocks,
-  markdownTable,
-  paragraph,
-  plain,
+  renderMarkdownTable,
+  escapeParagraph,
+  escapeMarkdown,
   type MarkdownBlock,
 } from './markdown.ts';
-import { markup } from './markup.ts';
-import { measureGrid } from './measure-grid.ts';
+import { escapeMarkup } from './markup.ts';
+import { buildMeasureGrid } from './measure-grid.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
-import { effectText, verificationText } from './judged.ts';
-import { chainLines } from './chain/chain-lines.ts';
+import { formatEffectName, formatVerificationResult } from './judged.ts';
+import { formatChainLines } from './chain/chain-lines.ts';
 
-export const ICONS = {
+export const OUTCOME_ICONS = {
   pass: '✅',
   fail: '❌',
   'not-clean': '🧹',
@@ -39,12 +39,12 @@ export const ICONS = {
 } as const;
 
 /** GitHub drops a summary of a step that is larger than 1 MiB, whole; what else the step writes there counts as well. */
-export const MOST_SUMMARY_BYTES = 900 * 1024;
+export const MAX_SUMMARY_BYTES = 900 * 1024;
 
 /** summary.md, for the page of a CI job. */
-export function summaryMarkdown(report: Report): string {
+export function renderSummaryMarkdown(report: Report): string {
   return joinBlocks(summaryBlocks(report), {
-    mostBytes: MOST_SUMMARY_BYTES,
+    mostBytes: MAX_SUMMARY_BYTES,
     rest: 'see report.html',
   });
 }
@@ -56,89 +56,99 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
   const fence = { head: 1, end: 1 };
   return [
     {
-      text: `## ${ICONS[verdict.outcome]} ${OUTCOME_WORDS[verdict.outcome]}: ${plain(run.scenario)}`,
+      text: `## ${OUTCOME_ICONS[verdict.outcome]} ${OUTCOME_LABELS[verdict.outcome]}: ${escapeMarkdown(run.scenario)}`,
     },
     ...(answer === undefined
-      ? [{ text: paragraph(sentence(reason)) }]
-      : [{ text: `**${plain(sentence(answer))}**` }, { text: paragraph(sentence(judgement)) }]),
-    { text: sentencesOf(report).map(plain).join(' ') },
-    { text: verdict.details.length > 0 ? fenced(verdict.details) : '', ...fence },
-    { text: `${plain(paceText(run))} · ${kernelText(run)} · seed ${String(run.seed)}` },
-    { text: runGantt(report), ...fence },
+      ? [{ text: escapeParagraph(toSentence(reason)) }]
+      : [
+          { text: `**${escapeMarkdown(toSentence(answer))}**` },
+          { text: escapeParagraph(toSentence(judgement)) },
+        ]),
+    { text: allLedgerSentences(report).map(escapeMarkdown).join(' ') },
+    { text: verdict.details.length > 0 ? codeBlock(verdict.details) : '', ...fence },
     {
-      text: markdownTable(
+      text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${String(run.seed)}`,
+    },
+    { text: renderGanttChart(report), ...fence },
+    {
+      text: renderMarkdownTable(
         ['', 'check', 'expected', 'observed', 'limits', 'margin', 'when'],
         [...report.checks]
-          .sort((a, b) => rankOf(a) - rankOf(b))
+          .sort((a, b) => severityRank(a) - severityRank(b))
           .map((check) => [
-            ICONS[check.outcome],
+            OUTCOME_ICONS[check.outcome],
             check.name,
             check.expected,
             [check.observed, ...check.notes].join('; '),
-            budgetText(check.budget.filter((use) => use.allowed > 0)),
-            marginText(check.margin),
-            whenText(check.violations),
+            formatBudget(check.budget.filter((use) => use.allowed > 0)),
+            formatMargin(check.margin),
+            formatViolationTimes(check.violations),
           ]),
       ),
       ...table,
     },
-    ...report.checks.map((check) => ({ text: chainText(check), head: 3, end: 1 })),
-    { text: excerpt(report), head: 3, end: 3 },
-    ...measureTables(report).map((text) => ({ text, ...table })),
-    { text: markdownTable(CONVERGENCE_HEAD, convergenceRows(report)), ...table },
-    { text: bullets(report.convergence ? convergenceNotes(report.convergence) : []) },
-    { text: doses(report), ...table },
-    { text: bullets([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
-    { text: bullets(report.notes) },
-    { text: fenced([commandText(run.command)], 'sh'), ...fence },
+    ...report.checks.map((check) => ({ text: renderChain(check), head: 3, end: 1 })),
+    { text: renderExcerpt(report), head: 3, end: 3 },
+    ...renderMeasureTables(report).map((text) => ({ text, ...table })),
+    { text: renderMarkdownTable(CONVERGENCE_HEADER, convergenceRows(report)), ...table },
+    { text: bulletList(report.convergence ? convergenceNotes(report.convergence) : []) },
+    { text: renderVerificationTable(report), ...table },
+    { text: bulletList([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
+    { text: bulletList(report.notes) },
+    { text: codeBlock([formatShellCommand(run.command)], 'sh'), ...fence },
     { text: `Run checksum (SHA-256 of events.ndjson): \`${report.digest}\`` },
   ];
 }
 
 /** What has to be looked at comes first, and is what stays where there is no room for all. */
-function rankOf({ outcome }: ReportCheck): number {
+function severityRank({ outcome }: ReportCheck): number {
   return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
 }
 
-function chainText({ name, outcome, chain }: ReportCheck): string {
+function renderChain({ name, outcome, chain }: ReportCheck): string {
   if (chain === undefined) return '';
   const result = outcome === 'known' ? 'Expected failure' : 'Failed';
-  return `${ICONS[outcome]} ${result}: "${plain(name)}". Chain of events:\n\n${fenced(chainLines(chain))}`;
+  return `${OUTCOME_ICONS[outcome]} ${result}: "${escapeMarkdown(name)}". Chain of events:\n\n${codeBlock(formatChainLines(chain))}`;
 }
 
-function excerpt(report: Report): string {
+function renderExcerpt(report: Report): string {
   const check = report.checks.find((candidate) => candidate.excerpt.length > 0);
   if (check === undefined) return '';
   return [
-    `<details><summary>Events around the first violation of "${markup(check.name)}" (± 2 s)</summary>`,
+    `<details><summary>Events around the first violation of "${escapeMarkup(check.name)}" (± 2 s)</summary>`,
     '',
-    fenced(check.excerpt),
+    codeBlock(check.excerpt),
     '',
     '</details>',
   ].join('\n');
 }
 
-function measureTables({ measures }: Report): string[] {
-  const { steps, rows, others } = measureGrid(measures);
-  const figure = (measure: ReportMeasure | undefined): string =>
+function renderMeasureTables({ measures }: Report): string[] {
+  const { steps, rows, others } = buildMeasureGrid(measures);
+  const formatCell = (measure: ReportMeasure | undefined): string =>
     measure === undefined
       ? ''
-      : `${measureText(measure)} ${resolutionText(measure)} (n = ${String(measure.n)})`;
+      : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${String(measure.n)})`;
   return [
-    markdownTable(
+    renderMarkdownTable(
       ['measure per step', ...steps],
-      rows.map((row) => [row.name, ...row.cells.map(figure)]),
+      rows.map((row) => [row.name, ...row.cells.map(formatCell)]),
     ),
-    markdownTable(
+    renderMarkdownTable(
       ['measure', 'value', 'during', 'notes'],
-      others.map((one) => [one.name, figure(one), one.window, one.notes.join('; ')]),
+      others.map((measure) => [
+        measure.name,
+        formatCell(measure),
+        measure.window,
+        measure.notes.join('; '),
+      ]),
     ),
   ];
 }
 
-function doses(report: Report): string {
+function renderVerificationTable(report: Report): string {
   const rows = report.faults.flatMap((fault) => {
-    const counted = countedDoses(fault);
+    const counted = relevantMeasurements(fault);
     if (counted.length === 0) {
       return [[fault.id, fault.kind, fault.target, '', fault.asked, fault.measured, '', '']];
     }
@@ -146,14 +156,14 @@ function doses(report: Report): string {
       fault.id,
       fault.kind,
       dose.way,
-      effectText(dose),
-      doseText(dose.quantity, dose.asked),
-      gotText(dose),
-      String(framesOf(dose)),
-      verificationText(dose),
+      formatEffectName(dose),
+      formatVerificationValue(dose.quantity, dose.asked),
+      formatMeasuredEffect(dose),
+      String(sampleFrameCount(dose)),
+      formatVerificationResult(dose),
     ]);
   });
-  return markdownTable(
+  return renderMarkdownTable(
     ['fault', 'kind', 'target', 'effect', 'configured', 'measured', 'n', 'verification'],
     rows,
   );

@@ -1,10 +1,10 @@
-import { countText, textOfNs, trimmed } from '../check/words.ts';
-import { columns } from './columns.ts';
-import { OUTCOME_WORDS } from './figures.ts';
-import { quotedMarkup } from './markup.ts';
-import { markdownTable, plain } from './markdown.ts';
+import { formatCount, formatNs, formatDecimal } from '../check/words.ts';
+import { alignColumns } from './columns.ts';
+import { OUTCOME_LABELS } from './figures.ts';
+import { escapeMarkupAndQuotes } from './markup.ts';
+import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
-import { visibleTexts } from './visible-texts.ts';
+import { sanitizeStrings } from './visible-texts.ts';
 
 /** Several runs of a scenario: what each says of every measure, and what they say together. */
 export interface RunTable {
@@ -46,24 +46,24 @@ export interface RunTableSpread {
 }
 
 /** `links`: of each run, its report.html relative to where the table will be */
-export function tableOf(reports: readonly Report[], links: readonly string[] = []): RunTable {
+export function buildRunTable(reports: readonly Report[], links: readonly string[] = []): RunTable {
   const first = reports[0];
-  const found = new Map<string, string>();
+  const unitsByName = new Map<string, string>();
   for (const measure of reports.flatMap((report) => report.measures)) {
-    if (!found.has(measure.name) || found.get(measure.name) === '') {
-      found.set(measure.name, measure.unit);
+    if (!unitsByName.has(measure.name) || unitsByName.get(measure.name) === '') {
+      unitsByName.set(measure.name, measure.unit);
     }
   }
-  const measures = [...found].map(([name, unit]) => ({ name, unit }));
-  const rows = reports.map((report, i) => rowOf(report, links[i] ?? null, measures));
+  const measures = [...unitsByName].map(([name, unit]) => ({ name, unit }));
+  const rows = reports.map((report, i) => toRow(report, links[i] ?? null, measures));
   const spread = measures.flatMap(({ name, unit }, i) => {
     const numbers = rows.map((row) => row.values[i]).filter((value) => typeof value === 'number');
-    return numbers.length === 0 ? [] : [spreadOf(name, unit, numbers)];
+    return numbers.length === 0 ? [] : [computeSpread(name, unit, numbers)];
   });
   return { schema: 'chaos.table/1', scenario: first?.run.scenario ?? '', measures, rows, spread };
 }
 
-function rowOf(report: Report, link: string | null, measures: RunTable['measures']): RunTableRow {
+function toRow(report: Report, link: string | null, measures: RunTable['measures']): RunTableRow {
   const { run, verdict } = report;
   return {
     label: [`seed ${String(run.seed)}`, ...run.variant].join(', '),
@@ -77,19 +77,23 @@ function rowOf(report: Report, link: string | null, measures: RunTable['measures
     report: link,
     values: measures.map(({ name }) => {
       const found = report.measures.find((m) => m.name === name);
-      return isAsAsked(report) ? (found?.value ?? null) : null;
+      return ranAsConfigured(report) ? (found?.value ?? null) : null;
     }),
   };
 }
 
 /** What ended early, or was spoiled by the host or a fault that did nothing, would be the least or the most of all runs. */
-export function isAsAsked({ run, host, dose }: Pick<Report, 'run' | 'host' | 'dose'>): boolean {
+export function ranAsConfigured({
+  run,
+  host,
+  dose,
+}: Pick<Report, 'run' | 'host' | 'dose'>): boolean {
   return (
     run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered'
   );
 }
 
-function spreadOf(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {
+function computeSpread(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {
   const sorted = [...numbers].sort((a, b) => a - b);
   const n = sorted.length;
   const mean = sorted.reduce((sum, value) => sum + value, 0) / n;
@@ -118,7 +122,7 @@ const WORST_FIRST: readonly RunTableRow['outcome'][] = [
 ];
 
 /** Those first that somebody has to look at. */
-function worstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
+function sortWorstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
   return WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
 }
 
@@ -130,12 +134,12 @@ const COUNTED_OUTCOMES: Readonly<Record<RunTableRow['outcome'], string>> = {
 };
 
 /** 'flaky-wan: 20 runs, 2 failed, 18 passed' */
-function headline({ scenario, rows }: RunTable): string {
-  const said = outcomesText(rows);
-  return `${scenario}: ${countText(rows.length, 'run')}${said === '' ? '' : `, ${said}`}`;
+function formatHeadline({ scenario, rows }: RunTable): string {
+  const outcomes = formatOutcomeCounts(rows);
+  return `${scenario}: ${formatCount(rows.length, 'run')}${outcomes === '' ? '' : `, ${outcomes}`}`;
 }
 
-function outcomesText(rows: readonly RunTableRow[]): string {
+function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
   const counts = WORST_FIRST.map((outcome) => {
     const count = rows.filter((row) => row.outcome === outcome).length;
     return count === 0 ? '' : `${String(count)} ${COUNTED_OUTCOMES[outcome]}`;
@@ -154,25 +158,30 @@ function variantRows({ rows, measures }: RunTable): readonly (readonly string[])
     groups.set(name, [...(groups.get(name) ?? []), row]);
   }
   if (groups.size < 2) return [];
-  const columnsOf = (cell: (runs: readonly RunTableRow[]) => string): readonly string[] =>
+  const mapVariants = (cell: (runs: readonly RunTableRow[]) => string): readonly string[] =>
     [...groups.values()].map(cell);
   const programs = [...new Set(rows.flatMap(({ versions }) => Object.keys(versions)))];
-  const ran = programs
-    .map((name) => [`${name} version`, ...columnsOf(([run]) => run?.versions[name] ?? '-')])
+  const versionRows = programs
+    .map((name) => [`${name} version`, ...mapVariants(([run]) => run?.versions[name] ?? '-')])
     .filter(([, first, ...others]) => others.some((other) => other !== first));
   const medians = measures.map(({ name, unit }, i) => [
     name,
-    ...columnsOf((runs) => {
+    ...mapVariants((runs) => {
       const values = runs.map((run) => run.values[i]).filter((value) => value !== null);
       const numbers = values.filter((value) => typeof value === 'number');
-      if (numbers.length > 0) return cellText(spreadOf(name, unit, numbers).median, unit);
+      if (numbers.length > 0) return formatCell(computeSpread(name, unit, numbers).median, unit);
       return values.length === 0 ? '-' : [...new Set(values)].map(String).join(', ');
     }),
   ]);
-  return [['', ...groups.keys()], ['runs', ...columnsOf(outcomesText)], ...ran, ...medians];
+  return [
+    ['', ...groups.keys()],
+    ['runs', ...mapVariants(formatOutcomeCounts)],
+    ...versionRows,
+    ...medians,
+  ];
 }
 
-const SPREAD_HEAD = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
+const SPREAD_HEADER = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
 
 /** A measure over all runs; of one that is no number what it was, and how often. */
 function spreadCells(table: RunTable, index: number): readonly string[] {
@@ -180,8 +189,8 @@ function spreadCells(table: RunTable, index: number): readonly string[] {
   const spread = table.spread.find(({ measure }) => measure === name);
   if (spread !== undefined) {
     const { min, median, max, mean, deviation, n } = spread;
-    const figures = [min, median, max, mean, deviation].map((value) => cellText(value, unit));
-    return [name, ...figures, String(n)];
+    const formatted = [min, median, max, mean, deviation].map((value) => formatCell(value, unit));
+    return [name, ...formatted, String(n)];
   }
   const values = table.rows.map((row) => row.values[index] ?? null).filter((each) => each !== null);
   const counts = [...new Set(values)].map((value) => {
@@ -198,58 +207,58 @@ function spreadCells(table: RunTable, index: number): readonly string[] {
   ];
 }
 
-function cellText(value: ReportMeasure['value'], unit: string): string {
+function formatCell(value: ReportMeasure['value'], unit: string): string {
   if (value === null) return '-';
   if (typeof value !== 'number') return String(value);
-  if (unit === 's') return textOfNs(value * 1e9);
-  return `${trimmed(value, 3)}${unit === '' ? '' : ` ${unit}`}`;
+  if (unit === 's') return formatNs(value * 1e9);
+  return `${formatDecimal(value, 3)}${unit === '' ? '' : ` ${unit}`}`;
 }
 
 /** Left out one after the other where a terminal has no room for them. */
-const DISPENSABLE = ['std dev', 'mean', 'n'];
+const OPTIONAL_COLUMNS = ['std dev', 'mean', 'n'];
 
 /**
  * For a terminal: a row for each measure, those that were the same in all runs in one paragraph, and no line longer than
  * `width` as far as names allow.
  */
-export function tableText(written: RunTable, width = 80): string {
-  const table = visibleTexts(written);
-  const same = table.measures.filter((_, i) => isSame(table, i));
-  const isSummedUp = same.length > 1;
+export function renderRunTableText(rawTable: RunTable, width = 80): string {
+  const table = sanitizeStrings(rawTable);
+  const same = table.measures.filter((_, i) => isIdenticalInAllRuns(table, i));
+  const isCollapsed = same.length > 1;
   const all = table.measures.flatMap((measure, i) =>
-    isSummedUp && same.includes(measure) ? [] : [spreadCells(table, i)],
+    isCollapsed && same.includes(measure) ? [] : [spreadCells(table, i)],
   );
-  let left: readonly string[] = SPREAD_HEAD;
-  for (const dropped of ['', ...DISPENSABLE]) {
-    left = left.filter((name) => name !== dropped);
-    const lines = measureLines(all, left);
+  let visibleColumns: readonly string[] = SPREAD_HEADER;
+  for (const dropped of ['', ...OPTIONAL_COLUMNS]) {
+    visibleColumns = visibleColumns.filter((name) => name !== dropped);
+    const lines = measureLines(all, visibleColumns);
     if (lines.every((line) => line.length <= width)) break;
   }
-  const compared = columns(variantRows(table), ['left', 'right']);
+  const compared = alignColumns(variantRows(table), ['left', 'right']);
   const fits = compared.length > 0 && compared.every((line) => line.length <= width);
-  const figures = same.map(({ name, unit }) => {
+  const formatted = same.map(({ name, unit }) => {
     const index = table.measures.findIndex((measure) => measure.name === name);
-    return `${name} ${cellText(table.rows[0]?.values[index] ?? null, unit)}`;
+    return `${name} ${formatCell(table.rows[0]?.values[index] ?? null, unit)}`;
   });
-  const spread = measureLines(all, left);
+  const spread = measureLines(all, visibleColumns);
   const isMixed = compared.length > 0 && spread.length > 0;
   const blocks = [
     isMixed ? ['all parameter values together:', ...spread] : spread,
-    isSummedUp ? filled(`identical in all runs: ${figures.join(', ')}`, width) : [],
+    isCollapsed ? wrapWords(`identical in all runs: ${formatted.join(', ')}`, width) : [],
     fits ? compared : [],
   ].filter(({ length }) => length > 0);
-  return `${[headline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
+  return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
 }
 
 /** As far as anybody sees it. */
-function isSame({ rows, measures }: RunTable, index: number): boolean {
+function isIdenticalInAllRuns({ rows, measures }: RunTable, index: number): boolean {
   const { unit = '' } = measures[index] ?? {};
-  const values = new Set(rows.map((row) => cellText(row.values[index] ?? null, unit)));
+  const values = new Set(rows.map((row) => formatCell(row.values[index] ?? null, unit)));
   return rows.length > 1 && values.size === 1 && !values.has('-');
 }
 
 /** A paragraph of lines that are not longer than `width`, as far as words allow. */
-function filled(text: string, width: number): readonly string[] {
+function wrapWords(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
     const last = lines.at(-1);
@@ -261,62 +270,72 @@ function filled(text: string, width: number): readonly string[] {
 }
 
 function measureLines(rows: readonly (readonly string[])[], shown: readonly string[]): string[] {
-  const only = (cells: readonly string[]): string[] =>
-    SPREAD_HEAD.flatMap((name, i) => (shown.includes(name) ? [cells[i] ?? ''] : []));
+  const selectColumns = (cells: readonly string[]): string[] =>
+    SPREAD_HEADER.flatMap((name, i) => (shown.includes(name) ? [cells[i] ?? ''] : []));
   const isNumber = (cells: readonly string[]): boolean => cells[2] !== '';
-  const numbers = rows.filter(isNumber).map(only);
+  const numbers = rows.filter(isNumber).map(selectColumns);
   const others = rows
     .filter((cells) => !isNumber(cells))
     .map(([name = '', counts = '']) => [name, counts]);
   return [
-    ...(numbers.length === 0 ? [] : columns([only(SPREAD_HEAD), ...numbers], ['left', 'right'])),
-    ...columns(others, ['left']),
+    ...(numbers.length === 0
+      ? []
+      : alignColumns([selectColumns(SPREAD_HEADER), ...numbers], ['left', 'right'])),
+    ...alignColumns(others, ['left']),
   ];
 }
 
-export function tableMarkdown(written: RunTable): string {
-  const table = visibleTexts(written);
-  const runs = worstFirst(table.rows).map(({ label, outcome, reason, report }) => {
-    const name = report === null ? plain(label) : `[${plain(label)}](<${encodeURI(report)}>)`;
-    return `- ${OUTCOME_WORDS[outcome].toLowerCase()}: ${name}: ${plain(reason)}`;
+export function renderRunTableMarkdown(rawTable: RunTable): string {
+  const table = sanitizeStrings(rawTable);
+  const runs = sortWorstFirst(table.rows).map(({ label, outcome, reason, report }) => {
+    const name =
+      report === null
+        ? escapeMarkdown(label)
+        : `[${escapeMarkdown(label)}](<${encodeURI(report)}>)`;
+    return `- ${OUTCOME_LABELS[outcome].toLowerCase()}: ${name}: ${escapeMarkdown(reason)}`;
   });
-  const measures = markdownTable(
-    SPREAD_HEAD,
+  const measures = renderMarkdownTable(
+    SPREAD_HEADER,
     table.measures.map((_, i) => spreadCells(table, i)),
   );
   const [head = [], ...compared] = variantRows(table);
-  const variants = markdownTable(head, compared);
-  const blocks = [`## ${plain(headline(table))}`, runs.join('\n'), variants, measures];
+  const variants = renderMarkdownTable(head, compared);
+  const blocks = [
+    `## ${escapeMarkdown(formatHeadline(table))}`,
+    runs.join('\n'),
+    variants,
+    measures,
+  ];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
 /** The table as a page: no script at all. `style` is that of report.html. */
-export function tableHtml(written: RunTable, style: string): string {
-  const table = visibleTexts(written);
-  const rows = worstFirst(table.rows);
+export function renderRunTableHtml(rawTable: RunTable, style: string): string {
+  const table = sanitizeStrings(rawTable);
+  const rows = sortWorstFirst(table.rows);
   const link = ({ label, report }: RunTableRow): string =>
     report === null
-      ? quotedMarkup(label)
-      : `<a href="${quotedMarkup(encodeURI(report))}">${quotedMarkup(label)}</a>`;
+      ? escapeMarkupAndQuotes(label)
+      : `<a href="${escapeMarkupAndQuotes(encodeURI(report))}">${escapeMarkupAndQuotes(label)}</a>`;
   const runs = rows.map((row) => {
-    const pill = `<span class="badge ${row.outcome}">${OUTCOME_WORDS[row.outcome].toLowerCase()}</span>`;
-    return `<tr><th scope="row">${link(row)}</th><td>${pill}</td><td>${quotedMarkup(row.reason)}</td></tr>`;
+    const pill = `<span class="badge ${row.outcome}">${OUTCOME_LABELS[row.outcome].toLowerCase()}</span>`;
+    return `<tr><th scope="row">${link(row)}</th><td>${pill}</td><td>${escapeMarkupAndQuotes(row.reason)}</td></tr>`;
   });
   const measures = table.measures.map(({ name, unit }, i) => {
     const [, ...spread] = spreadCells(table, i);
-    const values = rows.map((row) => cellText(row.values[i] ?? null, unit));
+    const values = rows.map((row) => formatCell(row.values[i] ?? null, unit));
     const cells = [...spread, ...values].map(
-      (cell) => `<td class="num">${quotedMarkup(cell)}</td>`,
+      (cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`,
     );
-    return `<tr><th scope="row">${quotedMarkup(name)}</th>${cells.join('')}</tr>`;
+    return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${cells.join('')}</tr>`;
   });
-  const [, ...spreadHead] = SPREAD_HEAD;
+  const [, ...spreadHead] = SPREAD_HEADER;
   const [variants, ...compared] = variantRows(table);
   const comparison = compared.map(([name = '', ...cells]) => {
-    const values = cells.map((cell) => `<td class="num">${quotedMarkup(cell)}</td>`);
-    return `<tr><th scope="row">${quotedMarkup(name)}</th>${values.join('')}</tr>`;
+    const values = cells.map((cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`);
+    return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${values.join('')}</tr>`;
   });
-  const title = headline(table);
+  const title = formatHeadline(table);
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -324,19 +343,19 @@ export function tableHtml(written: RunTable, style: string): string {
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>${quotedMarkup(title)}</title>
+<title>${escapeMarkupAndQuotes(title)}</title>
 <style>${style}</style>
 </head>
 <body>
 <main class="plain">
-<h1>${quotedMarkup(title)}</h1>
+<h1>${escapeMarkupAndQuotes(title)}</h1>
 ${
   variants === undefined
     ? ''
     : sectionHtml(
         'Comparison',
         ['medians', ...variants.slice(1)].map((name, i) =>
-          (i === 0 ? headCell : numberCell)(quotedMarkup(name)),
+          (i === 0 ? headCell : numberCell)(escapeMarkupAndQuotes(name)),
         ),
         comparison,
       )

@@ -1,23 +1,30 @@
-import { expectedFailureNames } from '../check/verdict.ts';
-import { countText, sentence } from '../check/words.ts';
+import { formatExpectedFailures } from '../check/verdict.ts';
+import { formatCount, toSentence } from '../check/words.ts';
 import { groupBy } from '../group-by.ts';
-import { commandText, kernelText, limitText, msText, OUTCOME_WORDS, whenText } from './figures.ts';
-import { sentencesOf } from './ledger-words.ts';
 import {
-  labeled,
-  MARKS,
+  formatShellCommand,
+  formatKernelAndClock,
+  formatValueWithLimit,
+  formatMs,
+  OUTCOME_LABELS,
+  formatViolationTimes,
+} from './figures.ts';
+import { allLedgerSentences } from './ledger-words.ts';
+import {
+  formatLabeledLine,
+  OUTCOME_MARKS,
   OUTCOME_STYLES,
-  painter,
-  printable,
-  textOfBlocks,
+  createPaint,
+  toPrintableLine,
+  joinLineBlocks,
   type Paint,
 } from './paint.ts';
-import { problemLines } from './problem-lines.ts';
-import { questionOf } from './question.ts';
+import { formatProblemLines } from './problem-lines.ts';
+import { extractQuestion } from './question.ts';
 import type { Report, ReportCheck } from './report.ts';
-import { visibleTexts } from './visible-texts.ts';
-import { optionValues } from './report-json.ts';
-import { chainLines } from './chain/chain-lines.ts';
+import { sanitizeStrings } from './visible-texts.ts';
+import { getOptionValues } from './report-json.ts';
+import { formatChainLines } from './chain/chain-lines.ts';
 
 export interface TerminalOptions {
   readonly color: boolean;
@@ -28,26 +35,33 @@ export interface TerminalOptions {
  * The end of a run on one screen: the answer, what did not hold as a whole, the rest in a line, and where there is more.
  * terminal-details.ts has all of it.
  */
-export function terminalSummary(written: Report, options: TerminalOptions): string {
-  const report = visibleTexts(written);
-  const paint = painter(options.color);
+export function renderTerminalSummary(rawReport: Report, options: TerminalOptions): string {
+  const report = sanitizeStrings(rawReport);
+  const paint = createPaint(options.color);
   const labHost = ['--on', '--ssh-config'].flatMap((option) =>
-    optionValues(report.run.command, option).flatMap((value) => [option, value]),
+    getOptionValues(report.run.command, option).flatMap((value) => [option, value]),
   );
   const directory = options.reportPath.replace(/\/[^/]*$/u, '');
   // Real time and pauses do not repeat, so only the original command can be offered for them.
   const canReplay = report.run.clock === 'warp' && !wasPaused(report.run);
-  const again = canReplay ? ['chaos', 'replay', directory, ...labHost] : report.run.command;
-  return textOfBlocks([
+  const reproduceCommand = canReplay
+    ? ['chaos', 'replay', directory, ...labHost]
+    : report.run.command;
+  return joinLineBlocks([
     headLines(report, paint),
-    ...openChecks(report.checks, paint),
-    [...restLines(report), ...knownLines(report.checks, paint)],
-    [...problemLines(report, paint), ...notesThatMatter(report).map((note) => `note: ${note}`)],
+    ...problemCheckBlocks(report.checks, paint),
+    [...passedCheckLines(report), ...expectedFailureLines(report.checks, paint)],
     [
-      labeled('report', paint('bold', printable(options.reportPath))),
-      labeled('reproduce', commandText(again)),
-      ...(canDebug(report) ? [labeled('debug', commandText(['chaos', 'debug', directory]))] : []),
-      labeled('checksum', report.digest),
+      ...formatProblemLines(report, paint),
+      ...importantNotes(report).map((note) => `note: ${note}`),
+    ],
+    [
+      formatLabeledLine('report', paint('bold', toPrintableLine(options.reportPath))),
+      formatLabeledLine('reproduce', formatShellCommand(reproduceCommand)),
+      ...(canDebug(report)
+        ? [formatLabeledLine('debug', formatShellCommand(['chaos', 'debug', directory]))]
+        : []),
+      formatLabeledLine('checksum', report.digest),
     ],
   ]);
 }
@@ -66,127 +80,137 @@ function canDebug({ run, checks }: Report): boolean {
 }
 
 /** What a run was about, for whoever did not see it begin. */
-export function terminalHead(report: Report): string {
-  const { scenario, about, seed, variant, lab } = visibleTexts(report.run);
-  const of = [countText(lab.nodes, 'node'), `seed ${String(seed)}`, ...variant];
-  const question = questionOf(about);
+export function renderTerminalHeader(report: Report): string {
+  const { scenario, about, seed, variant, lab } = sanitizeStrings(report.run);
+  const details = [formatCount(lab.nodes, 'node'), `seed ${String(seed)}`, ...variant];
+  const question = extractQuestion(about);
   return `${[
-    printable(`${scenario}${question === '' ? '' : `  ${question}`}`),
-    printable(`${of.join(', ')}; ${kernelText(report.run)}`),
+    toPrintableLine(`${scenario}${question === '' ? '' : `  ${question}`}`),
+    toPrintableLine(`${details.join(', ')}; ${formatKernelAndClock(report.run)}`),
   ].join('\n')}\n`;
 }
 
 function headLines(report: Report, paint: Paint): string[] {
   const { outcome, details } = report.verdict;
   // what clients of a store were told, and what it held, are facts whatever the run proves
-  const facts = outcome === 'pass' || outcome === 'fail' ? [] : sentencesOf(report);
-  const word = paint(OUTCOME_STYLES[outcome], OUTCOME_WORDS[outcome].toUpperCase());
+  const facts = outcome === 'pass' || outcome === 'fail' ? [] : allLedgerSentences(report);
+  const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
   return [
-    `${word}  ${printable(sentence(headline(report)))}`,
-    ...[...details, ...facts].map((line) => `  ${printable(line)}`),
+    `${label}  ${toPrintableLine(toSentence(formatRunHeadline(report)))}`,
+    ...[...details, ...facts].map((line) => `  ${toPrintableLine(line)}`),
   ];
 }
 
 /** The answer; without one what the checks come to, where that is not below in full. */
-export function headline(report: Report): string {
+export function formatRunHeadline(report: Report): string {
   const { outcome, answer, judgement } = report.verdict;
   if (outcome !== 'pass' && outcome !== 'fail') return judgement;
   if (answer !== undefined) return answer;
-  const ofLedgers = sentencesOf(report).join(' ');
-  if (ofLedgers !== '') return ofLedgers;
-  if (outcome === 'pass') return restOfPass(report);
+  const ledgerSummary = allLedgerSentences(report).join(' ');
+  if (ledgerSummary !== '') return ledgerSummary;
+  if (outcome === 'pass') return formatPassReason(report);
   const failed = report.checks.filter((check) => check.outcome === 'fail').length;
-  return `${String(failed)} of ${countText(report.checks.length, 'check')} failed`;
+  return `${String(failed)} of ${formatCount(report.checks.length, 'check')} failed`;
 }
 
 /** What passes says of its known failures in a line each; a fault that nobody felt stays in it. */
-function restOfPass({ verdict, checks }: Report): string {
-  return verdict.judgement.replace(expectedFailureNames(checks), '');
+function formatPassReason({ verdict, checks }: Report): string {
+  return verdict.judgement.replace(formatExpectedFailures(checks), '');
 }
 
 /** What held, in a line; nothing where the first line says it, or where a check that held proves nothing. */
-function restLines(report: Report): string[] {
+function passedCheckLines(report: Report): string[] {
   const { verdict, checks } = report;
-  const held = checks.filter(({ outcome }) => outcome === 'pass').length;
+  const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
   if (verdict.outcome === 'pass') {
-    const text = restOfPass(report);
-    return headline(report) === text || held === 0 ? [] : [sentence(text)];
+    const text = formatPassReason(report);
+    return formatRunHeadline(report) === text || passed === 0 ? [] : [toSentence(text)];
   }
-  if (held === 0 || (verdict.outcome !== 'fail' && verdict.checks !== 'inconclusive')) return [];
-  return [`${countText(held, 'other check')} passed.`];
+  if (passed === 0 || (verdict.outcome !== 'fail' && verdict.checks !== 'inconclusive')) return [];
+  return [`${formatCount(passed, 'other check')} passed.`];
 }
 
-function knownLines(checks: readonly ReportCheck[], paint: Paint): string[] {
+function expectedFailureLines(checks: readonly ReportCheck[], paint: Paint): string[] {
   return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
     if (outcome === 'pass') {
       return [
-        paint('unsure', `!  ${printable(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`),
+        paint(
+          'unsure',
+          `!  ${toPrintableLine(`${name}: ${notes.at(-1) ?? 'this check now passes'}`)}`,
+        ),
       ];
     }
     if (outcome !== 'known') return [];
-    const over = budget.filter(({ observed, allowed }) => observed === null || observed > allowed);
-    const spent = over.length === 0 ? '' : `, ${overText(over)}`;
+    const exceeded = budget.filter(
+      ({ observed, allowed }) => observed === null || observed > allowed,
+    );
+    const spent = exceeded.length === 0 ? '' : `, ${formatExceededLimit(exceeded)}`;
     return [
-      `${MARKS.known}  ${printable(`expected failure: "${name}"${spent}. Reason: ${known}`)}`,
-      ...chainBelow(chain),
+      `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${spent}. Reason: ${known}`)}`,
+      ...indentedChainLines(chain),
     ];
   });
 }
 
 /** '35 s (limit 5 s)' */
-function overText([over]: ReportCheck['budget']): string {
-  if (over === undefined) return '';
-  const isTimeWithoutLimit = over.allowed === 0 && over.unit === 'ms' && over.observed !== null;
-  if (isTimeWithoutLimit) return `violated for ${msText(over.observed ?? 0)}`;
+function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
+  if (exceeded === undefined) return '';
+  const isTimeWithoutLimit =
+    exceeded.allowed === 0 && exceeded.unit === 'ms' && exceeded.observed !== null;
+  if (isTimeWithoutLimit) return `violated for ${formatMs(exceeded.observed ?? 0)}`;
   const label = {
     longest: 'longest violation ',
     total: 'total violation time ',
     within: '',
     episodes: '',
-  }[over.of];
-  return `${label}${limitText(over)}`;
+  }[exceeded.of];
+  return `${label}${formatValueWithLimit(exceeded)}`;
 }
 
 /** What failed is a block of its own, and so is what alone could not be judged; of several of those why is enough. */
-function openChecks(checks: readonly ReportCheck[], paint: Paint): string[][] {
-  const unsure = checks.filter(({ outcome }) => outcome === 'inconclusive');
+function problemCheckBlocks(checks: readonly ReportCheck[], paint: Paint): string[][] {
+  const inconclusive = checks.filter(({ outcome }) => outcome === 'inconclusive');
   const failed = checks.filter(({ outcome }) => outcome === 'fail');
-  if (unsure.length < 2) return [...failed, ...unsure].map((check) => openCheck(check, paint));
-  const whys = groupBy(unsure, (check) => check.notes[0] ?? check.observed);
-  const isNone = whys.size === 1 && unsure.length === checks.length;
-  const lines = [...whys].map(([why, same]) => {
-    const names = same.map(({ name }) => `"${name}"`).join(', ');
-    const which = isNone
-      ? `none of the ${countText(unsure.length, 'check')} could be evaluated`
+  if (inconclusive.length < 2)
+    return [...failed, ...inconclusive].map((check) => problemCheckBlock(check, paint));
+  const byReason = groupBy(inconclusive, (check) => check.notes[0] ?? check.observed);
+  const isNone = byReason.size === 1 && inconclusive.length === checks.length;
+  const lines = [...byReason].map(([reason, group]) => {
+    const names = group.map(({ name }) => `"${name}"`).join(', ');
+    const subject = isNone
+      ? `none of the ${formatCount(inconclusive.length, 'check')} could be evaluated`
       : `could not evaluate ${names}`;
-    return paint('unsure', `${MARKS.inconclusive}  ${printable(`${which}: ${why}`)}`);
+    return paint(
+      'unsure',
+      `${OUTCOME_MARKS.inconclusive}  ${toPrintableLine(`${subject}: ${reason}`)}`,
+    );
   });
-  return [...failed.map((check) => openCheck(check, paint)), lines];
+  return [...failed.map((check) => problemCheckBlock(check, paint)), lines];
 }
 
-function openCheck(check: ReportCheck, paint: Paint): string[] {
+function problemCheckBlock(check: ReportCheck, paint: Paint): string[] {
   const { name, outcome, expected, observed, violations, notes, chain } = check;
   const rows = [
     ['expected', expected],
     ['observed', observed],
-    ['when', whenText(violations)],
+    ['when', formatViolationTimes(violations)],
     ...notes.map((note) => ['note', note] as const),
   ].filter(([, text]) => text !== '');
   return [
-    paint(OUTCOME_STYLES[outcome], `${MARKS[outcome]}  ${printable(name)}`),
+    paint(OUTCOME_STYLES[outcome], `${OUTCOME_MARKS[outcome]}  ${toPrintableLine(name)}`),
     ...rows.map(
-      ([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${printable(text)}`,
+      ([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${toPrintableLine(text)}`,
     ),
-    ...chainBelow(chain),
+    ...indentedChainLines(chain),
   ];
 }
 
-function chainBelow(chain: ReportCheck['chain']): readonly string[] {
-  return chainLines(chain).map((line) => `   ${printable(line)}`);
+function indentedChainLines(chain: ReportCheck['chain']): readonly string[] {
+  return formatChainLines(chain).map((line) => `   ${toPrintableLine(line)}`);
 }
 
 /** That a clock skips idle time is true of every run in it, and the report says what follows from it. */
-function notesThatMatter({ notes }: Report): string[] {
-  return notes.filter((note) => !note.startsWith('Warp clock:')).map(printable);
+function importantNotes({ notes }: Report): string[] {
+  return notes.filter((note) => !note.startsWith('Warp clock:')).map(toPrintableLine);
 }

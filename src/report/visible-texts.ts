@@ -1,24 +1,24 @@
-import { visibleText } from '../errors.ts';
+import { replaceControlCharacters } from '../errors.ts';
 
 /** The same value with every text in it as printers may show it. */
-export function visibleTexts<T>(value: T): T {
-  return isVisible(value) ? value : (visible(value) as T);
+export function sanitizeStrings<T>(value: T): T {
+  return isSanitized(value) ? value : (sanitize(value) as T);
 }
 
 /** Nearly always so, and then nothing is copied: the figures of signals are long. */
-function isVisible(value: unknown): boolean {
-  if (typeof value === 'string') return visibleText(value) === value;
+function isSanitized(value: unknown): boolean {
+  if (typeof value === 'string') return replaceControlCharacters(value) === value;
   if (typeof value !== 'object' || value === null) return true;
-  if (Array.isArray(value)) return value.every(isVisible);
-  return Object.entries(value).every(([key, item]) => isVisible(key) && isVisible(item));
+  if (Array.isArray(value)) return value.every(isSanitized);
+  return Object.entries(value).every(([key, item]) => isSanitized(key) && isSanitized(item));
 }
 
-function visible(value: unknown): unknown {
+function sanitize(value: unknown): unknown {
   // A Windows line break is a line break, not a control character.
-  if (typeof value === 'string') return visibleText(value.replaceAll('\r\n', '\n'));
+  if (typeof value === 'string') return replaceControlCharacters(value.replaceAll('\r\n', '\n'));
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(visible);
+  if (Array.isArray(value)) return value.map(sanitize);
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [visibleText(key), visible(item)]),
+    Object.entries(value).map(([key, item]) => [replaceControlCharacters(key), sanitize(item)]),
   );
 }

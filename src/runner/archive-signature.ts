@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { constants, gunzipSync } from 'node:zlib';
-import { ifThere } from '../host/absent.ts';
+import { readOrDefault } from '../host/absent.ts';
 
 /** The only top-level directory of an archive that `chaos export` writes. */
 export const ARCHIVE_ROOT = 'chaos-archive';
@@ -12,14 +12,14 @@ const SIGNATURE_BYTES = 2048;
 
 /** A regular file, as opposed to a run directory. */
 export function isFile(path: string): boolean {
-  return ifThere(false, () => statSync(path).isFile());
+  return readOrDefault(false, () => statSync(path).isFile());
 }
 
 /**
  * Recognises an exported run by the name of its first member. Browsers sometimes decompress a download, so a plain tar file counts
  * too. Returns undefined for any other file.
  */
-export function archiveEncoding(path: string): 'gzip' | 'tar' | undefined {
+export function detectArchiveEncoding(path: string): 'gzip' | 'tar' | undefined {
   if (!isFile(path)) return undefined;
   const head = readHead(path);
   if (startsWithManifest(head)) return 'tar';

@@ -8,11 +8,11 @@ export interface Caller {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly interrupts: Interrupts;
   /** a line about what takes its time before the run: images that are made */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** Of a run on a lab host: what only the machine knows that has read its files. */
-export interface Home {
+export interface ClientContext {
   readonly git: RunFile['git'];
   /** digests of its kernels, which are taken where the lab host has them */
   readonly kernels: readonly string[];
@@ -26,20 +26,20 @@ export interface Home {
  * Gives who is told how a run goes, once everything is ready.
  * @param nowMs when it was, for what is told later than it happens; default: `performance.now`
  */
-export type Follow = (run: RunFile, nowMs?: () => number) => Promise<Progress>;
+export type ProgressFactory = (run: RunFile, nowMs?: () => number) => Promise<RunProgress>;
 
 /** Who is told how a run goes on. */
-export interface Progress extends Disposable {
+export interface RunProgress extends Disposable {
   message(message: EngineMessage): void;
   /** a line of ours in between */
-  say(text: string): void;
+  print(text: string): void;
   /** The lab is held until `resume` is called. Returns a function that withdraws the offer. */
   readonly offerResume: (resume: () => void) => () => void;
 }
 
-export const silent: Progress = {
+export const silentProgress: RunProgress = {
   message: () => undefined,
-  say: () => undefined,
+  print: () => undefined,
   offerResume(resume) {
     // There is no user to wait for.
     resume();

@@ -4,11 +4,11 @@ import { basename, join } from 'node:path';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 import type { ChangedFile, ChangedInputs } from '../history/what-changed.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { masker, secretsOf } from '../report/secret-texts.ts';
+import { createSecretMasker, collectRunSecrets } from '../report/secret-texts.ts';
 import { formatQuantity } from '../scenario/quantity-text.ts';
-import { boundEntries, type BoundEntry } from './bound/bound-entries.ts';
+import { walkBoundEntries, type BoundEntry } from './bound/bound-entries.ts';
 import { readRunFile } from './run-directory.ts';
-import { addFile } from './run-sources.ts';
+import { addFileToHash } from './run-sources.ts';
 
 const MAX_DIFF_BYTES = 2 ** 20;
 const MAX_DIFF_LINES = 2_000;
@@ -24,72 +24,81 @@ interface InputFile {
  * Names the parameters and files that differ between two run directories. Secrets are masked as they are in reports.
  * @throws if a directory cannot be read, for example because it belongs to another user
  */
-export function changedInputs(before: string, after: string, withDiffs: boolean): ChangedInputs {
-  const [old, young] = [readRunFile(before), readRunFile(after)];
-  const mask = masker([...secretsOf(old), ...secretsOf(young)]);
-  const [from, to] = [filesOf(old, before), filesOf(young, after)];
+export function findChangedInputs(
+  before: string,
+  after: string,
+  withDiffs: boolean,
+): ChangedInputs {
+  const [beforeRun, afterRun] = [readRunFile(before), readRunFile(after)];
+  const mask = createSecretMasker([
+    ...collectRunSecrets(beforeRun),
+    ...collectRunSecrets(afterRun),
+  ]);
+  const [from, to] = [readInputFiles(beforeRun, before), readInputFiles(afterRun, after)];
   const files = new Map<string, ChangedFile>();
   for (const key of new Set([...to.keys(), ...from.keys()])) {
-    const [was, is] = [from.get(key), to.get(key)];
-    if (was?.digest === is?.digest) continue;
-    const name = is?.name ?? was?.name ?? key;
-    const change = was === undefined ? 'added' : is === undefined ? 'removed' : 'changed';
-    const diff = withDiffs && diffOf(name, was, is).split('\n').map(mask).join('\n');
+    const [previous, current] = [from.get(key), to.get(key)];
+    if (previous?.digest === current?.digest) continue;
+    const name = current?.name ?? previous?.name ?? key;
+    const change = previous === undefined ? 'added' : current === undefined ? 'removed' : 'changed';
+    const diff = withDiffs && createDiff(name, previous, current).split('\n').map(mask).join('\n');
     files.set(name, { name, change, ...(diff !== false && { diff }) });
   }
-  const names = new Set([young, old].flatMap(({ plan }) => Object.keys(plan.params)));
+  const names = new Set([afterRun, beforeRun].flatMap(({ plan }) => Object.keys(plan.params)));
   const parameters = [...names].flatMap((name) => {
-    const [was, is] = [parameterText(old, name), parameterText(young, name)];
+    const [previous, current] = [formatParameter(beforeRun, name), formatParameter(afterRun, name)];
     // The name is masked with the value, because it tells whether the value is a password.
-    const shown = (value: string): string =>
+    const maskValue = (value: string): string =>
       value === '' ? '' : mask(`${name}=${value}`).replace(/^[^=]*=/u, '');
-    return was === is ? [] : [{ name, from: shown(was), to: shown(is) }];
+    return previous === current
+      ? []
+      : [{ name, from: maskValue(previous), to: maskValue(current) }];
   });
   return { parameters, files: [...files.values()] };
 }
 
-function parameterText({ plan }: RunFile, name: string): string {
+function formatParameter({ plan }: RunFile, name: string): string {
   const value = plan.params[name] ?? '';
   return typeof value === 'object' ? formatQuantity(value) : String(value);
 }
 
 /** The scenario, the lab and every bound file. A bound file is identified by its node and its path in the node. */
-function filesOf(run: RunFile, directory: string): ReadonlyMap<string, InputFile> {
+function readInputFiles(run: RunFile, directory: string): ReadonlyMap<string, InputFile> {
   const { plan, scenarioText, labText, boundPaths } = run;
   const files = new Map([
-    ['scenario', textFile(basename(plan.file), scenarioText)],
-    ['lab', textFile(basename(plan.topology.file), labText)],
+    ['scenario', toInputFile(basename(plan.file), scenarioText)],
+    ['lab', toInputFile(basename(plan.topology.file), labText)],
   ]);
-  const read = new Map<string, Omit<InputFile, 'name'>>();
+  const contentCache = new Map<string, Omit<InputFile, 'name'>>();
   for (const node of plan.topology.nodes) {
     for (const { source, target } of node.binds) {
-      for (const entry of boundEntries(join(directory, source))) {
+      for (const entry of walkBoundEntries(join(directory, source))) {
         if (entry.type !== 'file' && entry.type !== 'link') continue;
-        const place = `${node.name}:${join(target, entry.below)}`;
+        const location = `${node.name}:${join(target, entry.relativePath)}`;
         const path = boundPaths?.[source];
-        const name = path === undefined ? place : join(path, entry.below);
-        const content = read.get(entry.path) ?? contentOf(entry);
-        read.set(entry.path, content);
-        files.set(place, { ...content, name });
+        const name = path === undefined ? location : join(path, entry.relativePath);
+        const content = contentCache.get(entry.path) ?? readContent(entry);
+        contentCache.set(entry.path, content);
+        files.set(location, { ...content, name });
       }
     }
   }
   return files;
 }
 
-function textFile(name: string, text: string): InputFile {
+function toInputFile(name: string, text: string): InputFile {
   return { name, text, digest: createHash('sha256').update(text).digest('hex') };
 }
 
-function contentOf({ path, type, status }: BoundEntry): Omit<InputFile, 'name'> {
-  if (type === 'link') return textFile('', `symbolic link to ${readlinkSync(path)}\n`);
+function readContent({ path, type, status }: BoundEntry): Omit<InputFile, 'name'> {
+  if (type === 'link') return toInputFile('', `symbolic link to ${readlinkSync(path)}\n`);
   const hash = createHash('sha256');
-  addFile(hash, path);
+  addFileToHash(hash, path);
   const text = status.size > MAX_DIFF_BYTES ? undefined : readFileSync(path, 'utf8');
   return { digest: hash.digest('hex'), text: text?.includes('\0') === true ? undefined : text };
 }
 
-function diffOf(name: string, before?: InputFile, after?: InputFile): string {
+function createDiff(name: string, before?: InputFile, after?: InputFile): string {
   const [from, to] = [before, after].map((file) => (file === undefined ? '' : file.text));
   if (from === undefined || to === undefined) return `${name}: binary or larger than 1 MiB\n`;
   if (`${from}${to}`.includes('PRIVATE KEY-----')) return `${name}: contains a private key\n`;

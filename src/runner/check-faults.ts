@@ -1,25 +1,25 @@
 import { ChaosError, type Problem } from '../errors.ts';
 import { exists } from '../host/absent.ts';
-import type { NeededFile, NodeFaultKind, RunPlace } from '../fault/fault.ts';
+import type { RequiredFile, NodeFaultKind, FaultRunTarget } from '../fault/fault.ts';
 import { faultKinds } from '../fault/registry.ts';
 import { COMMAND_SERVICE, runsCommand } from '../lab/node-command.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
-import type { NeededByFault } from '../kernel/doctor.ts';
-import { nearName } from '../scenario/near-name.ts';
-import { boundTexts } from './bound/bound-texts.ts';
-import { imageOfNode } from '../service/added-packages.ts';
+import type { FaultProgram } from '../kernel/doctor.ts';
+import { suggestName } from '../scenario/near-name.ts';
+import { createBoundFileReader } from './bound/bound-texts.ts';
+import { getNodeImageDefinition } from '../service/added-packages.ts';
 
-interface NodeFault {
+interface NodeFaultInStep {
   readonly step: PlannedStep;
   readonly kind: NodeFaultKind<unknown>;
   readonly params: unknown;
   readonly nodes: readonly string[];
 }
 
-function nodeFaultsOf(plan: Plan): readonly NodeFault[] {
+function listNodeFaults(plan: Plan): readonly NodeFaultInStep[] {
   return plan.steps.flatMap((step) =>
-    step.faults.flatMap(({ kind: name, params, target }): NodeFault[] => {
+    step.faults.flatMap(({ kind: name, params, target }): NodeFaultInStep[] => {
       const kind = faultKinds[name];
       if (kind?.acts !== 'node') return [];
       return [{ step, kind, params, nodes: target.nodes ?? [] }];
@@ -32,50 +32,51 @@ function nodeFaultsOf(plan: Plan): readonly NodeFault[] {
  * @throws ChaosError 'invalid' with every place
  */
 export function checkFaultServices(plan: Plan): void {
-  const problems = nodeFaultsOf(plan).flatMap(({ step, kind, params, nodes }): Problem[] =>
+  const problems = listNodeFaults(plan).flatMap(({ step, kind, params, nodes }): Problem[] =>
     nodes.flatMap((name) => {
-      const known = servicesOf(name, plan.topology);
+      const services = listNodeServices(name, plan.topology);
       const missing = (kind.services?.(params) ?? [])
-        .map((each) => [each].flat())
-        .filter((choices) => !choices.some((each) => known.includes(each)));
+        .map((item) => [item].flat())
+        .filter((choices) => !choices.some((item) => services.includes(item)));
       return missing.map((choices): Problem => {
         const service = choices.join("' or '");
-        const near = nearName(service, known);
+        const suggestion = suggestName(service, services);
         return {
           position: step.position,
           message: `step '${step.id}' (${kind.name}): node '${name}' has no service '${service}'`,
-          expected: known.length === 0 ? 'a node that runs daemons' : `one of ${known.join(', ')}`,
-          ...(near !== undefined && { near }),
+          expected:
+            services.length === 0 ? 'a node that runs daemons' : `one of ${services.join(', ')}`,
+          ...(suggestion !== undefined && { near: suggestion }),
         };
       });
     }),
   );
   if (problems.length === 0) return;
-  const n = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
-  throw new ChaosError('invalid', `${n} in ${plan.file}`, { problems });
+  const count = problems.length === 1 ? '1 problem' : `${String(problems.length)} problems`;
+  throw new ChaosError('invalid', `${count} in ${plan.file}`, { problems });
 }
 
 /** What a node's image starts, given the files that the lab binds into it; of a lab that runs already what it runs. */
-export function servicesOf(name: string, topology: Topology): readonly string[] {
-  const running = topology.attached?.nodes.find((each) => each.name === name);
+export function listNodeServices(name: string, topology: Topology): readonly string[] {
+  const running = topology.attached?.nodes.find((item) => item.name === name);
   if (running !== undefined) return running.programs;
-  const node = topology.nodes.find((each) => each.name === name);
+  const node = topology.nodes.find((item) => item.name === name);
   // what the lab file says, or an image of other people
   const hasCommand = node !== undefined && runsCommand(node);
   if (hasCommand && node.foreign !== undefined) return [COMMAND_SERVICE];
-  const image = node && imageOfNode(node);
+  const image = node && getNodeImageDefinition(node);
   if (node === undefined || image === undefined) return [];
   const links = topology.links.filter(({ a, b }) => a.node === name || b.node === name);
-  const start = image.start(node, links, boundTexts(node));
-  const started = start.services.filter((service) => !service.ifPresent).map((each) => each.name);
+  const start = image.start(node, links, createBoundFileReader(node));
+  const started = start.services.filter((service) => !service.ifPresent).map((item) => item.name);
   // ours are started where the command is not in the image that stands in for another
   return hasCommand ? [COMMAND_SERVICE, ...started] : started;
 }
 
 /** Why faults of the plan cannot be had on this kernel with this clock. */
-export function refusedFaults(plan: Plan, where: RunPlace): readonly string[] {
-  return nodeFaultsOf(plan).flatMap(({ step, kind, params }) => {
-    const reason = kind.refuseWhere?.(params, where);
+export function findUnsupportedFaults(plan: Plan, runPlace: FaultRunTarget): readonly string[] {
+  return listNodeFaults(plan).flatMap(({ step, kind, params }) => {
+    const reason = kind.refuseWhere?.(params, runPlace);
     return reason === undefined ? [] : [`step '${step.id}': ${kind.name} ${reason}`];
   });
 }
@@ -84,15 +85,15 @@ export function refusedFaults(plan: Plan, where: RunPlace): readonly string[] {
  * What the faults use of this machine, and whether they can be had on this kernel with this clock.
  * @throws ChaosError 'cannot-run-here' with every reason
  */
-export function checkFaultNeeds(plan: Plan, where?: RunPlace): void {
-  const faults = nodeFaultsOf(plan);
+export function checkFaultNeeds(plan: Plan, runPlace?: FaultRunTarget): void {
+  const faults = listNodeFaults(plan);
   const missing = faults.flatMap(({ step, kind }) =>
     (kind.needs?.() ?? [])
-      .filter((file) => isOfThisMachine(file, where) && !exists(file.path))
+      .filter((file) => isNeededOnHost(file, runPlace) && !exists(file.path))
       .map((file) => ({ ...file, why: `step '${step.id}': ${kind.name} needs ${file.path}` })),
   );
-  const refused = where === undefined ? [] : refusedFaults(plan, where);
-  const reasons = [...new Set([...missing.map(({ why }) => why), ...refused])];
+  const unsupported = runPlace === undefined ? [] : findUnsupportedFaults(plan, runPlace);
+  const reasons = [...new Set([...missing.map(({ why }) => why), ...unsupported])];
   if (reasons.length === 0) return;
   const packages = [...new Set(missing.map((file) => file.package))];
   throw new ChaosError('cannot-run-here', reasons.join('; '), {
@@ -103,13 +104,13 @@ export function checkFaultNeeds(plan: Plan, where?: RunPlace): void {
 }
 
 /** Does a run look for it among the files of the machine? */
-function isOfThisMachine(file: NeededFile, where: RunPlace | undefined): boolean {
-  if (where === undefined) return false;
-  return where.kernel === 'host' && (file.inNode !== true || where.driver === 'attach');
+function isNeededOnHost(file: RequiredFile, runPlace: FaultRunTarget | undefined): boolean {
+  if (runPlace === undefined) return false;
+  return runPlace.kernel === 'host' && (file.inNode !== true || runPlace.driver === 'attach');
 }
 
 /** Every file that a kind of fault may use on this machine: for `chaos doctor`. */
-export function filesOfFaults(): readonly NeededByFault[] {
+export function listFaultRequirements(): readonly FaultProgram[] {
   return Object.values(faultKinds).flatMap((kind) => {
     if (kind.acts !== 'node') return [];
     return (kind.needs?.() ?? [])

@@ -1,11 +1,11 @@
 import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { ChaosError, messageOf } from '../errors.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { eventsFileOf, isCompressed } from './read-log-file.ts';
+import { findEventsFile, isCompressed } from './read-log-file.ts';
 import { readRunFile } from './run-directory.ts';
-import { storedRunChange } from './stored-run-changes.ts';
+import { findStoredRunChange } from './stored-run-changes.ts';
 
 /** Two logs are the same bytes, or this is where they part. */
 export interface LogDifference {
@@ -13,46 +13,48 @@ export interface LogDifference {
   readonly line: number;
   /** undefined: that log ends before */
   readonly then: string | undefined;
-  readonly now: string | undefined;
+  readonly replayed: string | undefined;
 }
 
 /** The first line of events.ndjson that differs between two run directories; undefined: none does. */
-export async function firstDifference(
-  then: string,
-  now: string,
+export async function findFirstDifference(
+  stored: string,
+  replayed: string,
 ): Promise<LogDifference | undefined> {
-  const [old, fresh] = [linesOf(then), linesOf(now)];
+  const [storedLines, replayedLines] = [readEventLines(stored), readEventLines(replayed)];
   try {
     for (let line = 1; ; line++) {
-      const [a, b] = await Promise.all([old.next(), fresh.next()]);
+      const [a, b] = await Promise.all([storedLines.next(), replayedLines.next()]);
       if (a.done === true && b.done === true) return undefined;
-      const [was, is] = [a, b].map(({ done, value }) => (done === true ? undefined : value));
-      if (was !== is) return { line, then: was, now: is };
+      const [previous, current] = [a, b].map(({ done, value }) =>
+        done === true ? undefined : value,
+      );
+      if (previous !== current) return { line, then: previous, replayed: current };
     }
   } finally {
-    await Promise.all([old.return(undefined), fresh.return(undefined)]);
+    await Promise.all([storedLines.return(undefined), replayedLines.return(undefined)]);
   }
 }
 
-async function* linesOf(directory: string): AsyncGenerator<string, undefined> {
-  const path = eventsFileOf(directory);
+async function* readEventLines(directory: string): AsyncGenerator<string, undefined> {
+  const path = findEventsFile(directory);
   if (path === undefined) return undefined;
   let rest = '';
   try {
-    for await (const piece of textOf(path)) {
-      const lines = `${rest}${piece}`.split('\n');
+    for await (const chunk of streamText(path)) {
+      const lines = `${rest}${chunk}`.split('\n');
       rest = lines.pop() ?? '';
       yield* lines;
     }
   } catch (cause) {
     if (!isCompressed(path)) throw cause;
-    throw new ChaosError('invalid', `${path} is damaged: ${messageOf(cause)}`, { cause });
+    throw new ChaosError('invalid', `${path} is damaged: ${errorMessage(cause)}`, { cause });
   }
   if (rest !== '') yield rest;
   return undefined;
 }
 
-function textOf(path: string): AsyncIterable<string> {
+function streamText(path: string): AsyncIterable<string> {
   const file = createReadStream(path);
   // an error of any of them is thrown to who reads the last one
   const text = isCompressed(path) ? pipeline(file, createGunzip(), () => undefined) : file;
@@ -60,19 +62,22 @@ function textOf(path: string): AsyncIterable<string> {
 }
 
 /** How a run that was made again differs from the first one, and what of the build is another, a line each; none: the same bytes. */
-export async function replayDifferences(then: string, now: string): Promise<readonly string[]> {
-  const difference = await firstDifference(then, now);
+export async function describeReplayDifferences(
+  original: string,
+  replayed: string,
+): Promise<readonly string[]> {
+  const difference = await findFirstDifference(original, replayed);
   if (difference === undefined) return [];
-  const stored = readRunFile(then);
-  const change = await storedRunChange(then, stored);
+  const stored = readRunFile(original);
+  const change = await findStoredRunChange(original, stored);
   const parts = [
     ...(change === undefined ? [] : [`the stored run was modified: ${change}`]),
-    ...buildDifferences(stored, readRunFile(now)),
+    ...describeBuildDifferences(stored, readRunFile(replayed)),
   ];
   return [
     `not identical: line ${String(difference.line)} of events.ndjson differs`,
     `  stored  ${difference.then ?? '(end of log)'}`,
-    `  replay  ${difference.now ?? '(end of log)'}`,
+    `  replay  ${difference.replayed ?? '(end of log)'}`,
     ...parts.map((part) => `  ${part}`),
     ...(parts.length === 0
       ? ['  the inputs and the build are the same, so this is a bug in chaos']
@@ -80,20 +85,25 @@ export async function replayDifferences(then: string, now: string): Promise<read
   ];
 }
 
-type Built = Pick<RunFile, 'build' | 'versions' | 'images'>;
+type BuildInfo = Pick<RunFile, 'build' | 'versions' | 'images'>;
 
 /** What of "the same build" is another, a line each. */
-export function buildDifferences(then: Built, now: Built): readonly string[] {
+export function describeBuildDifferences(
+  stored: BuildInfo,
+  replayed: BuildInfo,
+): readonly string[] {
   const parts = [
-    ['kernel', then.build.kernel, now.build.kernel],
-    ['engine', then.build.engine, now.build.engine],
-    ['images', then.build.root, now.build.root],
-    ['node', then.versions['node'], now.versions['node']],
+    ['kernel', stored.build.kernel, replayed.build.kernel],
+    ['engine', stored.build.engine, replayed.build.engine],
+    ['images', stored.build.root, replayed.build.root],
+    ['node', stored.versions['node'], replayed.versions['node']],
   ] as const;
-  const packages = Object.keys({ ...then.versions, ...now.versions })
+  const packages = Object.keys({ ...stored.versions, ...replayed.versions })
     .filter((name) => !['node', 'kernel'].includes(name))
-    .map((name) => [name, then.versions[name], now.versions[name]] as const);
+    .map((name) => [name, stored.versions[name], replayed.versions[name]] as const);
   return [...parts, ...packages]
-    .filter(([, was, is]) => was !== is)
-    .map(([name, was, is]) => `${name}: was ${was ?? 'none'}, now ${is ?? 'none'}`);
+    .filter(([, previous, current]) => previous !== current)
+    .map(
+      ([name, previous, current]) => `${name}: was ${previous ?? 'none'}, now ${current ?? 'none'}`,
+    );
 }

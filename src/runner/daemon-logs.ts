@@ -5,14 +5,19 @@ import { readTextFile } from '../host/text-file.ts';
 import type { RunEvent } from '../record/events.ts';
 import { LOG_TIMES_FILE, type LogTime } from '../record/log-times.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { choosePieces, daemonLines, logPieces, type LogPiece } from '../report/daemon-lines.ts';
+import {
+  selectLogChunks,
+  toDaemonPageLines,
+  toLogChunks,
+  type DaemonLogChunk,
+} from '../report/daemon-lines.ts';
 import type { PageLine } from '../report/html/page-data.ts';
 import type { Report } from '../report/report.ts';
-import { masker, passwordsIn, secretsOf } from '../report/secret-texts.ts';
+import { createSecretMasker, findPasswords, collectRunSecrets } from '../report/secret-texts.ts';
 
-const MOST_TIMES_BYTES = 256 * 2 ** 20;
+const MAX_TIMES_FILE_BYTES = 256 * 2 ** 20;
 /** larger files that a lab binds are no configuration */
-const LARGEST_CONFIGURATION = 2 ** 20;
+const MAX_CONFIGURATION_BYTES = 2 ** 20;
 
 /**
  * What daemons said in a run, each line at its lab time, without the secrets that the run is known to have. Nothing for
@@ -27,14 +32,14 @@ export function readDaemonLines(
   const times = join(directory, LOG_TIMES_FILE);
   const started = events.find(({ type }) => type === 'run-started');
   if (started === undefined || !exists(times)) return [];
-  const pieces = choosePieces(logPieces(readTimes(times), started.t), report);
-  const mask = masker([...secretsOf(run), ...passwordsBoundBy(directory)]);
-  using logs = new OpenLogs(join(directory, 'logs'));
-  return daemonLines(pieces, (piece) => logs.read(piece), mask);
+  const chunks = selectLogChunks(toLogChunks(readTimes(times), started.t), report);
+  const mask = createSecretMasker([...collectRunSecrets(run), ...findBoundPasswords(directory)]);
+  using logs = new DaemonLogReader(join(directory, 'logs'));
+  return toDaemonPageLines(chunks, (chunk) => logs.read(chunk), mask);
 }
 
 function* readTimes(path: string): Generator<LogTime> {
-  for (const line of readTextFile(path, { maxBytes: MOST_TIMES_BYTES }).split('\n')) {
+  for (const line of readTextFile(path, { maxBytes: MAX_TIMES_FILE_BYTES }).split('\n')) {
     // the last one of a run that was killed may be half a line
     if (!line.endsWith('}')) continue;
     yield JSON.parse(line) as LogTime;
@@ -49,18 +54,18 @@ export function readStartedNs(directory: string): number | undefined {
 }
 
 /** In copies of the files that the lab binds. */
-function passwordsBoundBy(directory: string): readonly string[] {
+function findBoundPasswords(directory: string): readonly string[] {
   const root = join(directory, 'lab');
   if (!exists(root)) return [];
   return readdirSync(root, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
     const path = join(root, name);
-    const found = lstatSync(path);
-    if (!found.isFile() || found.size > LARGEST_CONFIGURATION) return [];
-    return passwordsIn(readFileSync(path, 'utf8'));
+    const stats = lstatSync(path);
+    if (!stats.isFile() || stats.size > MAX_CONFIGURATION_BYTES) return [];
+    return findPasswords(readFileSync(path, 'utf8'));
   });
 }
 
-class OpenLogs implements Disposable {
+class DaemonLogReader implements Disposable {
   readonly #root: string;
   readonly #files = new Map<string, number | undefined>();
 
@@ -69,7 +74,7 @@ class OpenLogs implements Disposable {
   }
 
   /** A log that is not there any more says nothing. */
-  read({ log, fromByte, toByte }: LogPiece): string {
+  read({ log, fromByte, toByte }: DaemonLogChunk): string {
     const file = this.#open(log);
     if (file === undefined) return '';
     const bytes = Buffer.alloc(toByte - fromByte);

@@ -1,26 +1,26 @@
 import { ChaosError } from '../errors.ts';
-import type { DockerAsked } from '../lab/containerlab/choose-docker.ts';
+import type { DockerRequest } from '../lab/containerlab/choose-docker.ts';
 import type { Topology } from '../lab/topology.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/near-name.ts';
 
 /** What is asked for of the place where a lab becomes real. */
-export interface AskedPlace extends DockerAsked {
+export interface PlacementRequest extends DockerRequest {
   /** a key of the driver registry */
   readonly driver: string;
 }
 
-type AskedDriver = Pick<AskedPlace, 'driver'> & Partial<AskedPlace>;
+type DriverRequest = Pick<PlacementRequest, 'driver'> & Partial<PlacementRequest>;
 
 /** `--driver` and what goes with it. @throws ChaosError 'usage' */
-export async function checkDriver({ driver, docker = 'auto' }: AskedDriver): Promise<void> {
+export async function checkDriver({ driver, docker = 'auto' }: DriverRequest): Promise<void> {
   const { drivers } = await import('../lab/registry.ts');
   if (!Object.hasOwn(drivers, driver)) {
     const names = Object.keys(drivers);
-    const near = nearName(driver, names);
+    const suggestion = suggestName(driver, names);
     throw new ChaosError(
       'usage',
       `--driver: ${JSON.stringify(driver)} is not one of ${names.join(', ')}`,
-      { hint: near === undefined ? undefined : `did you mean ${near}?` },
+      { hint: suggestion === undefined ? undefined : `did you mean ${suggestion}?` },
     );
   }
   if (docker !== 'auto' && driver !== 'containerlab') {
@@ -29,9 +29,9 @@ export async function checkDriver({ driver, docker = 'auto' }: AskedDriver): Pro
 }
 
 /** The driver of a lab that runs already: who deployed it has chosen, and nobody can choose another. */
-export function driverFor(
+export function resolveDriver(
   { attached }: Topology,
-  { driver, kernel = 'auto', clock = 'auto', docker = 'auto' }: AskedDriver,
+  { driver, kernel = 'auto', clock = 'auto', docker = 'auto' }: DriverRequest,
 ): string {
   const isAttach = driver === 'attach';
   if (attached === undefined) {
@@ -40,15 +40,15 @@ export function driverFor(
       hint: 'name it in the scenario: lab: {attach: NAME}',
     });
   }
-  const wrong = [
+  const conflicts = [
     ...(driver === 'netns' || isAttach ? [] : [`--driver ${driver}`]),
     ...(kernel === 'embedded' ? ['--kernel embedded'] : []),
     ...(clock === 'warp' ? ['--clock warp'] : []),
     ...(docker === 'own' ? ['--docker own'] : []),
   ];
-  if (wrong.length === 0) return 'attach';
+  if (conflicts.length === 0) return 'attach';
   throw new ChaosError(
     'usage',
-    `cannot use ${wrong.join(' ')}: lab '${attached.lab}' is already running, on the host kernel in real time`,
+    `cannot use ${conflicts.join(' ')}: lab '${attached.lab}' is already running, on the host kernel in real time`,
   );
 }

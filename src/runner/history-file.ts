@@ -12,17 +12,17 @@ import {
 import { join } from 'node:path';
 import type { NotRun } from '../history/page-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';
-import { ifThere } from '../host/absent.ts';
+import { readOrDefault } from '../host/absent.ts';
 import { tryLock } from '../host/file-lock.ts';
-import { writeNamed } from '../host/full-disk.ts';
+import { writeFileWithPathInError } from '../host/full-disk.ts';
 
 /** Beside the runs of a directory: a line for each, so that nobody opens thousands of reports to say what they said. */
 export const HISTORY_FILE = 'history.ndjson';
 
 /** Of the lines; those of another version are left as they are, and read by nobody here. */
-const VERSION = 1;
+const FORMAT_VERSION = 1;
 
-export interface RunLine {
+export interface HistoryRunLine {
   readonly run: RunEntry;
   /** what its report was like when it was read; another one is read again */
   readonly stamp: string;
@@ -32,7 +32,7 @@ export interface RunLine {
 
 export interface HistoryLines {
   /** the last line of each run, by `keyOf` */
-  readonly runs: ReadonlyMap<string, RunLine>;
+  readonly runs: ReadonlyMap<string, HistoryRunLine>;
   readonly notRun: readonly NotRun[];
   /** lines of other versions, as they are */
   readonly others: readonly string[];
@@ -51,7 +51,10 @@ export interface UnreadableLine {
 }
 
 /** What runs have in common with many others: it has a line of its own, or the file would be five times as long. */
-type Kind = Pick<RunEntry, 'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'> & {
+type SharedRunFields = Pick<
+  RunEntry,
+  'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'
+> & {
   readonly checks: readonly string[];
   /** the earlier names of each check, by index; absent if no check was renamed */
   readonly formerly?: readonly (readonly string[])[];
@@ -65,40 +68,40 @@ type Kind = Pick<RunEntry, 'scenario' | 'file' | 'about' | 'variant' | 'clock' |
 };
 
 /** The rest of it; outcomes and values in the order of its kind. */
-type OwnPart = Omit<RunEntry, keyof Kind> & {
+type PerRunFields = Omit<RunEntry, keyof SharedRunFields> & {
   readonly outcomes: readonly RunEntry['checks'][number]['outcome'][];
   readonly values: readonly EntryMeasure['value'][];
   /** the other fields of the measures, by index; absent if no measure has any */
   readonly details?: readonly Pick<EntryMeasure, 'status' | 'answered'>[];
 };
 
-interface Line {
+interface StoredHistoryLine {
   readonly version?: unknown;
   readonly notRun?: NotRun;
   /** with `id`: a kind; without: the id of the one that `run` is of */
-  readonly kind?: Kind | string;
+  readonly kind?: SharedRunFields | string;
   readonly id?: string;
-  readonly run?: OwnPart;
+  readonly run?: PerRunFields;
   readonly stamp?: string;
   readonly isKept?: boolean;
 }
 
-export function keyOf({ directory, startedAt }: RunEntry): string {
+export function historyKey({ directory, startedAt }: RunEntry): string {
   return `${directory}\0${startedAt}`;
 }
 
 /** A file that is absent is an empty one; a line that was cut off is listed as unreadable. */
 export function readHistoryLines(directory: string): HistoryLines {
-  const stored = ifThere('', () => readFileSync(join(directory, HISTORY_FILE), 'utf8'));
+  const stored = readOrDefault('', () => readFileSync(join(directory, HISTORY_FILE), 'utf8'));
   const text = stored.replace(/^\ufeff/u, '');
-  const runs = new Map<string, RunLine>();
+  const runs = new Map<string, HistoryRunLine>();
   const notRun: NotRun[] = [];
   const others: string[] = [];
-  const kinds = new Map<string, Kind>();
+  const kinds = new Map<string, SharedRunFields>();
   const unreadable: UnreadableLine[] = [];
   let pending: number[] = [];
   let newest = '';
-  const place = (next: string): void => {
+  const assignPendingLines = (next: string): void => {
     // Lines of older runs are appended again when their directories are removed.
     if (next < newest) return;
     newest = next;
@@ -109,21 +112,21 @@ export function readHistoryLines(directory: string): HistoryLines {
   for (const [i, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
     count += 1;
-    const read = parsed(line);
-    if (read?.version !== VERSION) {
-      if (typeof read?.version === 'number') others.push(line);
+    const record = parseLine(line);
+    if (record?.version !== FORMAT_VERSION) {
+      if (typeof record?.version === 'number') others.push(line);
       pending.push(i + 1);
-    } else if (isNotRun(read.notRun)) {
-      notRun.push(read.notRun);
-      place(read.notRun.invokedAt);
-    } else if (typeof read.kind === 'object') kinds.set(read.id ?? '', read.kind);
+    } else if (isNotRun(record.notRun)) {
+      notRun.push(record.notRun);
+      assignPendingLines(record.notRun.invokedAt);
+    } else if (typeof record.kind === 'object') kinds.set(record.id ?? '', record.kind);
     else {
-      const run = entryOf(read.run, kinds.get(read.kind ?? ''));
-      const { stamp = '', isKept = false } = read;
+      const run = toRunEntry(record.run, kinds.get(record.kind ?? ''));
+      const { stamp = '', isKept = false } = record;
       if (run === undefined) pending.push(i + 1);
       else {
-        runs.set(keyOf(run), { run, stamp, ...(isKept && { isKept }) });
-        place(run.invokedAt);
+        runs.set(historyKey(run), { run, stamp, ...(isKept && { isKept }) });
+        assignPendingLines(run.invokedAt);
       }
     }
   }
@@ -131,10 +134,13 @@ export function readHistoryLines(directory: string): HistoryLines {
   return { runs, notRun, others, kinds: new Set(kinds.keys()), count, unreadable };
 }
 
-function entryOf(own: OwnPart | undefined, kind: Kind | undefined): RunEntry | undefined {
-  const lists = [own?.outcomes, own?.values, kind?.checks, kind?.measures, kind?.variant];
-  if (own === undefined || kind === undefined || !lists.every(Array.isArray)) return undefined;
-  const { outcomes, values, details, ...rest } = own;
+function toRunEntry(
+  perRun: PerRunFields | undefined,
+  kind: SharedRunFields | undefined,
+): RunEntry | undefined {
+  const lists = [perRun?.outcomes, perRun?.values, kind?.checks, kind?.measures, kind?.variant];
+  if (perRun === undefined || kind === undefined || !lists.every(Array.isArray)) return undefined;
+  const { outcomes, values, details, ...rest } = perRun;
   const { formerly: formerNames, ...common } = kind;
   const run: RunEntry = {
     ...rest,
@@ -144,7 +150,7 @@ function entryOf(own: OwnPart | undefined, kind: Kind | undefined): RunEntry | u
       const formerly = formerNames?.[i];
       return {
         name,
-        outcome: CHECK_OUTCOMES.find((one) => one === outcome) ?? 'inconclusive',
+        outcome: CHECK_OUTCOMES.find((item) => item === outcome) ?? 'inconclusive',
         ...(isNameList(formerly) && { formerly }),
       };
     }),
@@ -162,13 +168,15 @@ function entryOf(own: OwnPart | undefined, kind: Kind | undefined): RunEntry | u
       };
     }),
   };
-  return isEntry(run) ? run : undefined;
+  return hasRequiredFields(run) ? run : undefined;
 }
 
 const CHECK_OUTCOMES = ['pass', 'fail', 'known'] as const;
 
 function isNameList(names: unknown): names is readonly string[] {
-  return Array.isArray(names) && names.length > 0 && names.every((one) => typeof one === 'string');
+  return (
+    Array.isArray(names) && names.length > 0 && names.every((item) => typeof item === 'string')
+  );
 }
 
 function isNotRun(entry: Partial<NotRun> | null | undefined): entry is NotRun {
@@ -176,24 +184,33 @@ function isNotRun(entry: Partial<NotRun> | null | undefined): entry is NotRun {
   return texts.every((text) => typeof text === 'string') && Array.isArray(entry?.variant);
 }
 
-function parsed(line: string): Line | undefined {
+function parseLine(line: string): StoredHistoryLine | undefined {
   try {
-    return JSON.parse(line) as Line | undefined;
+    return JSON.parse(line) as StoredHistoryLine | undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Somebody may have edited it: what a page cannot live without. */
-function isEntry({ id, directory, scenario, startedAt, invokedAt }: Partial<RunEntry>): boolean {
+function hasRequiredFields({
+  id,
+  directory,
+  scenario,
+  startedAt,
+  invokedAt,
+}: Partial<RunEntry>): boolean {
   const texts = [id, directory, scenario, startedAt, invokedAt];
   return texts.every((text) => typeof text === 'string');
 }
 
 /** @param known kinds that are in the file, or are written with these lines: they are added to it */
-export function linesOfRun({ run, ...line }: RunLine, known: Set<string>): readonly string[] {
-  const { scenario, file, about, variant, clock, madeOf, checks, measures, ...own } = run;
-  const kind: Kind = {
+export function serializeRun(
+  { run, ...line }: HistoryRunLine,
+  knownKinds: Set<string>,
+): readonly string[] {
+  const { scenario, file, about, variant, clock, madeOf, checks, measures, ...perRun } = run;
+  const kind: SharedRunFields = {
     ...{ scenario, about, variant, clock, madeOf },
     ...(file !== undefined && { file }),
     checks: checks.map(({ name }) => name),
@@ -212,35 +229,35 @@ export function linesOfRun({ run, ...line }: RunLine, known: Set<string>): reado
     ...(answered !== undefined && { answered }),
   }));
   const id = createHash('sha256').update(JSON.stringify(kind)).digest('hex').slice(0, 16);
-  const ownPart: OwnPart = {
-    ...own,
+  const perRunFields: PerRunFields = {
+    ...perRun,
     outcomes: checks.map(({ outcome }) => outcome),
     values: measures.map(({ value }) => value),
-    ...(details.some((one) => Object.keys(one).length > 0) && { details }),
+    ...(details.some((item) => Object.keys(item).length > 0) && { details }),
   };
-  const lines = [lineOf({ ...line, kind: id, run: ownPart })];
-  if (known.has(id)) return lines;
-  known.add(id);
-  return [lineOf({ id, kind }), ...lines];
+  const lines = [serializeLine({ ...line, kind: id, run: perRunFields })];
+  if (knownKinds.has(id)) return lines;
+  knownKinds.add(id);
+  return [serializeLine({ id, kind }), ...lines];
 }
 
-export function lineOfNotRun(notRun: NotRun): string {
-  return lineOf({ notRun });
+export function serializeNotRun(notRun: NotRun): string {
+  return serializeLine({ notRun });
 }
 
-function lineOf(line: Line): string {
-  return `${JSON.stringify({ version: VERSION, ...line })}\n`;
+function serializeLine(line: StoredHistoryLine): string {
+  return `${JSON.stringify({ version: FORMAT_VERSION, ...line })}\n`;
 }
 
 /** One write: what another command adds at the same time is before it or after it. */
-export function appendLines(directory: string, lines: readonly string[]): void {
+export function appendHistoryLines(directory: string, lines: readonly string[]): void {
   if (lines.length === 0) return;
   const path = join(directory, HISTORY_FILE);
-  appendFileSync(path, `${isCutOff(path) ? '\n' : ''}${lines.join('')}`);
+  appendFileSync(path, `${endsMidLine(path) ? '\n' : ''}${lines.join('')}`);
 }
 
-function isCutOff(path: string): boolean {
-  const file = ifThere(undefined, () => openSync(path, 'r'));
+function endsMidLine(path: string): boolean {
+  const file = readOrDefault(undefined, () => openSync(path, 'r'));
   if (file === undefined) return false;
   try {
     const last = Buffer.alloc(1);
@@ -251,23 +268,23 @@ function isCutOff(path: string): boolean {
   }
 }
 
-export function replaceLines(directory: string, lines: readonly string[]): void {
+export function replaceHistoryLines(directory: string, lines: readonly string[]): void {
   replaceFile(join(directory, HISTORY_FILE), lines.join(''));
 }
 
 /** Readers see the old file or the new one, whatever happens meanwhile. */
 export function replaceFile(path: string, text: string): void {
-  const written = `${path}.${String(process.pid)}.new`;
+  const temporary = `${path}.${String(process.pid)}.new`;
   try {
-    writeNamed(written, text);
-    renameSync(written, path);
+    writeFileWithPathInError(temporary, text);
+    renameSync(temporary, path);
   } catch (error) {
-    rmSync(written, { force: true });
+    rmSync(temporary, { force: true });
     throw error instanceof Error ? Object.assign(error, { path }) : error;
   }
 }
 
-const PATIENCE_MS = 10_000;
+const LOCK_TIMEOUT_MS = 10_000;
 
 /**
  * One command at a time reads what is in a directory and says so: the later one knows of the runs of the earlier. A file
@@ -276,7 +293,7 @@ const PATIENCE_MS = 10_000;
 export function lockHistory(directory: string): Disposable {
   const fd = openSync(directory, 'r');
   const pause = new Int32Array(new SharedArrayBuffer(4));
-  for (let waitedMs = 0; waitedMs < PATIENCE_MS && tryLock(fd) === 'taken'; waitedMs += 50) {
+  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'taken'; waitedMs += 50) {
     Atomics.wait(pause, 0, 0, 50);
   }
   return { [Symbol.dispose]: () => closeSync(fd) };

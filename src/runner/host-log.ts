@@ -10,15 +10,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { isFull } from '../host/full-disk.ts';
+import { isDiskFull } from '../host/full-disk.ts';
 import type { HostEvent } from '../record/events.ts';
-import { FOR_OWNER, SPARE_FILE } from './run-directory.ts';
+import { OWNER_ONLY_MODE, RESERVE_FILE } from './run-directory.ts';
 
 type WithoutWall<E> = E extends unknown ? Omit<E, 'wall'> : never;
-export type HostFact = WithoutWall<HostEvent>;
+export type NewHostEvent = WithoutWall<HostEvent>;
 
 /** Enough for the last words of a run whose disk is full. Random: some file systems keep no zeros. */
-const SPARE_BYTES = 64 * 1024;
+const RESERVE_BYTES = 64 * 1024;
 
 /**
  * host.ndjson: what the outer process saw, by the wall clock. One line an append, so that a kill loses nothing. It keeps
@@ -26,30 +26,30 @@ const SPARE_BYTES = 64 * 1024;
  */
 export class HostLog {
   readonly #path: string;
-  readonly #spare: string;
+  readonly #reservePath: string;
   readonly #now: () => number;
   readonly #startMs: number;
   /** what has not found its way to the file */
-  #unwritten = '';
+  #pending = '';
 
   /** @param now ms since the Unix epoch */
   constructor(runDirectory: string, now: () => number) {
     this.#path = join(runDirectory, 'host.ndjson');
-    this.#spare = join(runDirectory, SPARE_FILE);
+    this.#reservePath = join(runDirectory, RESERVE_FILE);
     this.#now = now;
     this.#startMs = performance.now();
     try {
-      writeFileSync(this.#spare, randomBytes(SPARE_BYTES), { mode: FOR_OWNER.file });
+      writeFileSync(this.#reservePath, randomBytes(RESERVE_BYTES), { mode: OWNER_ONLY_MODE.file });
     } catch (error) {
-      if (!isFull(error)) throw error;
+      if (!isDiskFull(error)) throw error;
     }
   }
 
-  add(fact: HostFact): void {
-    const event: HostEvent = { wall: Math.round(this.#now()), ...fact };
-    this.#unwritten += `${JSON.stringify(event)}\n`;
+  add(newEvent: NewHostEvent): void {
+    const event: HostEvent = { wall: Math.round(this.#now()), ...newEvent };
+    this.#pending += `${JSON.stringify(event)}\n`;
     if (this.#write()) return;
-    rmSync(this.#spare, { force: true });
+    rmSync(this.#reservePath, { force: true });
     this.#write();
   }
 
@@ -60,25 +60,25 @@ export class HostLog {
   end(events: string | null): void {
     const wallMs = Math.round(performance.now() - this.#startMs);
     const host = createHash('sha256').update(this.text()).digest('hex');
-    rmSync(this.#spare, { force: true });
+    rmSync(this.#reservePath, { force: true });
     this.add({ type: 'ended', wallMs, events, host });
   }
 
   /** What the file says, and would say with space left. Others write to it, too: who undoes what a dead engine did. */
   text(): string {
-    return (existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : '') + this.#unwritten;
+    return (existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : '') + this.#pending;
   }
 
   /** Whole lines or nothing; gives false when there is no space. */
   #write(): boolean {
-    const file = openSync(this.#path, 'a', FOR_OWNER.file);
+    const file = openSync(this.#path, 'a', OWNER_ONLY_MODE.file);
     const { size } = fstatSync(file);
     try {
-      writeFileSync(file, this.#unwritten);
-      this.#unwritten = '';
+      writeFileSync(file, this.#pending);
+      this.#pending = '';
       return true;
     } catch (error) {
-      if (!isFull(error)) throw error;
+      if (!isDiskFull(error)) throw error;
       ftruncateSync(file, size);
       return false;
     } finally {

@@ -9,13 +9,13 @@ export interface InterruptListener {
 
 /** Somebody wants a run to end: the first time it is asked to, the second time it is killed. */
 export class Interrupts {
-  #seen: InterruptSignal | undefined;
+  #received: InterruptSignal | undefined;
   readonly #listeners = new Set<InterruptListener>();
   readonly #first = new AbortController();
 
   /** the first one that came */
-  get seen(): InterruptSignal | undefined {
-    return this.#seen;
+  get received(): InterruptSignal | undefined {
+    return this.#received;
   }
 
   /** aborted by the first one, with an error that says so */
@@ -26,13 +26,13 @@ export class Interrupts {
   /** Tells at once what came before. Gives back what ends the listening. */
   listen(listener: InterruptListener): () => void {
     this.#listeners.add(listener);
-    if (this.#seen !== undefined) listener.first(this.#seen);
+    if (this.#received !== undefined) listener.first(this.#received);
     return () => this.#listeners.delete(listener);
   }
 
   interrupt(signal: InterruptSignal): void {
-    const isFirst = this.#seen === undefined;
-    this.#seen ??= signal;
+    const isFirst = this.#received === undefined;
+    this.#received ??= signal;
     this.#first.abort(new ChaosError('interrupted', 'interrupted'));
     for (const listener of this.#listeners) {
       if (isFirst) listener.first(signal);

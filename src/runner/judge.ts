@@ -1,17 +1,17 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { digestOf } from '../check/log-state.ts';
+import { computeLogChecksum } from '../check/log-state.ts';
 import { ChaosError } from '../errors.ts';
 import { exists } from '../host/absent.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
-import { documentsOf, judgeLogs, type JudgedRun } from '../report/render-reports.ts';
+import { reportRenderers, evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
 import { readDaemonLines } from './daemon-logs.ts';
 import { withDashboardLink } from './link-dashboard.ts';
-import { isWrittenTo, readRunFile } from './run-directory.ts';
-import { eventsFileOf, readEventsFile, type EventsFile } from './read-log-file.ts';
+import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
+import { findEventsFile, readEventsFile, type EventsFile } from './read-log-file.ts';
 
-export interface JudgeOptions {
+export interface EvaluateDirectoryOptions {
   /** of the run that this process has made: what host.ndjson is, or would be on a disk with space left */
   readonly host?: string;
   /** whoever asks has the directory, and writes no more */
@@ -19,38 +19,41 @@ export interface JudgeOptions {
 }
 
 /** The verdict on a run directory, from its three files alone; writes nothing. */
-export function judge(runDirectory: string, options: JudgeOptions = {}): JudgedRun {
+export function evaluateRunDirectory(
+  runDirectory: string,
+  options: EvaluateDirectoryOptions = {},
+): EvaluatedRun {
   const run = readRunFile(runDirectory);
-  const events = eventsFileOf(runDirectory);
+  const events = findEventsFile(runDirectory);
   const host = join(runDirectory, 'host.ndjson');
   if (events === undefined && !exists(host)) {
     throw new ChaosError('not-found', `the run in ${runDirectory} never started`);
   }
   const { records, ...log }: EventsFile = events === undefined ? NO_EVENTS : readEventsFile(events);
-  return judgeLogs({
+  return evaluateLogs({
     run,
     events: records,
     digest: log.digest,
     damage: log.damage,
-    host: options.host ?? (exists(host) ? textOf(host) : undefined),
-    isGoingOn: options.isOver !== true && isWrittenTo(runDirectory),
+    host: options.host ?? (exists(host) ? readText(host) : undefined),
+    isInProgress: options.isOver !== true && isRunDirectoryLocked(runDirectory),
     daemonLines: (report) => readDaemonLines(runDirectory, run, records, report),
   });
 }
 
-const NO_EVENTS = { records: [], cut: false, digest: digestOf('') };
+const NO_EVENTS = { records: [], cut: false, digest: computeLogChecksum('') };
 
 /**
  * What the build made of the page in a folder of src; run from the sources there is none, and no report.html.
  */
-export function pageAssets(folder = 'report/html'): PageAssets | undefined {
-  const at = (name: string): string =>
+export function readPageAssets(folder = 'report/html'): PageAssets | undefined {
+  const assetPath = (name: string): string =>
     fileURLToPath(new URL(`../${folder}/${name}`, import.meta.url));
-  if (!exists(at('page.js'))) return undefined;
-  return { script: textOf(at('page.js')), style: textOf(at('page.css')) };
+  if (!exists(assetPath('page.js'))) return undefined;
+  return { script: readText(assetPath('page.js')), style: readText(assetPath('page.css')) };
 }
 
-function textOf(path: string): string {
+function readText(path: string): string {
   return readFileSync(path, 'utf8');
 }
 
@@ -58,10 +61,10 @@ function textOf(path: string): string {
  * Make the documents of a run and write them, so that a reader never sees half of one.
  * @returns their paths
  */
-export function writeReports(directory: string, judged: JudgedRun): readonly string[] {
-  return Object.entries(documentsOf(judged, pageAssets())).map(([name, make]) => {
+export function writeReports(directory: string, evaluated: EvaluatedRun): readonly string[] {
+  return Object.entries(reportRenderers(evaluated, readPageAssets())).map(([name, render]) => {
     const path = join(directory, name);
-    const text = name === 'report.html' ? withDashboardLink(make(), directory) : make();
+    const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
     try {
       writeFileSync(`${path}.new`, text);
       renameSync(`${path}.new`, path);

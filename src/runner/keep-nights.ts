@@ -1,21 +1,26 @@
 import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import { groupBy } from '../group-by.ts';
-import { latestResults } from '../history/latest-results.ts';
-import { nightsOf } from '../history/nights.ts';
+import { selectLatestResults } from '../history/latest-results.ts';
+import { groupIntoBatches } from '../history/nights.ts';
 import type { RunEntry } from '../history/run-entry.ts';
 import { isRunDirectory } from './bound/bound-entries.ts';
-import { liveHistory } from './live-history.ts';
+import { toLiveHistory } from './live-history.ts';
 import { findHistory } from './read-history.ts';
-import { actingRuns, isWrittenTo, removeIfEmpty, removeRun } from './run-directory.ts';
-import { keepFigures } from './write-index.ts';
+import {
+  openUndoRegistry,
+  isRunDirectoryLocked,
+  removeIfEmpty,
+  removeRun,
+} from './run-directory.ts';
+import { retainInHistory } from './write-index.ts';
 
-export interface RemovedNights {
+export interface PruneResult {
   /** run directories, relative to the one that they were in */
   readonly removed: readonly string[];
   /** runs of old nights that are still there, and why */
-  readonly left: readonly { readonly directory: string; readonly why: string }[];
+  readonly retained: readonly { readonly directory: string; readonly why: string }[];
 }
 
 /**
@@ -23,82 +28,88 @@ export interface RemovedNights {
  * pass, because `--last-failed` and the dashboard need those directories. Removed runs stay in the trends.
  * @param tablesOf names of the files that a loop has beside the runs of a scenario
  */
-export function keepNights(
-  top: string,
-  nights: number,
+export function pruneBatches(
+  root: string,
+  keepCount: number,
   environment: Readonly<Record<string, string | undefined>>,
-  tablesOf: (scenario: string) => readonly string[],
-): RemovedNights {
-  const data = liveHistory(findHistory(top));
+  getTableFiles: (scenario: string) => readonly string[],
+): PruneResult {
+  const data = toLiveHistory(findHistory(root));
   // of runs that were removed before only figures are there, and a newer run may have their place
   const runs = data.runs.filter(({ directory, isGone }) => {
-    return isGone !== true && directory !== '' && isRunDirectory(join(top, directory));
+    return isGone !== true && directory !== '' && isRunDirectory(join(root, directory));
   });
   const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
-  const old = nightsOf(data.runs, data.notRun)
+  const expired = groupIntoBatches(data.runs, data.notRun)
     .map(({ commands }) => commands.flatMap((command) => byCommand.get(command) ?? []))
-    .filter((night) => night.length > 0)
+    .filter((batch) => batch.length > 0)
     .reverse()
-    .slice(nights)
+    .slice(keepCount)
     .flat();
   const lastFailures = new Map(
     runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]),
   );
-  const unresolved = new Set(latestResults(data).runs.filter(({ outcome }) => outcome !== 'pass'));
-  const acting = new Set(
-    actingRuns(environment)
+  const unresolved = new Set(
+    selectLatestResults(data).runs.filter(({ outcome }) => outcome !== 'pass'),
+  );
+  const activeDirectories = new Set(
+    openUndoRegistry(environment)
       .list()
       .map(({ run }) => run.runDirectory),
   );
-  const left: { directory: string; why: string }[] = [];
-  const toRemove = old.filter((run) => {
+  const retained: { directory: string; why: string }[] = [];
+  const toRemove = expired.filter((run) => {
     const { directory, scenario, seed } = run;
-    const why =
+    const reason =
       lastFailures.get(scenario) === run
         ? `it is the last failure of ${scenario}`
-        : (whyUntouched(resolve(top, directory), acting) ??
+        : (findReasonToKeep(resolve(root, directory), activeDirectories) ??
           (unresolved.has(run)
             ? `the latest run of ${scenario} with seed ${String(seed)} did not pass`
             : undefined));
-    if (why !== undefined) left.push({ directory, why });
-    return why === undefined;
+    if (reason !== undefined) retained.push({ directory, why: reason });
+    return reason === undefined;
   });
-  if (toRemove.length === 0) return { removed: [], left };
-  keepFigures(
-    top,
+  if (toRemove.length === 0) return { removed: [], retained };
+  retainInHistory(
+    root,
     toRemove.map(({ directory }) => directory),
   );
   const removed = toRemove.filter(({ directory }) => {
     try {
-      removeRun(join(top, directory));
+      removeRun(join(root, directory));
       return true;
     } catch (error) {
-      left.push({ directory, why: messageOf(error) });
+      retained.push({ directory, why: errorMessage(error) });
       return false;
     }
   });
-  removeTables(top, removed, tablesOf);
-  return { removed: removed.map(({ directory }) => directory), left };
+  removeTables(root, removed, getTableFiles);
+  return { removed: removed.map(({ directory }) => directory), retained };
 }
 
-function whyUntouched(path: string, acting: ReadonlySet<string>): string | undefined {
+function findReasonToKeep(
+  path: string,
+  activeDirectories: ReadonlySet<string>,
+): string | undefined {
   if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
-  if (acting.has(path)) return 'its changes have not been undone yet (run chaos cleanup)';
-  return isWrittenTo(path) ? 'another process is writing to it' : undefined;
+  if (activeDirectories.has(path))
+    return 'its changes have not been undone yet (run chaos cleanup)';
+  return isRunDirectoryLocked(path) ? 'another process is writing to it' : undefined;
 }
 
 /** Of a loop whose runs are all gone the tables go as well, and then its directory. */
 function removeTables(
-  top: string,
+  root: string,
   removed: readonly RunEntry[],
-  tablesOf: (scenario: string) => readonly string[],
+  getTableFiles: (scenario: string) => readonly string[],
 ): void {
-  for (const [loop, runs] of groupBy(removed, ({ directory }) => dirname(directory))) {
-    const entries = readdirSync(join(top, loop), { withFileTypes: true });
-    if (loop === '.' || entries.some((entry) => entry.isDirectory())) continue;
-    for (const name of runs.flatMap(({ scenario }) => tablesOf(scenario))) {
-      rmSync(join(top, loop, name), { force: true });
+  for (const [batchDirectory, runs] of groupBy(removed, ({ directory }) => dirname(directory))) {
+    const entries = readdirSync(join(root, batchDirectory), { withFileTypes: true });
+    if (batchDirectory === '.' || entries.some((entry) => entry.isDirectory())) continue;
+    for (const name of runs.flatMap(({ scenario }) => getTableFiles(scenario))) {
+      rmSync(join(root, batchDirectory, name), { force: true });
     }
-    removeIfEmpty(join(top, loop));
+    removeIfEmpty(join(root, batchDirectory));
   }
 }

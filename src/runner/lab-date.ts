@@ -1,20 +1,20 @@
 import { ChaosError } from '../errors.ts';
 import { groupBy } from '../group-by.ts';
 import { DEFAULT_LAB_DATE } from '../kernel/guest-command.ts';
-import type { NotHonoured } from '../lab/topology.ts';
+import type { IgnoredSetting } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { isoSeconds, NOW } from '../scenario/lab-date.ts';
-import { boundCertificates, type BoundCertificate } from './bound/bound-certificates.ts';
+import { formatIsoSeconds, NOW } from '../scenario/lab-date.ts';
+import { readBoundCertificates, type BoundCertificate } from './bound/bound-certificates.ts';
 
-const KEY = 'date';
+const NOTICE_KEY = 'date';
 
 /**
  * Chooses the date of a run, and adds a notice to its plan for each bound certificate that is not valid at that date.
  * @param repeats an earlier run, whose date is used again
  * @throws ChaosError 'cannot-run-here' if the scenario sets a fixed date and the run uses the real clock
  */
-export function datedParts(
+export function resolveLabDate(
   plan: Plan,
   { clock, why }: Pick<RunFile, 'clock' | 'why'>,
   nowMs: number,
@@ -32,20 +32,20 @@ export function datedParts(
       { hint: `use --clock warp, or write "date: ${NOW}" in the scenario` },
     );
   }
-  return { plan: withNotices(plan, certificateNotices(plan, isoSeconds(nowMs))) };
+  return { plan: withNotices(plan, certificateNotices(plan, formatIsoSeconds(nowMs))) };
 }
 
 /** The certificate notices that a run on the warp clock would get. `chaos validate` shows them before a clock is chosen. */
-export function warpCertificateNotices(plan: Plan, nowMs: number): readonly NotHonoured[] {
+export function warpCertificateNotices(plan: Plan, nowMs: number): readonly IgnoredSetting[] {
   return certificateNotices(plan, requestedDate(plan, nowMs));
 }
 
 function requestedDate({ date }: Plan, nowMs: number): string | undefined {
-  return date === NOW ? isoSeconds(nowMs) : date;
+  return date === NOW ? formatIsoSeconds(nowMs) : date;
 }
 
-function withNotices(plan: Plan, notices: readonly NotHonoured[]): Plan {
-  const others = plan.topology.notHonoured.filter(({ key }) => key !== KEY);
+function withNotices(plan: Plan, notices: readonly IgnoredSetting[]): Plan {
+  const others = plan.topology.notHonoured.filter(({ key }) => key !== NOTICE_KEY);
   return { ...plan, topology: { ...plan.topology, notHonoured: [...others, ...notices] } };
 }
 
@@ -54,25 +54,25 @@ function withNotices(plan: Plan, notices: readonly NotHonoured[]): Plan {
  * invalid certificate may be the subject of the test, and only gets a notice.
  * @param labDate undefined for the default date of the warp clock
  */
-function certificateNotices({ topology }: Plan, labDate?: string): readonly NotHonoured[] {
+function certificateNotices({ topology }: Plan, labDate?: string): readonly IgnoredSetting[] {
   if (topology.attached !== undefined) return [];
   const date = labDate ?? DEFAULT_LAB_DATE;
   const dateMs = Date.parse(date);
   const isTooNew = ({ validFromMs }: BoundCertificate): boolean => validFromMs > dateMs;
   return topology.nodes.flatMap((node) => {
-    const invalid = boundCertificates(node).filter(
-      (one) => isTooNew(one) || one.validToMs < dateMs,
+    const invalid = readBoundCertificates(node).filter(
+      (certificate) => isTooNew(certificate) || certificate.validToMs < dateMs,
     );
-    return [...groupBy(invalid, ({ path }) => path).values()].flatMap((ofFile) => {
-      const first = ofFile.find(isTooNew) ?? ofFile[0];
+    return [...groupBy(invalid, ({ path }) => path).values()].flatMap((inFile) => {
+      const first = inFile.find(isTooNew) ?? inFile[0];
       if (first === undefined) return [];
       const problem = isTooNew(first)
-        ? `is not yet valid at the lab's date, ${date} (valid from ${isoSeconds(first.validFromMs)})`
-        : `has expired at the lab's date, ${date} (valid until ${isoSeconds(first.validToMs)})`;
+        ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
+        : `has expired at the lab's date, ${date} (valid until ${formatIsoSeconds(first.validToMs)})`;
       const more =
-        ofFile.length > 1 ? `; ${String(ofFile.length)} certificates in the file are invalid` : '';
+        inFile.length > 1 ? `; ${String(inFile.length)} certificates in the file are invalid` : '';
       const message = `the certificate ${first.path} (${first.subject}) ${problem}${more}`;
-      const notice = { node: node.name, key: KEY, message, position: node.position };
+      const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
       if (labDate !== undefined || !isTooNew(first)) return [notice];
       const advice = `The warp clock starts at this date by default. Add "date: ${NOW}" or a fixed date to the scenario`;
       return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];

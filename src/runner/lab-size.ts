@@ -1,8 +1,8 @@
-import { USUAL_SIZE, type LabSize } from '../kernel/limits.ts';
+import { DEFAULT_LAB_SIZE, type LabSize } from '../kernel/limits.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
-import { imageOfNode } from '../service/added-packages.ts';
-import type { NodeTakes } from '../service/service.ts';
+import { getNodeImageDefinition } from '../service/added-packages.ts';
+import type { NodeFootprint } from '../service/service.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -13,34 +13,35 @@ const MEGABYTE = 2 ** 20;
 const GUEST_STEP_MB = 2048;
 
 /** Of the engine, its threads, the kernel that it runs on, and the programs that look at the machine. */
-const ENGINE: NodeTakes = { memoryMb: 200, processes: 24 };
+const ENGINE_USAGE: NodeFootprint = { memoryMb: 200, processes: 24 };
 const ENGINE_FILES = 64;
 
 /** A network namespace alone. */
-const BARE: NodeTakes = { memoryMb: 0.5, processes: 0 };
+const BARE_NODE: NodeFootprint = { memoryMb: 0.5, processes: 0 };
 const BARE_FILES = 1;
 /** Its namespaces and its root directory. */
 const NODE_FILES = 6;
-const SMALL_DAEMON: NodeTakes = { memoryMb: 8, processes: 3 };
+const SMALL_DAEMON: NodeFootprint = { memoryMb: 8, processes: 3 };
 
 /** What a run takes of whatever machine it is on: a function of its plan alone, so that the guest is the same everywhere. */
-export function labSizeOf({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): LabSize {
-  const nodes = topology.nodes.map(takes);
-  const sum = (of: (node: NodeTakes) => number): number =>
-    nodes.reduce((total, node) => total + of(node), 0);
-  const asked = Math.ceil((needs.memoryBytes ?? 0) / MEGABYTE);
-  const memoryMb = ENGINE.memoryMb + Math.max(asked, Math.ceil(sum((node) => node.memoryMb)));
+export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): LabSize {
+  const nodes = topology.nodes.map(estimateNodeUsage);
+  const sum = (select: (node: NodeFootprint) => number): number =>
+    nodes.reduce((total, node) => total + select(node), 0);
+  const requestedMb = Math.ceil((needs.memoryBytes ?? 0) / MEGABYTE);
+  const memoryMb =
+    ENGINE_USAGE.memoryMb + Math.max(requestedMb, Math.ceil(sum((node) => node.memoryMb)));
   return {
     memoryMb,
     guestMemoryMb: GUEST_STEP_MB * Math.ceil(memoryMb / GUEST_STEP_MB),
-    processes: ENGINE.processes + sum((node) => node.processes),
-    openFiles: ENGINE_FILES + sum((node) => (node === BARE ? BARE_FILES : NODE_FILES)),
+    processes: ENGINE_USAGE.processes + sum((node) => node.processes),
+    openFiles: ENGINE_FILES + sum((node) => (node === BARE_NODE ? BARE_FILES : NODE_FILES)),
   };
 }
 
 /** What is enough for each of them; without any, for a usual one. */
-export function largest(sizes: readonly LabSize[]): LabSize {
-  const [first = USUAL_SIZE, ...others] = sizes;
+export function maxLabSize(sizes: readonly LabSize[]): LabSize {
+  const [first = DEFAULT_LAB_SIZE, ...others] = sizes;
   return others.reduce(
     (a, b) => ({
       memoryMb: Math.max(a.memoryMb, b.memoryMb),
@@ -52,8 +53,8 @@ export function largest(sizes: readonly LabSize[]): LabSize {
   );
 }
 
-function takes(node: TopologyNode): NodeTakes {
-  const image = imageOfNode(node);
-  if (image?.level === 'net' && node.settings?.command === undefined) return BARE;
+function estimateNodeUsage(node: TopologyNode): NodeFootprint {
+  const image = getNodeImageDefinition(node);
+  if (image?.level === 'net' && node.settings?.command === undefined) return BARE_NODE;
   return image?.takes ?? SMALL_DAEMON;
 }

@@ -3,17 +3,17 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { namesIn } from '../host/names-in.ts';
+import { listDirectory } from '../host/names-in.ts';
 import type { LabImages } from '../image/tree.ts';
 import { findKernel } from '../kernel/find-kernel.ts';
 import { distDirectory, packageRoot } from '../kernel/places.ts';
 import { guestDigest, rootDigest } from '../kernel/root-digest.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { RunFile } from '../record/run-file.ts';
-import type { Home } from './caller.ts';
-import { containerImagesDigest, packagesOfContainers } from './docker/container-images.ts';
-import { engineNode, layersOf } from './images/lab-images.ts';
-import { kernelConfigOf } from './kernel-needs.ts';
+import type { ClientContext } from './caller.ts';
+import { containerImagesDigest, containerPackageVersions } from './docker/container-images.ts';
+import { findEngineNodeDirectory, layerDirectories } from './images/lab-images.ts';
+import { chooseKernelConfig } from './kernel-needs.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -21,27 +21,27 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export type Provenance = Pick<RunFile, 'build' | 'buildId' | 'versions' | 'git'>;
 
 /** What a run is put together from, beside this program. */
-interface Parts extends Pick<RunFile, 'kernel' | 'docker'> {
+interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
   readonly topology: Topology;
   /** undefined: its driver has images of its own */
   readonly images: LabImages | undefined;
-  readonly home?: Home | undefined;
+  readonly home?: ClientContext | undefined;
   /** A replay uses the kernel of the stored run if it is still there. */
   readonly repeats?: RunFile | undefined;
 }
 
 export async function readProvenance(
-  { kernel, docker, topology, images, home, repeats }: Parts,
+  { kernel, docker, topology, images, home: client, repeats }: ProvenanceInputs,
   environment: Environment,
 ): Promise<Provenance> {
-  const preferred = repeats ? [repeats.build.kernel] : home?.kernels;
+  const preferred = repeats ? [repeats.build.kernel] : client?.kernels;
   const [git, embedded] = await Promise.all([
-    home ? home.git : gitState(process.cwd()),
-    kernel === 'embedded' ? findKernel(kernelConfigOf(topology, docker), preferred) : undefined,
+    client ? client.git : readGitState(process.cwd()),
+    kernel === 'embedded' ? findKernel(chooseKernelConfig(topology, docker), preferred) : undefined,
   ]);
   // the machine's Docker may have images of another version of ours
-  const hasOurs = docker && docker.place !== 'host';
-  const containers = (hasOurs && containerImagesDigest(environment, topology)) ?? '';
+  const usesOwnImages = docker && docker.place !== 'host';
+  const containers = (usesOwnImages && containerImagesDigest(environment, topology)) ?? '';
   return {
     build: {
       chaos: chaosVersion(),
@@ -55,7 +55,7 @@ export async function readProvenance(
       node: process.version,
       kernel: embedded?.version ?? release(),
       ...(images && packageVersions(images)),
-      ...(hasOurs && packagesOfContainers(topology)),
+      ...(usesOwnImages && containerPackageVersions(topology)),
     },
     git,
   };
@@ -72,25 +72,28 @@ export function buildId(): string {
 }
 
 /** The engine, and what it loads when a scenario needs it. */
-const IN_SANDBOX = /^(?:engine-main|worker|quorum-run|replication-run|store-\w+)\.js$/u;
+const SANDBOX_MODULES = /^(?:engine-main|worker|quorum-run|replication-run|store-\w+)\.js$/u;
 
 /** SHA-256 over the programs that run inside a sandbox, 16 hex digits. */
 export function engineDigest(): string {
   const hash = createHash('sha256');
   const directory = join(distDirectory(), 'engine');
-  for (const name of namesIn(directory).filter((each) => IN_SANDBOX.test(each)))
+  for (const name of listDirectory(directory).filter((file) => SANDBOX_MODULES.test(file)))
     hash.update(readFileSync(join(directory, name)));
   return hash.digest('hex').slice(0, 16);
 }
 
 /** Of everything that engine and nodes see as files, and of how their guest is set up. */
 function imagesDigest(images: LabImages, environment: Environment): string {
-  const paths = [...layersOf(images, environment), dirname(engineNode(environment) ?? '/')];
-  return layersDigest()(paths.map((path) => basename(path)));
+  const paths = [
+    ...layerDirectories(images, environment),
+    dirname(findEngineNodeDirectory(environment) ?? '/'),
+  ];
+  return createLayersHasher()(paths.map((path) => basename(path)));
 }
 
 /** Returns the function that computes `build.root` from a run's layers, with the layer of the engine's Node last. */
-export function layersDigest(): (layers: readonly string[]) => string {
+export function createLayersHasher(): (layers: readonly string[]) => string {
   const guest = guestDigest();
   return (layers) =>
     createHash('sha256').update(guest).update(layers.join(' ')).digest('hex').slice(0, 16);
@@ -102,17 +105,17 @@ function packageVersions({ trees }: LabImages): Record<string, string> {
   return Object.fromEntries(all.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-export async function gitState(directory: string): Promise<RunFile['git']> {
+export async function readGitState(directory: string): Promise<RunFile['git']> {
   const [head, status] = await Promise.all([
-    output('git', ['-C', directory, 'rev-parse', 'HEAD']),
-    output('git', ['-C', directory, 'status', '--porcelain', '--untracked-files=no']),
+    tryRun('git', ['-C', directory, 'rev-parse', 'HEAD']),
+    tryRun('git', ['-C', directory, 'status', '--porcelain', '--untracked-files=no']),
   ]);
   if (head === undefined || status === undefined) return null;
   return { head: head.trim(), dirty: status.trim() !== '' };
 }
 
 /** What a program prints; undefined when it is not there or fails. */
-function output(program: string, argv: readonly string[]): Promise<string | undefined> {
+function tryRun(program: string, argv: readonly string[]): Promise<string | undefined> {
   return new Promise((resolve) => {
     execFile(program, argv, { timeout: 5000 }, (error, stdout) => {
       resolve(error === null ? stdout : undefined);

@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
-import { eventReader, type Log, type LogReader } from '../check/read-log.ts';
+import { createEventReader, type ParsedLog, type LogReader } from '../check/read-log.ts';
 import { exists } from '../host/absent.ts';
-import { fileError } from '../host/file-error.ts';
-import { GzipDamage, gunzipPieces } from '../host/gunzip-pieces.ts';
+import { toFileError } from '../host/file-error.ts';
+import { CorruptGzipError, gunzipChunks } from '../host/gunzip-pieces.ts';
 import type { RunEvent } from '../record/events.ts';
 
-const PIECE_BYTES = 8 * 1024 * 1024;
+const CHUNK_BYTES = 8 * 1024 * 1024;
 
-export interface EventsFile extends Log<RunEvent> {
+export interface EventsFile extends ParsedLog<RunEvent> {
   /** SHA-256 of the text, compressed or not */
   readonly digest: string;
   /** why a compressed log could not be read to its end: a sentence */
@@ -21,7 +21,7 @@ export interface EventsFile extends Log<RunEvent> {
  * The file that has the events of a run: events.ndjson, or events.ndjson.gz, whoever has compressed it. Where both are there one of
  * them is in the making: what is whole at any moment of that, or says that it isn't, is the plain one. undefined: there is none.
  */
-export function eventsFileOf(runDirectory: string): string | undefined {
+export function findEventsFile(runDirectory: string): string | undefined {
   const plain = join(runDirectory, 'events.ndjson');
   return [plain, `${plain}.gz`].find((path) => exists(path));
 }
@@ -31,12 +31,12 @@ export function readEventsFile(path: string): EventsFile {
   try {
     return isCompressed(path) ? readCompressed(path) : readPlain(path);
   } catch (cause) {
-    const packed = `${path}.gz`;
+    const compressedPath = `${path}.gz`;
     // it may be compressed at this very moment
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT' && exists(packed)) {
-      return readEventsFile(packed);
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT' && exists(compressedPath)) {
+      return readEventsFile(compressedPath);
     }
-    throw fileError(cause, { does: 'read', path }) ?? cause;
+    throw toFileError(cause, { operation: 'read', path }) ?? cause;
   }
 }
 
@@ -45,47 +45,47 @@ export function isCompressed(path: string): boolean {
 }
 
 function readPlain(path: string): EventsFile {
-  const log = new DigestedLog(path);
-  for (const piece of piecesOf(path)) log.add(piece);
+  const log = new HashingLogReader(path);
+  for (const chunk of readChunks(path)) log.add(chunk);
   return log.end();
 }
 
 function readCompressed(path: string): EventsFile {
-  const log = new DigestedLog(path);
-  let broken: Error | undefined;
+  const log = new HashingLogReader(path);
+  let parseError: Error | undefined;
   try {
-    for (const piece of gunzipPieces(path)) {
+    for (const chunk of gunzipChunks(path)) {
       try {
-        if (broken === undefined) log.add(piece);
+        if (parseError === undefined) log.add(chunk);
       } catch (error) {
         // damage gives wrong text before it is found out
-        broken = error as Error;
+        parseError = error as Error;
       }
     }
   } catch (error) {
-    if (!(error instanceof GzipDamage)) throw error;
+    if (!(error instanceof CorruptGzipError)) throw error;
     return { ...log.soFar(), damage: `${path} is damaged: ${error.message}` };
   }
-  if (broken !== undefined) throw broken;
+  if (parseError !== undefined) throw parseError;
   return log.end();
 }
 
-class DigestedLog {
+class HashingLogReader {
   readonly #reader: LogReader<RunEvent>;
   readonly #hash = createHash('sha256');
   readonly #decoder = new StringDecoder('utf8');
 
   constructor(path: string) {
-    this.#reader = eventReader(path);
+    this.#reader = createEventReader(path);
   }
 
-  add(piece: Uint8Array): void {
-    this.#hash.update(piece);
-    this.#reader.add(this.#decoder.write(piece));
+  add(chunk: Uint8Array): void {
+    this.#hash.update(chunk);
+    this.#reader.add(this.#decoder.write(chunk));
   }
 
   soFar(): EventsFile {
-    return { ...this.#reader.soFar(), digest: this.#hash.digest('hex') };
+    return { ...this.#reader.partialLog(), digest: this.#hash.digest('hex') };
   }
 
   end(): EventsFile {
@@ -94,14 +94,14 @@ class DigestedLog {
   }
 }
 
-function* piecesOf(path: string): Generator<Buffer, undefined> {
+function* readChunks(path: string): Generator<Buffer, undefined> {
   const file = openSync(path, 'r');
   try {
-    const piece = Buffer.allocUnsafe(PIECE_BYTES);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     for (;;) {
-      const length = readSync(file, piece, 0, PIECE_BYTES, null);
+      const length = readSync(file, chunk, 0, CHUNK_BYTES, null);
       if (length === 0) return undefined;
-      yield piece.subarray(0, length);
+      yield chunk.subarray(0, length);
     }
   } finally {
     closeSync(file);

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import { FRAMES_FILE } from '../host/frame-file.ts';
 import type { RunFile } from '../record/run-file.ts';
-import type { Caller, Progress } from './caller.ts';
-import { replayDifferences } from './compare-logs.ts';
+import type { Caller, RunProgress } from './caller.ts';
+import { describeReplayDifferences } from './compare-logs.ts';
 import { readReplay } from './read/replay.ts';
-import { FRAMES_REPLAY, lockRunDirectory, readRunFile } from './run-directory.ts';
-import { run } from './run.ts';
+import { FRAMES_REPLAY_DIRECTORY, lockRunDirectory, readRunFile } from './run-directory.ts';
+import { executeRun } from './run.ts';
 
 /**
  * Give a run the frames that it has not kept: it is made again, and where that gives the same events they are its own. Nothing
@@ -18,7 +18,7 @@ import { run } from './run.ts';
 export async function replayForFrames(
   directory: string,
   caller: Caller,
-  follow: (run: RunFile) => Promise<Progress>,
+  follow: (run: RunFile) => Promise<RunProgress>,
 ): Promise<readonly string[]> {
   if (readRunFile(directory).clock === 'real') {
     throw new ChaosError(
@@ -29,16 +29,16 @@ export async function replayForFrames(
       },
     );
   }
-  const asked = { ...readReplay(directory), keepsFrames: true };
+  const request = { ...readReplay(directory), keepsFrames: true };
   using _lock = lockRunDirectory(directory);
-  const again = join(directory, FRAMES_REPLAY);
+  const replayDirectory = join(directory, FRAMES_REPLAY_DIRECTORY);
   // of one that was killed
-  rmSync(again, { recursive: true, force: true });
+  rmSync(replayDirectory, { recursive: true, force: true });
   try {
-    const { result } = await run(asked, caller, again, follow);
-    const differences = await replayDifferences(directory, again);
+    const { result } = await executeRun(request, caller, replayDirectory, follow);
+    const differences = await describeReplayDifferences(directory, replayDirectory);
     if (differences.length === 0)
-      renameSync(join(again, FRAMES_FILE), join(directory, FRAMES_FILE));
+      renameSync(join(replayDirectory, FRAMES_FILE), join(directory, FRAMES_FILE));
     else if (result.endReason === 'lab-failed' || result.host.outcome === 'spoiled') {
       // a full disk, say: that says nothing of whether the run repeats
       caller.interrupts.signal.throwIfAborted();
@@ -49,6 +49,6 @@ export async function replayForFrames(
     }
     return differences;
   } finally {
-    rmSync(again, { recursive: true, force: true });
+    rmSync(replayDirectory, { recursive: true, force: true });
   }
 }

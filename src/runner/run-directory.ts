@@ -10,22 +10,22 @@ import {
 } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ChaosError } from '../errors.ts';
-import { exists, ifThere } from '../host/absent.ts';
+import { exists, readOrDefault } from '../host/absent.ts';
 import { tryLock } from '../host/file-lock.ts';
 import { FRAMES_FILE } from '../host/frame-file.ts';
-import { writeNamed } from '../host/full-disk.ts';
-import { engineFileText } from '../record/engine-file.ts';
+import { writeFileWithPathInError } from '../host/full-disk.ts';
+import { serializeEngineFile } from '../record/engine-file.ts';
 import { LOG_TIMES_FILE } from '../record/log-times.ts';
 import { KEEP_LAB_FILE } from '../record/engine-message.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { placeOfUser } from '../host/runtime-directory.ts';
+import { userRuntimePath } from '../host/runtime-directory.ts';
 import { makeDirectory } from '../host/make-directory.ts';
-import { ownerName } from '../host/ownership.ts';
+import { describeFileOwner } from '../host/ownership.ts';
 import { removeTree } from '../host/remove-tree.ts';
 import { readTextFile } from '../host/text-file.ts';
-import { commandText } from '../report/figures.ts';
-import { ActingRuns } from '../undo/acting-runs.ts';
-import { ARCHIVE_ROOT, archiveEncoding, isFile } from './archive-signature.ts';
+import { formatShellCommand } from '../report/figures.ts';
+import { ActiveRunRegistry } from '../undo/acting-runs.ts';
+import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -33,22 +33,22 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const MAX_RUN_BYTES = 512 * 2 ** 20;
 
 /** Space that a run keeps for its last words. */
-export const SPARE_FILE = '.spare';
+export const RESERVE_FILE = '.spare';
 
 /** Where a run is made again for its frames, as long as that takes. */
-export const FRAMES_REPLAY = '.replay';
+export const FRAMES_REPLAY_DIRECTORY = '.replay';
 
 /** Where `chaos why` keeps its runs. */
-export const TRIALS = '.why';
+export const TRIALS_DIRECTORY = '.why';
 
 /** Of a run that is done, while the loop that it belongs to is not. */
-export const UNFINISHED_LOOP = 'unfinished-loop';
+export const UNFINISHED_BATCH_MARKER = 'unfinished-loop';
 
 /**
  * The environment of nodes and the files that a lab binds are in all that a run writes but its reports: it is for its
  * owner alone, whatever the umask. Reports are for whom the umask lets.
  */
-export const FOR_OWNER = { file: 0o600, directory: 0o700 } as const;
+export const OWNER_ONLY_MODE = { file: 0o600, directory: 0o700 } as const;
 
 /** Others may look into a run directory for its reports, and put nothing there. */
 const RUN_DIRECTORY_MODE = 0o755;
@@ -69,7 +69,7 @@ export const RECORD_FILES: readonly string[] = [
   'host.ndjson',
 ];
 
-export const REPORT_FILES: readonly string[] = [
+export const RUN_REPORT_FILES: readonly string[] = [
   'report.json',
   'report.html',
   'junit.xml',
@@ -77,31 +77,31 @@ export const REPORT_FILES: readonly string[] = [
 ];
 
 /** What a run writes into its directory; nothing else in there is ever removed. */
-const OWN_FILES = [
+const RUN_FILES = [
   'run.json',
   'engine.json',
-  ...REPORT_FILES,
+  ...RUN_REPORT_FILES,
   ...RECORD_FILES,
   'events.ndjson.gz.new',
-  FRAMES_REPLAY,
-  TRIALS,
+  FRAMES_REPLAY_DIRECTORY,
+  TRIALS_DIRECTORY,
   'frames.pcapng',
   'control.sock',
   KEEP_LAB_FILE,
   'chaos-lab',
-  SPARE_FILE,
-  UNFINISHED_LOOP,
+  RESERVE_FILE,
+  UNFINISHED_BATCH_MARKER,
 ];
 
 /** `20261121-123705`, local time as people see it on their clock */
-export function timeForName(date: Date): string {
-  const two = (n: number): string => n.toString().padStart(2, '0');
-  const day = `${date.getFullYear().toString()}${two(date.getMonth() + 1)}${two(date.getDate())}`;
-  return `${day}-${two(date.getHours())}${two(date.getMinutes())}${two(date.getSeconds())}`;
+export function formatDirectoryTimestamp(date: Date): string {
+  const pad = (n: number): string => n.toString().padStart(2, '0');
+  const day = `${date.getFullYear().toString()}${pad(date.getMonth() + 1)}${pad(date.getDate())}`;
+  return `${day}-${pad(date.getHours())}${pad(date.getMinutes())}${pad(date.getSeconds())}`;
 }
 
 /** Make a directory under reports/ that was not there: of two runs in one second each gets its own. */
-export function newDirectoryUnder(parent: string, name: string): string {
+export function createUniqueDirectory(parent: string, name: string): string {
   makeDirectory(parent);
   for (let n = 1; ; n++) {
     const path = join(parent, n === 1 ? name : `${name}-${n.toString()}`);
@@ -110,14 +110,14 @@ export function newDirectoryUnder(parent: string, name: string): string {
       return path;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if (code === 'EACCES') throw notOurs(parent, error);
+      if (code === 'EACCES') throw notWritableError(parent, error);
       if (code !== 'EEXIST') throw error;
     }
   }
 }
 
-function notOurs(parent: string, cause: unknown): ChaosError {
-  const owner = ownerName(statSync(parent).uid);
+function notWritableError(parent: string, cause: unknown): ChaosError {
+  const owner = describeFileOwner(statSync(parent).uid);
   return new ChaosError('cannot-run-here', `only ${owner} can write runs to ${parent}`, {
     hint: 'choose another directory with --out DIR',
     cause,
@@ -141,8 +141,8 @@ export function removeIfEmpty(path: string): void {
 }
 
 /** Runs that act outside a sandbox, as long as they do. */
-export function actingRuns(environment: Environment): ActingRuns {
-  return new ActingRuns(placeOfUser(environment, 'chaos-runs'));
+export function openUndoRegistry(environment: Environment): ActiveRunRegistry {
+  return new ActiveRunRegistry(userRuntimePath(environment, 'chaos-runs'));
 }
 
 /**
@@ -151,16 +151,16 @@ export function actingRuns(environment: Environment): ActingRuns {
  * @param out undefined: a new one under reports/, with the id as its name
  * @throws ChaosError 'usage'
  */
-export function takeRunDirectory(
+export function acquireRunDirectory(
   out: string | undefined,
   id: string,
   environment: Environment,
 ): Disposable & { readonly path: string } {
-  const path = out ?? newDirectoryUnder('reports', id);
-  const isActing = actingRuns(environment)
+  const path = out ?? createUniqueDirectory('reports', id);
+  const hasPendingUndo = openUndoRegistry(environment)
     .list()
     .some(({ run }) => run.runDirectory === resolve(path));
-  if (isActing) {
+  if (hasPendingUndo) {
     throw new ChaosError('usage', `${path} contains a run whose changes have not been undone yet`, {
       hint: 'chaos cleanup, or choose another directory with --out',
     });
@@ -193,7 +193,7 @@ export function lockRunDirectory(path: string): Disposable {
 }
 
 /** Does a run write to this directory now? */
-export function isWrittenTo(path: string): boolean {
+export function isRunDirectoryLocked(path: string): boolean {
   const fd = openSync(path, 'r');
   try {
     return tryLock(fd) === 'taken';
@@ -215,20 +215,20 @@ export function prepareRunDirectory(path: string): string {
       hint: 'choose a new or empty directory',
     });
   }
-  for (const name of OWN_FILES) removeTree(join(absolute, name));
+  for (const name of RUN_FILES) removeTree(join(absolute, name));
   return absolute;
 }
 
 export function writeRunFile(runDirectory: string, run: RunFile): void {
   const files = {
     'run.json': `${JSON.stringify(run, null, 2)}\n`,
-    'engine.json': engineFileText(run),
+    'engine.json': serializeEngineFile(run),
   };
   for (const [name, text] of Object.entries(files)) {
     const path = join(runDirectory, name);
     // whoever made a file that is there could read what is written to it
     rmSync(path, { force: true });
-    writeNamed(path, text, { flag: 'wx', mode: FOR_OWNER.file });
+    writeFileWithPathInError(path, text, { flag: 'wx', mode: OWNER_ONLY_MODE.file });
   }
 }
 
@@ -239,25 +239,25 @@ export function writeRunFile(runDirectory: string, run: RunFile): void {
  */
 export function removeRun(path: string): void {
   using _lock = lockRunDirectory(path);
-  const marks = ['engine.json', 'run.json'];
-  for (const name of [...OWN_FILES.filter((own) => !marks.includes(own)), ...marks]) {
+  const markerFiles = ['engine.json', 'run.json'];
+  for (const name of [...RUN_FILES.filter((file) => !markerFiles.includes(file)), ...markerFiles]) {
     removeTree(join(path, name));
   }
   removeIfEmpty(path);
 }
 
 /** Have the run that is to come here keep every frame. */
-export function askForFrames(runDirectory: string): void {
-  writeNamed(join(runDirectory, FRAMES_FILE), '', { mode: FOR_OWNER.file });
+export function requestFrameCapture(runDirectory: string): void {
+  writeFileWithPathInError(join(runDirectory, FRAMES_FILE), '', { mode: OWNER_ONLY_MODE.file });
 }
 
 /** The run.json of a run directory that a user named. */
 export function readRunFile(runDirectory: string): RunFile {
   const path = join(runDirectory, 'run.json');
-  refuseOthers(runDirectory, path);
+  checkRunReadable(runDirectory, path);
   if (!exists(path)) {
     rejectArchive(runDirectory);
-    throw missingRun(runDirectory);
+    throw missingRunError(runDirectory);
   }
   const run = (parseJson(path) ?? {}) as Partial<RunFile>;
   if (run.schema !== 'chaos.run/1') {
@@ -272,11 +272,11 @@ export function readRunFile(runDirectory: string): RunFile {
   return run as RunFile;
 }
 
-function missingRun(path: string): ChaosError {
+function missingRunError(path: string): ChaosError {
   if (isFile(path)) {
     return new ChaosError('not-found', `${path} is a file, not a run directory`, {
       hint: /\.ya?ml$/iu.test(path)
-        ? `to check a scenario for mistakes, use ${commandText(['chaos', 'validate', path])}; to run it, use ${commandText(['chaos', 'run', path])}`
+        ? `to check a scenario for mistakes, use ${formatShellCommand(['chaos', 'validate', path])}; to run it, use ${formatShellCommand(['chaos', 'run', path])}`
         : 'if it is a zip or tar file of a run, unpack it and give the directory',
     });
   }
@@ -288,14 +288,14 @@ function missingRun(path: string): ChaosError {
 
 /** @throws ChaosError 'usage' that explains how to use an exported run with a command that needs a run directory */
 function rejectArchive(path: string): void {
-  if (ifThere(undefined, () => archiveEncoding(path)) === undefined) return;
-  const tar = commandText(['tar', '-xf', path]);
+  if (readOrDefault(undefined, () => detectArchiveEncoding(path)) === undefined) return;
+  const tar = formatShellCommand(['tar', '-xf', path]);
   throw new ChaosError(
     'usage',
     `${path} is an exported run, but this command needs a run directory`,
     {
       hint: [
-        `to replay it: ${commandText(['chaos', 'replay', path, '--trust'])}`,
+        `to replay it: ${formatShellCommand(['chaos', 'replay', path, '--trust'])}`,
         `to read it (check, report): ${tar} ${ARCHIVE_ROOT}/run`,
         `to run its own code (why, pcap, debug): ${tar}, then ${ARCHIVE_ROOT}/program/dist/cli/main.js COMMAND ${ARCHIVE_ROOT}/run`,
       ].join('\n        '),
@@ -304,13 +304,13 @@ function rejectArchive(path: string): void {
 }
 
 /** @throws ChaosError 'not-found' that says whose run it is */
-function refuseOthers(runDirectory: string, path: string): void {
+function checkRunReadable(runDirectory: string, path: string): void {
   try {
     closeSync(openSync(path, constants.O_NONBLOCK));
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== 'EACCES') return;
-    const { uid } = ifThere(undefined, () => statSync(path)) ?? statSync(runDirectory);
-    throw new ChaosError('not-found', `only ${ownerName(uid)} can read ${path}`, {
+    const { uid } = readOrDefault(undefined, () => statSync(path)) ?? statSync(runDirectory);
+    throw new ChaosError('not-found', `only ${describeFileOwner(uid)} can read ${path}`, {
       hint: `use sudo chaos ..., or open ${join(runDirectory, 'report.html')}`,
       cause,
     });
@@ -327,13 +327,13 @@ function parseJson(path: string): unknown {
 }
 
 /** The report that people read: run from the sources there is no page. */
-export function reportPathOf(runDirectory: string): string {
+export function findReportPath(runDirectory: string): string {
   const page = join(runDirectory, 'report.html');
   return exists(page) ? page : join(runDirectory, 'report.json');
 }
 
 /** As short as a path can be said from here. */
-export function shortPath(path: string, cwd: string): string {
+export function shortenPath(path: string, cwd: string): string {
   const short = relative(cwd, path);
   return short === '' ? '.' : short.startsWith('../..') ? path : short;
 }

@@ -1,18 +1,18 @@
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, inFull, messageOf } from '../errors.ts';
-import { kernelChoiceText } from '../kernel/choice-text.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { ChaosError, withFullMessage, errorMessage } from '../errors.ts';
+import { formatKernelChoice } from '../kernel/choice-text.ts';
+import { suggestName } from '../scenario/near-name.ts';
 import { resolveParams } from '../scenario/params.ts';
 import { readScenario, type Scenario } from '../scenario/read-scenario.ts';
-import { silent, type Caller } from './caller.ts';
+import { silentProgress, type Caller } from './caller.ts';
 import { checkDriver } from './driver.ts';
 import { Interrupts } from './interrupts.ts';
-import { askedRun, cellOf } from './read/cells.ts';
-import { scenarioFile } from './read/named-scenarios.ts';
+import { createRunRequest, planRun } from './read/cells.ts';
+import { findScenarioFile } from './read/named-scenarios.ts';
 import { DEFAULT_SEED, readScenarioFile } from './read/read-plan.ts';
-import { scenarioRun, type ScenarioRun } from './scenario-run.ts';
-import { Turns } from './turns.ts';
+import { toScenarioRun, type ScenarioRun } from './scenario-run.ts';
+import { Scheduler } from './turns.ts';
 import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
 
 /** Options for {@link run}. The defaults are the same as for `chaos run`. */
@@ -54,16 +54,16 @@ const optionsSchema = z.strictObject({
   // a test environment may have a class of its own
   signal: z
     .custom<AbortSignal>(
-      (given) => typeof (given as AbortSignal | null)?.aborted === 'boolean',
+      (input) => typeof (input as AbortSignal | null)?.aborted === 'boolean',
       'expected an AbortSignal',
     )
     .optional(),
   log: z
-    .custom<(line: string) => void>((given) => typeof given === 'function', 'expected a function')
+    .custom<(line: string) => void>((input) => typeof input === 'function', 'expected a function')
     .optional(),
 });
 
-const turns = new Turns();
+const scheduler = new Scheduler();
 
 /**
  * Runs a scenario like `chaos run`, from a test or any other program. It prints nothing, installs no signal handlers and
@@ -81,26 +81,26 @@ const turns = new Turns();
  */
 export async function run(scenario: string | URL, options: RunOptions = {}): Promise<ScenarioRun> {
   try {
-    const checked = readOptions(options);
-    return await runOnce(read(scenario, checked.log), checked);
+    const checked = parseOptions(options);
+    return await runOnce(loadScenario(scenario, checked.log), checked);
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
-    if (error.code !== 'interrupted') throw inFull(error);
-    const why = messageOf(options.signal?.reason);
-    throw new ChaosError('interrupted', `aborted before the run started: ${why}`);
+    if (error.code !== 'interrupted') throw withFullMessage(error);
+    const reason = errorMessage(options.signal?.reason);
+    throw new ChaosError('interrupted', `aborted before the run started: ${reason}`);
   }
 }
 
-function read(given: string | URL, say: RunOptions['log']): Scenario {
-  if (typeof given !== 'string') return readScenarioFile(fileURLToPath(given));
-  if (given.includes('\n')) return readScenario(given, '-');
-  if (given !== '-') return readScenarioFile(scenarioFile(given, { say }));
+function loadScenario(input: string | URL, log: RunOptions['log']): Scenario {
+  if (typeof input !== 'string') return readScenarioFile(fileURLToPath(input));
+  if (input.includes('\n')) return readScenario(input, '-');
+  if (input !== '-') return readScenarioFile(findScenarioFile(input, { log }));
   throw new ChaosError('usage', 'run() does not read scenarios from standard input', {
     hint: 'pass the YAML text instead: run(TEXT) treats a string with newlines as the scenario',
   });
 }
 
-function readOptions(options: RunOptions): z.output<typeof optionsSchema> {
+function parseOptions(options: RunOptions): z.output<typeof optionsSchema> {
   const { data, error } = optionsSchema.safeParse(options, PLAIN_MESSAGES);
   if (data !== undefined) return data;
   const [issue] = error.issues;
@@ -113,9 +113,12 @@ function readOptions(options: RunOptions): z.output<typeof optionsSchema> {
   }
   const [key = ''] = issue.keys;
   const names = Object.keys(optionsSchema.shape);
-  const near = nearName(key, names);
+  const suggestion = suggestName(key, names);
   throw new ChaosError('usage', `run() has no option '${key}'`, {
-    hint: near === undefined ? `available options: ${names.join(', ')}` : `did you mean ${near}?`,
+    hint:
+      suggestion === undefined
+        ? `available options: ${names.join(', ')}`
+        : `did you mean ${suggestion}?`,
   });
 }
 
@@ -131,23 +134,23 @@ async function runOnce(
     Object.entries(options.set).map(([name, value]) => [name, String(value)]),
   );
   const values = resolveParams(scenario, set);
-  const cell = await cellOf(scenario, { params: set, values, seed }, { driver });
+  const plannedRun = await planRun(scenario, { params: set, values, seed }, { driver });
   const interrupts = new Interrupts();
   const interrupt = (): void => interrupts.interrupt('SIGINT');
   if (signal?.aborted === true) interrupt();
   signal?.addEventListener('abort', interrupt);
-  const caller: Caller = { environment: process.env, interrupts, say: log };
+  const caller: Caller = { environment: process.env, interrupts, log };
   try {
-    using _turn = await turns.take(cell.inputs.plan, interrupts);
+    using _slot = await scheduler.acquire(plannedRun.inputs.plan, interrupts);
     // it loads native code, of which whoever only plans or judges has no use
     const runner = await import('./run.ts');
-    const asked = askedRun(cell, place, { noFaults, pauseAt: null });
-    const finished = await runner.run(asked, caller, out, (prepared) => {
-      log(kernelChoiceText(prepared));
-      return Promise.resolve({ ...silent, say: log });
+    const request = createRunRequest(plannedRun, place, { noFaults, pauseAt: null });
+    const finished = await runner.executeRun(request, caller, out, (prepared) => {
+      log(formatKernelChoice(prepared));
+      return Promise.resolve({ ...silentProgress, print: log });
     });
-    if (finished.unwritten instanceof Error) throw finished.unwritten;
-    return scenarioRun(finished, process.cwd());
+    if (finished.writeError instanceof Error) throw finished.writeError;
+    return toScenarioRun(finished, process.cwd());
   } finally {
     signal?.removeEventListener('abort', interrupt);
   }

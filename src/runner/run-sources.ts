@@ -9,35 +9,35 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { ifThere } from '../host/absent.ts';
-import { engineFileText } from '../record/engine-file.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { serializeEngineFile } from '../record/engine-file.ts';
 import type { RunFile, RunSources } from '../record/run-file.ts';
 
 /**
  * What people wrote for a run, so that whoever sees a figure change can say what else did.
  * @param lab the copies of what the lab binds
  */
-export function runSources(run: RunFile, lab: string): RunSources {
+export function hashRunSources(run: RunFile, lab: string): RunSources {
   const files = createHash('sha256');
   const executables = createHash('sha256');
   // a copy may be closed to its owner, as what it was made of is
-  const isRead = ifThere(false, () => {
+  const isReadable = readOrDefault(false, () => {
     addDirectory({ files, executables }, lab, '');
     return true;
   });
   return {
-    scenario: digestOf(run.scenarioText),
-    lab: digestOf(run.labText),
-    ...(isRead && { files: short(files), executables: short(executables) }),
-    plan: digestOf(engineFileText(run) + (run.labDate ?? '')),
+    scenario: hashText(run.scenarioText),
+    lab: hashText(run.labText),
+    ...(isReadable && { files: shortDigest(files), executables: shortDigest(executables) }),
+    plan: hashText(serializeEngineFile(run) + (run.labDate ?? '')),
   };
 }
 
-function digestOf(text: string): string {
-  return short(createHash('sha256').update(text));
+function hashText(text: string): string {
+  return shortDigest(createHash('sha256').update(text));
 }
 
-function short(hash: Hash): string {
+function shortDigest(hash: Hash): string {
   return hash.digest('hex').slice(0, 16);
 }
 
@@ -56,20 +56,20 @@ function addDirectory(
     if (entry.isDirectory()) addDirectory(hashes, lab, name);
     else if (entry.isSymbolicLink()) files.update(readlinkSync(path));
     else if (entry.isFile()) {
-      addFile(files, path);
+      addFileToHash(files, path);
       if ((statSync(path).mode & constants.S_IXUSR) !== 0) executables.update(`${name}\0`);
     }
     files.update('\0');
   }
 }
 
-export function addFile(hash: Hash, path: string): void {
+export function addFileToHash(hash: Hash, path: string): void {
   const file = openSync(path, 'r');
   try {
-    const piece = Buffer.allocUnsafe(2 ** 20);
+    const chunk = Buffer.allocUnsafe(2 ** 20);
     for (let length = -1; length !== 0;) {
-      length = readSync(file, piece);
-      hash.update(piece.subarray(0, length));
+      length = readSync(file, chunk);
+      hash.update(chunk.subarray(0, length));
     }
   } finally {
     closeSync(file);

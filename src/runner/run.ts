@@ -1,36 +1,40 @@
 import type { RunResult } from '../check/result.ts';
 import type { RunFile } from '../record/run-file.ts';
-import type { JudgedRun } from '../report/render-reports.ts';
+import type { EvaluatedRun } from '../report/render-reports.ts';
 import type { Report } from '../report/report.ts';
-import type { Caller, Follow, Home } from './caller.ts';
+import type { Caller, ProgressFactory, ClientContext } from './caller.ts';
 import { checkFaultNeeds } from './check-faults.ts';
 import { prepareDocker } from './docker/run-docker.ts';
-import type { AskedPlace } from './driver.ts';
-import { runEngine } from './engine/run-engine.ts';
+import type { PlacementRequest } from './driver.ts';
+import { runEngineInSandbox } from './engine/run-engine.ts';
 import { fillRunDirectory } from './fill-run-directory.ts';
-import { askToKeepLab } from './held-lab/run-holds.ts';
+import { requestKeepLab } from './held-lab/run-holds.ts';
 import { HostLog } from './host-log.ts';
-import { readyImages } from './images/lab-images.ts';
-import { judge, writeReports } from './judge.ts';
-import { datedParts } from './lab-date.ts';
-import { lookBefore } from './machine/left-behind.ts';
-import { choosePlace, type Place } from './place.ts';
+import { prepareLabImages } from './images/lab-images.ts';
+import { evaluateRunDirectory, writeReports } from './judge.ts';
+import { resolveLabDate } from './lab-date.ts';
+import { startLeftoverCheck } from './machine/left-behind.ts';
+import { choosePlacement, type RunPlacement } from './place.ts';
 import { readProvenance } from './provenance.ts';
-import { askForFrames, takeRunDirectory, timeForName } from './run-directory.ts';
-import { machineNow, type Machine } from './turns.ts';
+import {
+  requestFrameCapture,
+  acquireRunDirectory,
+  formatDirectoryTimestamp,
+} from './run-directory.ts';
+import { readMachineCapacity, type MachineCapacity } from './turns.ts';
 
 /** What is to be run: a plan, or an earlier run once more. */
-export interface AskedRun extends Pick<
+export interface RunRequest extends Pick<
   RunFile,
   'plan' | 'scenarioText' | 'labText' | 'noFaults' | 'pauseAt' | 'holdAtNs'
 > {
   /** `flaky-wan-3`: with the time before it, it is the run's id */
   readonly name: string;
-  readonly place: AskedPlace;
+  readonly place: PlacementRequest;
   /** what runs it again, but for where and how */
   readonly command: readonly string[];
   /** absent: it is this machine */
-  readonly home?: Home | undefined;
+  readonly home?: ClientContext | undefined;
   /** an earlier run, whose images are taken where they are still here */
   readonly repeats?: RunFile;
   /** one of `chaos why`: a lab host does not keep it among its runs */
@@ -44,7 +48,7 @@ export interface AskedRun extends Pick<
 }
 
 /** What run.json says, but for when it was. */
-export type RunParts = Omit<RunFile, 'schema' | 'records' | 'id' | 'startedAt' | 'invokedAt'>;
+export type RunSetup = Omit<RunFile, 'schema' | 'records' | 'id' | 'startedAt' | 'invokedAt'>;
 
 export interface FinishedRun {
   readonly directory: string;
@@ -53,96 +57,103 @@ export interface FinishedRun {
   /** the engine failed by a fault of ours: where the details are */
   readonly bug: string | null;
   /** why the reports could not be written (the disk is full): the verdict stands all the same */
-  readonly unwritten?: unknown;
+  readonly writeError?: unknown;
 }
 
 /** Who makes the runs of a command: this machine, a lab host, or a job that was detached there. */
 export interface Runner {
-  machine(): Machine;
+  machine(): MachineCapacity;
   run(
-    asked: AskedRun,
+    request: RunRequest,
     caller: Caller,
     out: string | undefined,
-    follow: Follow,
+    follow: ProgressFactory,
   ): Promise<FinishedRun>;
   /** absent: no earlier run can stand for one of its runs */
-  chooseParts?(asked: AskedRun, caller: Caller): Promise<RunParts>;
+  resolveSetup?(request: RunRequest, caller: Caller): Promise<RunSetup>;
   /** aborted with the reason, once it cannot be reached any more */
   readonly lost?: AbortSignal;
   /** its runs go on even then */
   readonly isDetached?: boolean;
 }
 
-export const thisMachine: Runner = { machine: machineNow, run, chooseParts };
+export const localRunner: Runner = {
+  machine: readMachineCapacity,
+  run: executeRun,
+  resolveSetup: resolveRunSetup,
+};
 
 /**
  * A run, from what is asked for to its reports, step by step. What a step has begun ends with this function, the last one
  * first. What happens to the engine is in the result, not thrown.
  * @param out its directory, which a run that is refused leaves as it is; default: a new one under reports/
  */
-export async function run(
-  asked: AskedRun,
+export async function executeRun(
+  request: RunRequest,
   caller: Caller,
   out: string | undefined,
-  follow: Follow,
+  follow: ProgressFactory,
 ): Promise<FinishedRun> {
-  const parts = await chooseParts(asked, caller);
+  const setup = await resolveRunSetup(request, caller);
   const startedAt = new Date();
-  const id = `${timeForName(startedAt)}-${asked.name}`;
-  using taken = takeRunDirectory(out, id, caller.environment);
+  const id = `${formatDirectoryTimestamp(startedAt)}-${request.name}`;
+  using runDirectory = acquireRunDirectory(out, id, caller.environment);
   const prepared = fillRunDirectory(
-    taken.path,
+    runDirectory.path,
     {
-      ...parts,
+      ...setup,
       id,
       startedAt: startedAt.toISOString(),
-      invokedAt: asked.invokedAt ?? startedAt.toISOString(),
+      invokedAt: request.invokedAt ?? startedAt.toISOString(),
     },
-    asked.home?.links,
+    request.home?.links,
   );
-  if (asked.keepsFrames === true) askForFrames(prepared.directory);
-  using _request = asked.keepsLab === true ? askToKeepLab(prepared.directory) : undefined;
+  if (request.keepsFrames === true) requestFrameCapture(prepared.directory);
+  using _keepLab = request.keepsLab === true ? requestKeepLab(prepared.directory) : undefined;
   prepareDocker(prepared, caller.environment);
   using progress = await follow(prepared.run);
   caller.interrupts.signal.throwIfAborted();
   const hostLog = new HostLog(prepared.directory, Date.now);
   hostLog.add({ type: 'started', argv: prepared.run.command, pid: process.pid });
-  const findRemains = await lookBefore(prepared, hostLog);
-  const end = await runEngine(prepared, caller, progress, hostLog);
-  await findRemains(end.footprint);
+  const checkLeftovers = await startLeftoverCheck(prepared, hostLog);
+  const end = await runEngineInSandbox(prepared, caller, progress, hostLog);
+  await checkLeftovers(end.footprint);
   hostLog.end(end.digest);
-  const judged = judge(prepared.directory, { host: hostLog.text(), isOver: true });
-  return { ...withReports(prepared.directory, judged), bug: end.bug };
+  const evaluated = evaluateRunDirectory(prepared.directory, {
+    host: hostLog.text(),
+    isOver: true,
+  });
+  return { ...finishWithReports(prepared.directory, evaluated), bug: end.bug };
 }
 
 /** The first steps, which are those of `chaos lab up`, too: where it runs, on which file trees, and by which build. */
-export async function chooseParts(asked: AskedRun, caller: Caller): Promise<RunParts> {
-  const { plan, scenarioText, labText, noFaults, pauseAt } = asked;
+export async function resolveRunSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
+  const { plan, scenarioText, labText, noFaults, pauseAt } = request;
   const { environment } = caller;
-  const place = await choosePlace(plan, asked.place, noFaults, environment);
+  const place = await choosePlacement(plan, request.place, noFaults, environment);
   checkFaultNeeds(plan, place);
-  const dated = datedParts(plan, place, Date.now(), asked.repeats);
-  const images = await readyImages(plan.topology, place, caller, asked);
+  const dated = resolveLabDate(plan, place, Date.now(), request.repeats);
+  const images = await prepareLabImages(plan.topology, place, caller, request);
   const provenance = await readProvenance(
-    { ...place, topology: plan.topology, images, home: asked.home, repeats: asked.repeats },
+    { ...place, topology: plan.topology, images, home: request.home, repeats: request.repeats },
     environment,
   );
   caller.interrupts.signal.throwIfAborted();
   return {
     ...{ ...dated, scenarioText, labText, noFaults, pauseAt },
     ...place,
-    ...(asked.holdAtNs !== undefined && { holdAtNs: asked.holdAtNs }),
-    ...(asked.repeats && { why: `replay of ${asked.repeats.id}` }),
+    ...(request.holdAtNs !== undefined && { holdAtNs: request.holdAtNs }),
+    ...(request.repeats && { why: `replay of ${request.repeats.id}` }),
     ...(images && { images }),
     ...provenance,
-    command: asked.repeats?.command ?? commandAt(asked, place),
+    command: request.repeats?.command ?? reproduceCommand(request, place),
   };
 }
 
 /** With everything that was chosen spelled out. */
-function commandAt(
-  { command, place, noFaults }: AskedRun,
-  { kernel, clock, docker }: Place,
+function reproduceCommand(
+  { command, place, noFaults }: RunRequest,
+  { kernel, clock, docker }: RunPlacement,
 ): readonly string[] {
   return [
     ...command,
@@ -154,17 +165,20 @@ function commandAt(
 }
 
 /** Is it without a verdict only because of the machine? */
-export function isSpoiled({ result: { outcome, host } }: FinishedRun): boolean {
+export function isInvalidatedByHost({ result: { outcome, host } }: FinishedRun): boolean {
   return outcome === 'inconclusive' && host.outcome === 'spoiled';
 }
 
 /** The last step: its reports are written, where there is room. */
-export function withReports(directory: string, judged: JudgedRun): Omit<FinishedRun, 'bug'> {
-  const finished = { directory, report: judged.report, result: judged.result };
+export function finishWithReports(
+  directory: string,
+  evaluated: EvaluatedRun,
+): Omit<FinishedRun, 'bug'> {
+  const finished = { directory, report: evaluated.report, result: evaluated.result };
   try {
-    writeReports(directory, judged);
+    writeReports(directory, evaluated);
     return finished;
   } catch (unwritten) {
-    return { ...finished, unwritten };
+    return { ...finished, writeError: unwritten };
   }
 }

@@ -1,8 +1,8 @@
 import { ChaosError } from '../errors.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
-import { failureSummary } from '../report/terminal-details.ts';
-import { nearName } from '../scenario/near-name.ts';
-import { reportPathOf, shortPath } from './run-directory.ts';
+import { renderFailureSummary } from '../report/terminal-details.ts';
+import { suggestName } from '../scenario/near-name.ts';
+import { findReportPath, shortenPath } from './run-directory.ts';
 import type { FinishedRun } from './run.ts';
 
 /** The result of {@link run}. `verdict`, `checks` and `measures` are the same as in the run's report.json. */
@@ -28,53 +28,55 @@ export interface ScenarioRun extends Pick<Report, 'verdict' | 'checks' | 'measur
 }
 
 /** @param cwd paths in the summary are relative to it */
-export function scenarioRun(
+export function toScenarioRun(
   { report, result, directory }: Pick<FinishedRun, 'report' | 'result' | 'directory'>,
   cwd: string,
 ): ScenarioRun {
   const { verdict, checks, measures } = report;
-  const reportPath = reportPathOf(directory);
-  const summary = failureSummary(report, shortPath(reportPath, cwd));
-  const named = <T extends { readonly name: string }>(
-    what: string,
+  const reportPath = findReportPath(directory);
+  const summary = renderFailureSummary(report, shortenPath(reportPath, cwd));
+  const findByName = <T extends { readonly name: string }>(
+    noun: string,
     name: string,
-    all: readonly T[],
+    items: readonly T[],
   ): T => {
-    const found = all.find((one) => one.name === name);
-    if (found === undefined) throw unknownName(what, name, all);
+    const found = items.find((item) => item.name === name);
+    if (found === undefined) throw unknownNameError(noun, name, items);
     if (verdict.outcome === 'pass' || verdict.outcome === 'fail') return found;
-    throw new ChaosError('not-found', `the ${what} '${name}' has no reliable result\n${summary}`);
+    throw new ChaosError('not-found', `the ${noun} '${name}' has no reliable result\n${summary}`);
   };
   return {
     ...{ verdict, checks, measures, summary, directory, reportPath },
-    check: (name) => named('check', name, checks),
+    check: (name) => findByName('check', name, checks),
     measure: (name) => {
-      const measure = named('measure', name, measures);
-      const inDoubt = result.measures.some((one) => one.name === name && one.unknownNs > 0);
-      return figureOf(measure, inDoubt);
+      const measure = findByName('measure', name, measures);
+      const isPartlyUnknown = result.measures.some(
+        (item) => item.name === name && item.unknownNs > 0,
+      );
+      return toNumericValue(measure, isPartlyUnknown);
     },
   };
 }
 
-function unknownName(
-  what: string,
+function unknownNameError(
+  noun: string,
   name: string,
-  all: readonly { readonly name: string }[],
+  items: readonly { readonly name: string }[],
 ): ChaosError {
-  const names = all.map((one) => one.name);
-  const near = nearName(name, names);
+  const names = items.map((item) => item.name);
+  const suggestion = suggestName(name, names);
   const hint =
-    near !== undefined
-      ? `did you mean '${near}'?`
+    suggestion !== undefined
+      ? `did you mean '${suggestion}'?`
       : names.length === 0
-        ? `it has no ${what}s`
-        : `available ${what}s: ${names.map((one) => `'${one}'`).join(', ')}`;
-  return new ChaosError('not-found', `the scenario has no ${what} '${name}'; ${hint}`, { hint });
+        ? `it has no ${noun}s`
+        : `available ${noun}s: ${names.map((item) => `'${item}'`).join(', ')}`;
+  return new ChaosError('not-found', `the scenario has no ${noun} '${name}'; ${hint}`, { hint });
 }
 
 /** What is not known is no figure: compared with a limit, null is below it. */
-function figureOf({ name, value, notes }: ReportMeasure, inDoubt: boolean): number {
-  if (value === null || inDoubt) {
+function toNumericValue({ name, value, notes }: ReportMeasure, isPartlyUnknown: boolean): number {
+  if (value === null || isPartlyUnknown) {
     throw new ChaosError(
       'not-found',
       `the value of the measure '${name}' is unknown: ${notes.join('; ')}`,

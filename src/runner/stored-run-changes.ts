@@ -4,44 +4,44 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { readHostEvents } from '../check/read-log.ts';
-import { ifThere } from '../host/absent.ts';
+import { readOrDefault } from '../host/absent.ts';
 import type { HostEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { eventsFileOf, isCompressed } from './read-log-file.ts';
-import { runSources } from './run-sources.ts';
+import { findEventsFile, isCompressed } from './read-log-file.ts';
+import { hashRunSources } from './run-sources.ts';
 
 /** The first part of a run directory that differs from the digest that the run recorded for it. */
-export async function storedRunChange(
+export async function findStoredRunChange(
   directory: string,
   run: RunFile,
 ): Promise<string | undefined> {
   if (await hasChangedLog(directory)) return 'its event log has changed';
   if (run.sources === undefined) return undefined;
-  const now = runSources(run, join(directory, 'lab'));
-  if (now.files !== run.sources.files) return 'the files in its directory lab/ have changed';
-  if (run.sources.executables !== undefined && now.executables !== run.sources.executables) {
+  const current = hashRunSources(run, join(directory, 'lab'));
+  if (current.files !== run.sources.files) return 'the files in its directory lab/ have changed';
+  if (run.sources.executables !== undefined && current.executables !== run.sources.executables) {
     return 'the execute permissions in its directory lab/ have changed (zip files and CI artifacts drop them)';
   }
-  if (now.plan !== run.sources.plan)
+  if (current.plan !== run.sources.plan)
     return 'its run.json has changed, or another version of chaos wrote it';
   return undefined;
 }
 
 /** The events of host.ndjson. A missing file has none. */
-export function storedHostEvents(directory: string): readonly HostEvent[] {
-  const text = ifThere('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
+export function readStoredHostEvents(directory: string): readonly HostEvent[] {
+  const text = readOrDefault('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
   return readHostEvents(text).records;
 }
 
 /** False for a run that ended without recording a digest. */
 export async function hasChangedLog(directory: string): Promise<boolean> {
-  const recorded = storedHostEvents(directory).find((event) => event.type === 'ended')?.events;
+  const recorded = readStoredHostEvents(directory).find((event) => event.type === 'ended')?.events;
   return typeof recorded === 'string' && (await eventsDigest(directory)) !== recorded;
 }
 
 /** Undefined for a missing log, and for a compressed log that is damaged. */
 async function eventsDigest(directory: string): Promise<string | undefined> {
-  const path = eventsFileOf(directory);
+  const path = findEventsFile(directory);
   if (path === undefined) return undefined;
   const hash = createHash('sha256');
   const file = createReadStream(path);

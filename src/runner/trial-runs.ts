@@ -4,10 +4,15 @@ import { ChaosError } from '../errors.ts';
 import { makeDirectory } from '../host/make-directory.ts';
 import { removeTree } from '../host/remove-tree.ts';
 import type { Plan } from '../plan/plan.ts';
-import { leaveOut } from '../why/leave-out.ts';
-import { silent, type Caller } from './caller.ts';
-import type { Failure } from './read/failure.ts';
-import { actingRuns, isWrittenTo, lockRunDirectory, TRIALS } from './run-directory.ts';
+import { removeFaults } from '../why/leave-out.ts';
+import { silentProgress, type Caller } from './caller.ts';
+import type { StoredFailure } from './read/failure.ts';
+import {
+  openUndoRegistry,
+  isRunDirectoryLocked,
+  lockRunDirectory,
+  TRIALS_DIRECTORY,
+} from './run-directory.ts';
 import type { FinishedRun, Runner } from './run.ts';
 
 /** A trial has left something on the machine, which would spoil those after it. */
@@ -16,27 +21,27 @@ export class NotCleanError extends Error {}
 /** The runs of `chaos why`. They are numbered, and lie inside the run that they are about: no history or gate looks there. */
 export class TrialRuns implements Disposable {
   readonly directory: string;
-  readonly #failure: Failure;
+  readonly #failure: StoredFailure;
   readonly #runner: Runner;
   readonly #caller: Caller;
   readonly #lock: Disposable;
   #count = 0;
 
   /** Removes those of the last time. @throws ChaosError 'usage' */
-  constructor(failure: Failure, runner: Runner, caller: Caller) {
+  constructor(failure: StoredFailure, runner: Runner, caller: Caller) {
     this.#failure = failure;
     this.#runner = runner;
     this.#caller = caller;
-    const directory = join(failure.directory, TRIALS);
+    const directory = join(failure.directory, TRIALS_DIRECTORY);
     this.directory = directory;
     makeDirectory(directory);
-    if (isWrittenTo(directory)) {
+    if (isRunDirectoryLocked(directory)) {
       throw new ChaosError('usage', `another chaos why is running in ${failure.directory}`, {
         hint: 'wait for it to finish',
       });
     }
-    const acting = actingRuns(caller.environment).list();
-    if (acting.some(({ run }) => dirname(run.runDirectory) === resolve(directory))) {
+    const activeRuns = openUndoRegistry(caller.environment).list();
+    if (activeRuns.some(({ run }) => dirname(run.runDirectory) === resolve(directory))) {
       throw new ChaosError(
         'usage',
         `${directory} contains a run whose changes have not been undone yet`,
@@ -46,29 +51,29 @@ export class TrialRuns implements Disposable {
       );
     }
     this.#lock = lockRunDirectory(directory);
-    for (const name of readdirSync(directory).filter((each) => /^\d+$/u.test(each))) {
+    for (const name of readdirSync(directory).filter((entry) => /^\d+$/u.test(entry))) {
       removeTree(join(directory, name));
     }
   }
 
-  asItWas(): Promise<FinishedRun> {
-    return this.#run(this.#failure.again.plan);
+  runUnchanged(): Promise<FinishedRun> {
+    return this.#run(this.#failure.rerun.plan);
   }
 
   /** The faults of a pinned plan keep their own seed, so a draw changes only what kernel and daemons leave to chance. */
-  without(names: readonly string[], draw: number): Promise<FinishedRun> {
+  runWithout(names: readonly string[], draw: number): Promise<FinishedRun> {
     const { pinned } = this.#failure;
     const seed = Number(BigInt.asUintN(53, BigInt(pinned.seed) + BigInt(draw)));
-    return this.#run({ ...leaveOut(pinned, names), seed });
+    return this.#run({ ...removeFaults(pinned, names), seed });
   }
 
   async #run(plan: Plan): Promise<FinishedRun> {
-    const { again, directory, check } = this.#failure;
-    const repeats = { ...again.repeats, command: ['chaos', 'why', directory, check] };
-    const asked = { ...again, plan, repeats, name: `why-${plan.name}`, isTrial: true };
+    const { rerun, directory, check } = this.#failure;
+    const repeats = { ...rerun.repeats, command: ['chaos', 'why', directory, check] };
+    const request = { ...rerun, plan, repeats, name: `why-${plan.name}`, isTrial: true };
     const out = join(this.directory, String(++this.#count));
-    const finished = await this.#runner.run(asked, this.#caller, out, () =>
-      Promise.resolve(silent),
+    const finished = await this.#runner.run(request, this.#caller, out, () =>
+      Promise.resolve(silentProgress),
     );
     // who collects every junit.xml below reports/ would take it for a result
     rmSync(join(out, 'junit.xml'), { force: true });

@@ -1,30 +1,30 @@
 import { availableParallelism } from 'node:os';
-import { limitsHere } from '../kernel/limits.ts';
+import { readResourceLimits } from '../kernel/limits.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Interrupts } from './interrupts.ts';
-import { labSizeOf } from './lab-size.ts';
+import { estimateLabSize } from './lab-size.ts';
 
 /** A run beside others leaves them room: what its nodes write is in memory too. */
-export const SPARE_MB = 256;
+export const HEADROOM_MB = 256;
 
-interface Asked {
+interface SlotRequest {
   readonly neededMb: number;
   /** a lab that runs already is one for all */
   readonly isShared: boolean;
 }
 
-export interface Machine {
+export interface MachineCapacity {
   readonly cores: number;
   readonly freeMb: number;
 }
 
 /** Runs that a process asks for at once: as many at a time as there are cores and memory for, the others in their order. */
-export class Turns {
-  readonly #machine: () => Machine;
-  readonly #running = new Set<Asked>();
-  readonly #waiting: { readonly asked: Asked; readonly start: () => void }[] = [];
+export class Scheduler {
+  readonly #machine: () => MachineCapacity;
+  readonly #running = new Set<SlotRequest>();
+  readonly #waiting: { readonly asked: SlotRequest; readonly start: () => void }[] = [];
 
-  constructor(machine: () => Machine = machineNow) {
+  constructor(machine: () => MachineCapacity = readMachineCapacity) {
     this.#machine = machine;
   }
 
@@ -32,33 +32,33 @@ export class Turns {
    * Wait for a turn, which lasts until it is disposed of.
    * @throws ChaosError 'interrupted' as soon as that comes
    */
-  async take(
+  async acquire(
     { needs, topology }: Pick<Plan, 'needs' | 'topology'>,
     { signal }: Pick<Interrupts, 'signal'>,
   ): Promise<Disposable> {
     signal.throwIfAborted();
-    const neededMb = labSizeOf({ needs, topology }).memoryMb + SPARE_MB;
-    const asked = { neededMb, isShared: topology.attached !== undefined };
-    await new Promise<void>((start, refuse) => {
-      const waiter = { asked, start };
+    const neededMb = estimateLabSize({ needs, topology }).memoryMb + HEADROOM_MB;
+    const request = { neededMb, isShared: topology.attached !== undefined };
+    await new Promise<void>((start, reject) => {
+      const waiter = { asked: request, start };
       this.#waiting.push(waiter);
       signal.addEventListener('abort', () => {
-        const place = this.#waiting.indexOf(waiter);
-        if (place < 0) return;
-        this.#waiting.splice(place, 1);
-        refuse(signal.reason as Error);
-        this.#next();
+        const index = this.#waiting.indexOf(waiter);
+        if (index < 0) return;
+        this.#waiting.splice(index, 1);
+        reject(signal.reason as Error);
+        this.#startWaiting();
       });
-      this.#next();
+      this.#startWaiting();
     });
     return {
       [Symbol.dispose]: () => {
-        if (this.#running.delete(asked)) this.#next();
+        if (this.#running.delete(request)) this.#startWaiting();
       },
     };
   }
 
-  #next(): void {
+  #startWaiting(): void {
     for (;;) {
       const [first] = this.#waiting;
       if (first === undefined || !this.#fits(first.asked)) return;
@@ -69,17 +69,17 @@ export class Turns {
   }
 
   /** What runs has not touched all of its memory yet. */
-  #fits(asked: Asked): boolean {
+  #fits(request: SlotRequest): boolean {
     const running = [...this.#running];
     if (running.length === 0) return true;
-    if ([...running, asked].some(({ isShared }) => isShared)) return false;
+    if ([...running, request].some(({ isShared }) => isShared)) return false;
     const { cores, freeMb } = this.#machine();
-    const neededMb = running.reduce((sum, one) => sum + one.neededMb, asked.neededMb);
+    const neededMb = running.reduce((sum, other) => sum + other.neededMb, request.neededMb);
     return running.length < cores && neededMb <= freeMb;
   }
 }
 
-export function machineNow(): Machine {
-  const { machineMemoryMb, groupMemoryMb } = limitsHere();
+export function readMachineCapacity(): MachineCapacity {
+  const { machineMemoryMb, groupMemoryMb } = readResourceLimits();
   return { cores: availableParallelism(), freeMb: Math.min(machineMemoryMb, groupMemoryMb) };
 }

@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import { ChaosError } from '../errors.ts';
 import type { LiveHistory } from '../history/latest-results.ts';
-import { openMetrics } from '../history/open-metrics.ts';
+import { renderOpenMetrics } from '../history/open-metrics.ts';
 import { exists } from '../host/absent.ts';
 import { readTextFile } from '../host/text-file.ts';
 import { replaceFile } from './history-file.ts';
 
 /** Prometheus' textfile collector reads no other names. */
 const METRICS_FILE = 'metrics.prom';
-const OURS = ['# TYPE chaos_', '# EOF'];
+const CHAOS_FILE_PREFIXES = ['# TYPE chaos_', '# EOF'];
 
 /** Writes the latest results next to the dashboard. @throws ChaosError 'usage' where somebody else's file is in its place */
 export function writeMetrics(directory: string, history: LiveHistory): void {
   const path = join(directory, METRICS_FILE);
-  if (exists(path) && !OURS.some((start) => readTextFile(path).startsWith(start))) {
+  if (exists(path) && !CHAOS_FILE_PREFIXES.some((start) => readTextFile(path).startsWith(start))) {
     throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`);
   }
-  replaceFile(path, openMetrics(history));
+  replaceFile(path, renderOpenMetrics(history));
 }

@@ -1,19 +1,19 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { FrameFates } from '../capture/fates.ts';
+import { FrameOutcomes } from '../capture/fates.ts';
 import { frameBlock, interfaceBlock, namesBlock, sectionBlock } from '../capture/pcapng.ts';
-import { WireFaults } from '../capture/wire-faults.ts';
+import { WireFaultTimeline } from '../capture/wire-faults.ts';
 import { ChaosError } from '../errors.ts';
-import { fileError } from '../host/file-error.ts';
-import { FRAMES_FILE, readFrameFile, type FiledFrame } from '../host/frame-file.ts';
+import { toFileError } from '../host/file-error.ts';
+import { FRAMES_FILE, readFrameFile, type StoredFrame } from '../host/frame-file.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
 import { readStartedNs } from './daemon-logs.ts';
 
-const PIECE_BYTES = 2 ** 20;
+const CHUNK_BYTES = 2 ** 20;
 
-export interface PcapAsked {
+export interface PcapRequest {
   /** ids of links; empty: all */
   readonly links: readonly string[];
   /** ns since ready; undefined: since then, or all of a run that never was */
@@ -21,18 +21,18 @@ export interface PcapAsked {
   readonly toNs: number;
 }
 
-export interface PcapWritten {
+export interface PcapSummary {
   readonly frames: number;
   /** of them those that a fault has touched, by what their comments begin with: 'dropped by bursts' */
-  readonly touched: ReadonlyMap<string, number>;
+  readonly affected: ReadonlyMap<string, number>;
   /** frames that the capture had no room for */
   readonly lost: number;
   /** the capture went on to the end of the run */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** A run that has kept its frames, with its events. */
-export interface KeptRun {
+export interface CapturedRun {
   readonly directory: string;
   readonly run: RunFile;
   readonly events: readonly RunEvent[];
@@ -43,14 +43,21 @@ export interface KeptRun {
  * there may be more of them than memory.
  * @param path `-` is standard output
  */
-export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): PcapWritten {
-  const { run, directory, events } = kept;
+export function writePcapng(
+  capturedRun: CapturedRun,
+  request: PcapRequest,
+  path: string,
+): PcapSummary {
+  const { run, directory, events } = capturedRun;
   const { topology } = run.plan;
-  const originNs = originOf(directory, events);
-  const linkOf = new Map(topology.links.map((link) => [link.id, link]));
-  const fates = new FrameFates(new WireFaults(events), (id) => linkOf.get(id)?.mtu ?? Infinity);
+  const originNs = findOriginNs(directory, events);
+  const linksById = new Map(topology.links.map((link) => [link.id, link]));
+  const outcomes = new FrameOutcomes(
+    new WireFaultTimeline(events),
+    (id) => linksById.get(id)?.mtu ?? Infinity,
+  );
   const names = new AddressNames(topology);
-  const fromNs = asked.fromNs ?? (events.some(({ type }) => type === 'ready') ? 0 : -Infinity);
+  const fromNs = request.fromNs ?? (events.some(({ type }) => type === 'ready') ? 0 : -Infinity);
   const source = join(directory, FRAMES_FILE);
   let lost = 0;
   let endNs: number | undefined;
@@ -59,42 +66,43 @@ export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): Pcap
     if (record.type === 'end') endNs = tNs;
     else if (record.type === 'lost') {
       lost += record.frames;
-      fates.lost(tNs);
+      outcomes.lost(tNs);
     } else {
       const { wire, direction, leaves, bytes } = record;
       const link = topology.links[wire - 1]?.id;
-      if (link !== undefined) fates.see({ tNs, link, direction, leaves, bytes });
-      names.hear(record);
+      if (link !== undefined) outcomes.add({ tNs, link, direction, leaves, bytes });
+      names.learn(record);
     }
   }
-  fates.end(endNs);
+  outcomes.end(endNs);
 
-  const file = new PieceWriter(path);
+  const file = new BufferedFileWriter(path);
   try {
     const comment = `${run.id}: timestamps are seconds since ready, as in the report`;
     file.add(sectionBlock({ program: `chaos ${run.build.chaos}`, comment }));
-    const shown = topology.links.filter(({ id }) => isAsked(asked, id));
-    for (const { id, a, b } of shown) {
+    const selectedLinks = topology.links.filter(({ id }) => isLinkSelected(request, id));
+    for (const { id, a, b } of selectedLinks) {
       for (const end of [a, b]) {
         const description = `${id}: ${a.node}:${a.interface} - ${b.node}:${b.interface}`;
         file.add(interfaceBlock({ name: `${end.node}:${end.interface}`, description }));
       }
     }
     if (names.found.size > 0) file.add(namesBlock(names.found));
-    const numberOf = new Map(shown.map(({ id }, index) => [id, 2 * index]));
+    const firstInterfaceByLink = new Map(selectedLinks.map(({ id }, index) => [id, 2 * index]));
     const touched = new Map<string, number>();
     let [index, frames] = [0, 0];
     for (const record of readFrameFile(source)) {
       if (record.type !== 'frame') continue;
       const link = topology.links[record.wire - 1]?.id;
       if (link === undefined) continue;
-      const comment = fates.commentOf(index++);
+      const comment = outcomes.getComment(index++);
       const tNs = record.tNs - originNs;
-      const first = numberOf.get(link);
-      if (first === undefined || tNs < fromNs || tNs > asked.toNs) continue;
+      const first = firstInterfaceByLink.get(link);
+      if (first === undefined || tNs < fromNs || tNs > request.toNs) continue;
       frames++;
-      const [what] = (comment ?? '').split(':');
-      if (what !== undefined && what !== '') touched.set(what, (touched.get(what) ?? 0) + 1);
+      const [effect] = (comment ?? '').split(':');
+      if (effect !== undefined && effect !== '')
+        touched.set(effect, (touched.get(effect) ?? 0) + 1);
       // what goes from a to b is sent by a, and received by b
       const isAtB = (record.direction === 'a>b') === record.leaves;
       const direction = record.leaves ? 'received' : 'sent';
@@ -102,20 +110,20 @@ export function writePcapng(kept: KeptRun, asked: PcapAsked, path: string): Pcap
         frameBlock({ interface: first + (isAtB ? 1 : 0), tNs, direction, comment }, record.bytes),
       );
     }
-    return { frames, touched, lost, isWhole: endNs !== undefined };
+    return { frames, affected: touched, lost, isComplete: endNs !== undefined };
   } catch (cause) {
-    throw fileError(cause, { does: 'write', path }) ?? cause;
+    throw toFileError(cause, { operation: 'write', path }) ?? cause;
   } finally {
     file.close();
   }
 }
 
-function isAsked({ links }: PcapAsked, id: string): boolean {
+function isLinkSelected({ links }: PcapRequest, id: string): boolean {
   return links.length === 0 || links.includes(id);
 }
 
 /** The frames were stamped by the engine's clock; both begin with a moment that events.ndjson has as well. */
-function originOf(directory: string, events: readonly RunEvent[]): number {
+function findOriginNs(directory: string, events: readonly RunEvent[]): number {
   const started = events.find(({ type }) => type === 'run-started');
   const startedNs = readStartedNs(directory);
   if (started === undefined || startedNs === undefined) {
@@ -126,21 +134,21 @@ function originOf(directory: string, events: readonly RunEvent[]): number {
 
 /** Whose IPv4 addresses are whose, by what nodes say of themselves in ARP. One that moves is nobody's. */
 class AddressNames {
-  readonly #nodeOf = new Map<string, string>();
+  readonly #nodesByMac = new Map<string, string>();
   readonly #shared = new Set<string>();
 
   constructor(topology: Topology) {
     for (const { a, b } of topology.links) {
-      for (const { mac, node } of [a, b]) this.#nodeOf.set(mac.replaceAll(':', ''), node);
+      for (const { mac, node } of [a, b]) this.#nodesByMac.set(mac.replaceAll(':', ''), node);
     }
   }
 
   readonly found = new Map<string, string>();
 
-  hear({ leaves, bytes }: FiledFrame): void {
+  learn({ leaves, bytes }: StoredFrame): void {
     if (leaves || bytes.length < 42) return;
     if (bytes[12] !== 0x08 || bytes[13] !== 0x06) return;
-    const node = this.#nodeOf.get(Buffer.from(bytes.subarray(22, 28)).toString('hex'));
+    const node = this.#nodesByMac.get(Buffer.from(bytes.subarray(22, 28)).toString('hex'));
     const address = bytes.subarray(28, 32).join('.');
     if (node === undefined || address === '0.0.0.0' || this.#shared.has(address)) return;
     const known = this.found.get(address);
@@ -152,37 +160,37 @@ class AddressNames {
   }
 }
 
-class PieceWriter {
+class BufferedFileWriter {
   readonly #file: number;
-  readonly #isOurs: boolean;
+  readonly #ownsFile: boolean;
   #blocks: Buffer[] = [];
   #bytes = 0;
 
   constructor(path: string) {
-    this.#isOurs = path !== '-';
-    this.#file = this.#isOurs ? openSync(path, 'w', 0o600) : 1;
+    this.#ownsFile = path !== '-';
+    this.#file = this.#ownsFile ? openSync(path, 'w', 0o600) : 1;
   }
 
   add(block: Buffer): void {
     this.#blocks.push(block);
     this.#bytes += block.length;
-    if (this.#bytes >= PIECE_BYTES) this.#flush();
+    if (this.#bytes >= CHUNK_BYTES) this.#flush();
   }
 
   #flush(): void {
-    const piece = Buffer.concat(this.#blocks);
+    const chunk = Buffer.concat(this.#blocks);
     this.#blocks = [];
     this.#bytes = 0;
-    for (let at = 0; at < piece.length;) at += this.#write(piece, at);
+    for (let offset = 0; offset < chunk.length;) offset += this.#write(chunk, offset);
   }
 
   /** A pipe whose reader is slow has no room now and then; one who has left (`tshark -c 10`) wants no more. */
-  #write(piece: Buffer, at: number): number {
+  #write(chunk: Buffer, offset: number): number {
     try {
-      return writeSync(this.#file, piece, at);
+      return writeSync(this.#file, chunk, offset);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if (code === 'EPIPE') return piece.length - at;
+      if (code === 'EPIPE') return chunk.length - offset;
       if (code !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
       return 0;
@@ -191,6 +199,6 @@ class PieceWriter {
 
   close(): void {
     this.#flush();
-    if (this.#isOurs) closeSync(this.#file);
+    if (this.#ownsFile) closeSync(this.#file);
   }
 }

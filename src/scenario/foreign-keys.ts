@@ -1,4 +1,4 @@
-import { nearName } from './near-name.ts';
+import { suggestName } from './near-name.ts';
 
 /**
  * Keys of other tools (Chaos Mesh, Toxiproxy, Pumba, netem) and common synonyms, with the keys that mean the same here.
@@ -68,13 +68,13 @@ const IMPAIRMENTS: ReadonlyMap<string, string> = new Map(
 );
 
 /** Converts `reset_peer`, `timeOffset` and `Latency` to the spelling of scenario keys. */
-function kebabCase(key: string): string {
+function toKebabCase(key: string): string {
   return key.replaceAll(/(?<=[a-z])(?=[A-Z])|_/gu, '-').toLowerCase();
 }
 
 /** Returns the key in `known` that corresponds to `key` of another tool. */
-export function synonymOf(key: string, known: readonly string[]): string | undefined {
-  return SYNONYMS.get(kebabCase(key))?.find((name) => known.includes(name));
+export function findSynonym(key: string, known: readonly string[]): string | undefined {
+  return SYNONYMS.get(toKebabCase(key))?.find((name) => known.includes(name));
 }
 
 interface KeySuggestion {
@@ -84,14 +84,14 @@ interface KeySuggestion {
 
 /** A suggestion for an unknown key: another tool's word is translated, and anything else is treated as a typo. */
 export function suggestKey(key: string, known: readonly string[]): KeySuggestion {
-  const synonym = synonymOf(key, known);
+  const synonym = findSynonym(key, known);
   if (synonym !== undefined) return { near: synonym };
-  const parameter = synonymOf(key, [...IMPAIRMENTS.keys()]) ?? kebabCase(key);
+  const parameter = findSynonym(key, [...IMPAIRMENTS.keys()]) ?? toKebabCase(key);
   const example = IMPAIRMENTS.get(parameter);
   if (example !== undefined && known.includes('impair')) {
     const impair = `impair: {link: NAME, ${parameter}: ${example}}`;
     return { near: impair, hint: `${parameter} is a parameter of the impair fault` };
   }
-  const near = nearName(key, known);
+  const near = suggestName(key, known);
   return near === undefined ? {} : { near };
 }

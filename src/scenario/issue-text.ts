@@ -3,7 +3,9 @@ import type { z } from 'zod';
 type RawIssue = z.core.$ZodRawIssue;
 
 /** Pass this to `safeParse` for user input. It replaces zod's default messages. A schema's own messages take precedence. */
-export const PLAIN_MESSAGES: { readonly error: (issue: RawIssue) => string } = { error: issueText };
+export const PLAIN_MESSAGES: { readonly error: (issue: RawIssue) => string } = {
+  error: formatIssue,
+};
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
   string: 'a string',
@@ -23,17 +25,17 @@ const FORMAT_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** The name of a zod type in the terms of a YAML file. */
-export function typeName(expected: string): string {
+export function toYamlTypeName(expected: string): string {
   return TYPE_NAMES[expected] ?? expected;
 }
 
 /** What the branches of a union accept. Undefined unless each branch only rejected the type or the address format. */
-export function alternativesOf(
+export function describeAlternatives(
   branches: readonly (readonly z.core.$ZodIssue[])[],
 ): string | undefined {
   const names = branches.flat().map((issue) => {
     if (issue.path.length > 0) return undefined;
-    if (issue.code === 'invalid_type') return typeName(issue.expected);
+    if (issue.code === 'invalid_type') return toYamlTypeName(issue.expected);
     return issue.code === 'invalid_format' ? FORMAT_NAMES[issue.format] : undefined;
   });
   return names.length === 0 || names.includes(undefined)
@@ -41,18 +43,18 @@ export function alternativesOf(
     : [...new Set(names)].join(' or ');
 }
 
-function issueText(issue: RawIssue): string {
+function formatIssue(issue: RawIssue): string {
   switch (issue.code) {
     case 'invalid_type':
-      return `expected ${typeName(issue.expected)}`;
+      return `expected ${toYamlTypeName(issue.expected)}`;
     case 'too_small':
-      return boundText(issue.origin, 'least', issue.minimum);
+      return formatBound(issue.origin, 'least', issue.minimum);
     case 'too_big':
-      return boundText(issue.origin, 'most', issue.maximum);
+      return formatBound(issue.origin, 'most', issue.maximum);
     case 'invalid_format':
-      return expectedText(FORMAT_NAMES[issue.format]);
+      return formatExpected(FORMAT_NAMES[issue.format]);
     case 'invalid_union':
-      return expectedText(alternativesOf(issue.errors));
+      return formatExpected(describeAlternatives(issue.errors));
     case 'invalid_value':
       return `expected ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.map(String).join(', ')}`;
     case 'unrecognized_keys':
@@ -63,17 +65,17 @@ function issueText(issue: RawIssue): string {
       return `the value must be a multiple of ${String(issue.divisor)}`;
     case 'invalid_element':
     case 'custom':
-      return expectedText(undefined);
+      return formatExpected(undefined);
     default:
       return issue satisfies never;
   }
 }
 
-function expectedText(expected: string | undefined): string {
+function formatExpected(expected: string | undefined): string {
   return expected === undefined ? 'the value is not valid' : `expected ${expected}`;
 }
 
-function boundText(origin: string, side: 'least' | 'most', bound: number | bigint): string {
+function formatBound(origin: string, side: 'least' | 'most', bound: number | bigint): string {
   const limit = `at ${side} ${String(bound)}`;
   if (origin !== 'array' && origin !== 'string') return `the value must be ${limit}`;
   const [subject, part] = origin === 'array' ? ['list', 'item'] : ['value', 'character'];

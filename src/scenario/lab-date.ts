@@ -3,11 +3,11 @@ import { z } from 'zod';
 /** The value of `date` for the moment at which the run starts. */
 export const NOW = 'now';
 
-const FORM = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d)(:\d\d)?(Z|[+-]\d\d:\d\d))?$/;
+const DATE_PATTERN = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d)(:\d\d)?(Z|[+-]\d\d:\d\d))?$/;
 const [FIRST_YEAR, LAST_YEAR] = [1971, 2199];
 
 /** The scenario key `date`. Gives `now`, or an ISO 8601 time in UTC. */
-export const labDate: z.ZodType<string> = z
+export const labDateSchema: z.ZodType<string> = z
   .string()
   .describe('the date at which the warp clock starts: now, 2030-01-31 or 2030-01-31T12:00:00Z')
   .transform((text, context) => {
@@ -20,16 +20,16 @@ export const labDate: z.ZodType<string> = z
   });
 
 /** Formats a time as `2030-01-31T12:00:00Z`. */
-export function isoSeconds(ms: number): string {
+export function formatIsoSeconds(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
 function parseDate(text: string): string | undefined {
-  const [, day, time = '00:00', seconds = ':00', zone = 'Z'] = FORM.exec(text) ?? [];
+  const [, day, time = '00:00', seconds = ':00', zone = 'Z'] = DATE_PATTERN.exec(text) ?? [];
   if (day === undefined) return undefined;
   const ms = Date.parse(`${day}T${time}${seconds}${zone}`);
   const year = Number(day.slice(0, 4));
   if (Number.isNaN(ms) || year < FIRST_YEAR || year > LAST_YEAR) return undefined;
   // Date.parse turns 30 February into a day in March
-  return isoSeconds(Date.parse(day)).startsWith(day) ? isoSeconds(ms) : undefined;
+  return formatIsoSeconds(Date.parse(day)).startsWith(day) ? formatIsoSeconds(ms) : undefined;
 }

@@ -1,8 +1,8 @@
 import { ExpressionError } from './expression/expression-error.ts';
-import { nearName } from './near-name.ts';
-import { foldedText, paramText, resolveParams } from './params.ts';
-import type { Params, SetParams } from './params.ts';
-import { Problems } from './problems.ts';
+import { suggestName } from './near-name.ts';
+import { evaluateParamText, formatParamValue, resolveParams } from './params.ts';
+import type { Params, ParamOverrides } from './params.ts';
+import { ProblemCollector } from './problems.ts';
 import type { Scenario } from './read-scenario.ts';
 
 /**
@@ -10,10 +10,13 @@ import type { Scenario } from './read-scenario.ts';
  * `${ADVERT:=1}`: plain numbers in the unit that is named, or texts. Read the lab file with it, then make the plan.
  * @throws ChaosError 'invalid', or 'usage' for a wrong `set`
  */
-export function labEnvironment(scenario: Scenario, set: SetParams = {}): Record<string, string> {
-  return rendered(scenario, 'env', set, (text, params) => {
+export function labEnvironment(
+  scenario: Scenario,
+  set: ParamOverrides = {},
+): Record<string, string> {
+  return renderLabSection(scenario, 'env', set, (text, params) => {
     if (!text.includes('$')) return text;
-    const value = foldedText(text, params);
+    const value = evaluateParamText(text, params);
     if (typeof value !== 'object') return String(value);
     if (value.dimension === 'count') return String(value.value);
     throw new ExpressionError(
@@ -31,32 +34,35 @@ export function labEnvironment(scenario: Scenario, set: SetParams = {}): Record<
  * swept like any other value.
  * @throws ChaosError 'invalid', or 'usage' for a wrong `set`
  */
-export function labImages(scenario: Scenario, set: SetParams = {}): Record<string, string> {
-  return rendered(scenario, 'images', set, (written, params) =>
-    written.replaceAll(/\$([A-Za-z_][\w-]*)/g, (all, name: string, offset: number) => {
+export function resolveLabImages(
+  scenario: Scenario,
+  set: ParamOverrides = {},
+): Record<string, string> {
+  return renderLabSection(scenario, 'images', set, (template, params) =>
+    template.replaceAll(/\$([A-Za-z_][\w-]*)/g, (match, name: string, offset: number) => {
       const value = params.get(name);
-      if (value !== undefined) return paramText(value);
-      const near = nearName(name, params.keys());
-      throw new ExpressionError(offset, `unknown parameter '${all}'`, {
+      if (value !== undefined) return formatParamValue(value);
+      const near = suggestName(name, params.keys());
+      throw new ExpressionError(offset, `unknown parameter '${match}'`, {
         ...(near !== undefined && { near: `$${near}` }),
       });
     }),
   );
 }
 
-function rendered(
+function renderLabSection(
   scenario: Scenario,
   key: 'env' | 'images',
-  set: SetParams,
+  set: ParamOverrides,
   render: (text: string, params: Params) => string,
 ): Record<string, string> {
   const { lab } = scenario.data;
-  const written: Partial<Record<typeof key, Readonly<Record<string, string>> | undefined>> =
+  const labData: Partial<Record<typeof key, Readonly<Record<string, string>> | undefined>> =
     typeof lab === 'object' ? lab : {};
   const params = resolveParams(scenario, set);
-  const problems = new Problems(scenario.document);
+  const problems = new ProblemCollector(scenario.document);
   const values: Record<string, string> = {};
-  for (const [name, text] of Object.entries(written[key] ?? {})) {
+  for (const [name, text] of Object.entries(labData[key] ?? {})) {
     const value = problems.attempt(['lab', key, name], () => render(text, params));
     if (value !== undefined) values[name] = value;
   }

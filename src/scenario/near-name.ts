@@ -1,16 +1,16 @@
 /** The candidate that the user most likely meant by `word`; undefined when none is near enough to be worth saying. */
-export function nearName(word: string, candidates: Iterable<string>): string | undefined {
+export function suggestName(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Infinity;
-  const given = word.toLowerCase();
+  const input = word.toLowerCase();
   for (const candidate of candidates) {
     const name = candidate.toLowerCase();
-    const allowed = Math.max(1, Math.floor(Math.max(given.length, name.length) / 3));
+    const allowed = Math.max(1, Math.floor(Math.max(input.length, name.length) / 3));
     // an abbreviation (`carrier` for `carrier-loss`) is nearer than its length says
     const distance =
-      given.length >= 3 && (name.startsWith(given) || given.startsWith(name))
+      input.length >= 3 && (name.startsWith(input) || input.startsWith(name))
         ? 0.5
-        : editDistance(given, name);
+        : editDistance(input, name);
     if (distance <= allowed && distance < bestDistance) {
       best = candidate;
       bestDistance = distance;

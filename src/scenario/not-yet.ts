@@ -1,4 +1,4 @@
-import { Problems } from './problems.ts';
+import { ProblemCollector } from './problems.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { StepData } from './schema-step.ts';
 import type { YamlPath } from './yaml.ts';
@@ -7,33 +7,33 @@ import type { YamlPath } from './yaml.ts';
  * Refuse, by name, what the language has and this version does not execute. Nothing of it is ever ignored.
  * @throws ChaosError 'not-yet' with every place
  */
-export function refuseNotYet(scenario: Scenario): void {
-  const problems = new Problems(scenario.document);
+export function rejectUnsupportedFeatures(scenario: Scenario): void {
+  const problems = new ProblemCollector(scenario.document);
   const { data } = scenario;
-  const refuse = (path: YamlPath, what: string): void => {
-    problems.addKey(path, `${what} is not supported in this version`);
+  const report = (path: YamlPath, feature: string): void => {
+    problems.addKey(path, `${feature} is not supported in this version`);
   };
   for (const [index, step] of (data.timeline ?? []).entries()) {
-    refuseInStep(refuse, ['timeline', index], step);
+    checkStep(report, ['timeline', index], step);
   }
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
     if (measure.of !== undefined && measure.convergence === undefined)
-      refuse(['measure', name, 'of'], "'of' in a measure other than 'convergence'");
-    if (isVariant(measure.only)) refuse(['measure', name, 'only'], "'only' with a variant name");
+      report(['measure', name, 'of'], "'of' in a measure other than 'convergence'");
+    if (isVariant(measure.only)) report(['measure', name, 'only'], "'only' with a variant name");
   }
   for (const [index, expect] of (data.expect ?? []).entries()) {
-    if (isVariant(expect.only)) refuse(['expect', index, 'only'], "'only' with a variant name");
+    if (isVariant(expect.only)) report(['expect', index, 'only'], "'only' with a variant name");
   }
-  if (data.variants !== undefined) refuse(['variants'], "'variants'");
-  if (data.compare !== undefined) refuse(['compare'], "'compare'");
-  if (data.needs?.images !== undefined) refuse(['needs', 'images'], "'needs.images'");
+  if (data.variants !== undefined) report(['variants'], "'variants'");
+  if (data.compare !== undefined) report(['compare'], "'compare'");
+  if (data.needs?.images !== undefined) report(['needs', 'images'], "'needs.images'");
   problems.throwIfAny('not-yet');
 }
 
-type Refuse = (path: YamlPath, what: string) => void;
+type ReportUnsupported = (path: YamlPath, feature: string) => void;
 
-function refuseInStep(refuse: Refuse, path: YamlPath, step: StepData): void {
-  if (isVariant(step.only)) refuse([...path, 'only'], "'only' with a variant name");
+function checkStep(report: ReportUnsupported, path: YamlPath, step: StepData): void {
+  if (isVariant(step.only)) report([...path, 'only'], "'only' with a variant name");
 }
 
 /** A word alone is a variant's name; a condition has a parameter in it. */

@@ -3,9 +3,14 @@ import { foldParams } from './expression/check.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { parseExpression } from './expression/parse.ts';
 import type { ParamValue } from './expression/scope.ts';
-import { nearName } from './near-name.ts';
-import { Problems } from './problems.ts';
-import { dimensionExamples, formatQuantity, inUnit, parseQuantity } from './quantity-text.ts';
+import { suggestName } from './near-name.ts';
+import { ProblemCollector } from './problems.ts';
+import {
+  dimensionExamples,
+  formatQuantity,
+  convertToUnit,
+  parseQuantity,
+} from './quantity-text.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { ParamData } from './schema.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
@@ -13,27 +18,27 @@ import type { YamlDocument, YamlPath } from './yaml.ts';
 export type Params = ReadonlyMap<string, ParamValue>;
 
 /** `--set name=value`, or what that came to: it is found out once a run. */
-export type SetParams = Readonly<Record<string, string>> | Params;
+export type ParamOverrides = Readonly<Record<string, string>> | Params;
 
-const isResolved = (set: SetParams): set is Params => set instanceof Map;
+const isResolved = (set: ParamOverrides): set is Params => set instanceof Map;
 
 /**
  * The parameters of a scenario, defaults replaced by `set`.
  * @throws ChaosError 'invalid' for a declaration, 'usage' for what was set
  */
-export function resolveParams(scenario: Scenario, set: SetParams): Params {
+export function resolveParams(scenario: Scenario, set: ParamOverrides): Params {
   if (isResolved(set)) return set;
   const declared = scenario.data.params ?? {};
-  const problems = new Problems(scenario.document);
+  const problems = new ProblemCollector(scenario.document);
   const params = new Map<string, ParamValue>();
   for (const [name, data] of Object.entries(declared)) {
-    const value = declaredValue(problems, ['params', name], data);
+    const value = parseDefault(problems, ['params', name], data);
     if (value !== undefined) params.set(name, value);
   }
   problems.throwIfAny();
   for (const [name, text] of Object.entries(set)) {
     const data = Object.hasOwn(declared, name) ? declared[name] : undefined;
-    if (data === undefined) throw unknownParam(name, Object.keys(declared));
+    if (data === undefined) throw unknownParamError(name, Object.keys(declared));
     params.set(name, readParam(name, data, text));
   }
   return params;
@@ -44,52 +49,52 @@ export function resolveParams(scenario: Scenario, set: SetParams): Params {
  * @throws ChaosError 'usage'
  */
 export function readParam(name: string, data: ParamData, text: string): ParamValue {
-  const value = valueOf(text);
-  const wrong = whyNot(data, value);
-  if (wrong !== undefined) throw new ChaosError('usage', `${name}=${text}: ${wrong}`);
+  const value = parseValue(text);
+  const problem = validateParam(data, value);
+  if (problem !== undefined) throw new ChaosError('usage', `${name}=${text}: ${problem}`);
   return value;
 }
 
 /** YAML makes 10.1 of 10.10, which is another version. */
-export function asWritten(document: YamlDocument, path: YamlPath, read: string): string {
+export function getSourceText(document: YamlDocument, path: YamlPath, parsed: string): string {
   const text = document.textOf(path);
-  return text !== undefined && /^\d+\.\d+$/.test(text) ? text : read;
+  return text !== undefined && /^\d+\.\d+$/.test(text) ? text : parsed;
 }
 
 /** A parameter as a person writes it. */
-export function paramText(value: ParamValue): string {
+export function formatParamValue(value: ParamValue): string {
   return typeof value === 'object' ? value.text : String(value);
 }
 
 /** A dollar sign before a name, and not one that is written `$$`, which stands for itself. */
-const DOLLAR = /(?<!\$)\$[A-Za-z_]/;
+const PARAM_REFERENCE = /(?<!\$)\$[A-Za-z_]/;
 
 /** `${loss}`, as lab files and shells write it. */
-const BRACES = /(?<!\$)\$\{([A-Za-z_][\w-]*)\}/g;
+const BRACED_REFERENCE = /(?<!\$)\$\{([A-Za-z_][\w-]*)\}/g;
 
 /** `$$HOME`, `$${HOME}`, `$$(id)`, `$$1`; `$$` alone is the number of the shell's process. */
-const OF_A_SHELL = /\$\$(?=[\w{(?#@])/g;
+const ESCAPED_DOLLAR = /\$\$(?=[\w{(?#@])/g;
 
 /**
  * Put parameters into the value at `path`: every text with a `$` before a name is an expression of parameters, and `$$` is
  * a dollar sign (a shell's variable, say).
  */
 export function substituteParams(
-  problems: Problems,
+  problems: ProblemCollector,
   path: YamlPath,
   value: unknown,
   params: Params,
 ): unknown {
   if (typeof value === 'string') {
-    const braced = [...value.matchAll(BRACES)].find(([, name = '']) => params.has(name));
+    const braced = [...value.matchAll(BRACED_REFERENCE)].find(([, name = '']) => params.has(name));
     if (braced !== undefined) {
       const [text, name = ''] = braced;
       const hint = `write $${name} for the parameter, or $${text} for a shell variable`;
       problems.add(path, `parameters are written without braces: '${text}'`, { hint });
       return undefined;
     }
-    if (!DOLLAR.test(value)) return value.replaceAll(OF_A_SHELL, () => '$');
-    return problems.attempt(path, () => folded(value, params));
+    if (!PARAM_REFERENCE.test(value)) return value.replaceAll(ESCAPED_DOLLAR, () => '$');
+    return problems.attempt(path, () => evaluateWithHints(value, params));
   }
   if (Array.isArray(value)) {
     return value.map((item, index) => substituteParams(problems, [...path, index], item, params));
@@ -107,7 +112,7 @@ export function substituteParams(
  * The value of an expression of parameters; `$advert in s` is its plain number in that unit, as programs read it.
  * @throws ExpressionError
  */
-export function foldedText(text: string, params: Params): ParamValue {
+export function evaluateParamText(text: string, params: Params): ParamValue {
   const [, inner, unit] = /^(.*\S)\s+in\s+([^\s[]+)\s*$/su.exec(text) ?? [];
   const value = foldParams(parseExpression(inner ?? text), params);
   if (unit === undefined) return value;
@@ -115,7 +120,7 @@ export function foldedText(text: string, params: Params): ParamValue {
     throw new ExpressionError(0, "only a numeric value can be converted with 'in UNIT'");
   }
   try {
-    return String(inUnit(value, unit));
+    return String(convertToUnit(value, unit));
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
     throw new ExpressionError(text.lastIndexOf(unit), error.message);
@@ -123,19 +128,19 @@ export function foldedText(text: string, params: Params): ParamValue {
 }
 
 /** @throws ExpressionError */
-function folded(text: string, params: Params): ParamValue {
+function evaluateWithHints(text: string, params: Params): ParamValue {
   // a shell's line is no expression either, but that is not what its author wants to hear
   for (const match of text.matchAll(/(?<!\$)\$([A-Za-z_][\w-]*)/gu)) {
-    const [all, name = ''] = match;
+    const [reference, name = ''] = match;
     if (params.has(name) || params.has(name.replace(/-.*$/su, ''))) continue;
-    const near = nearName(name, params.keys());
+    const near = suggestName(name, params.keys());
     const hint = 'write $$ for a literal dollar sign';
-    throw new ExpressionError(match.index, `unknown parameter '${all}'`, {
+    throw new ExpressionError(match.index, `unknown parameter '${reference}'`, {
       ...(near === undefined ? { hint } : { near: `$${near}` }),
     });
   }
   try {
-    return foldedText(text, params);
+    return evaluateParamText(text, params);
   } catch (error) {
     if (!(error instanceof ExpressionError) || error.near !== undefined) throw error;
     const { offset, message, expected, hint = 'write $$ for a literal dollar sign' } = error;
@@ -143,26 +148,32 @@ function folded(text: string, params: Params): ParamValue {
   }
 }
 
-function declaredValue(
-  problems: Problems,
+function parseDefault(
+  problems: ProblemCollector,
   path: YamlPath,
   data: ParamData,
 ): ParamValue | undefined {
-  const inner = problems.document.has([...path, 'default']);
-  const at = inner ? [...path, 'default'] : path;
-  const value = problems.attempt(at, () => valueOf(asWritten(problems.document, at, data.default)));
+  const hasDefaultKey = problems.document.has([...path, 'default']);
+  const valuePath = hasDefaultKey ? [...path, 'default'] : path;
+  const value = problems.attempt(valuePath, () =>
+    parseValue(getSourceText(problems.document, valuePath, data.default)),
+  );
   if (value === undefined) return undefined;
   for (const bound of ['min', 'max'] as const) {
     const text = data[bound];
     if (text === undefined) continue;
-    const limit = problems.attempt([...path, bound], () => valueOf(text));
+    const limit = problems.attempt([...path, bound], () => parseValue(text));
     if (limit === undefined) return undefined;
     const isBare = typeof value === 'object' && value.dimension === 'count';
     if (isBare && typeof limit === 'object' && limit.dimension !== 'count') {
       const expected = dimensionExamples[limit.dimension];
-      problems.add(at, `the default ${data.default} needs a unit, because '${bound}' has one`, {
-        expected,
-      });
+      problems.add(
+        valuePath,
+        `the default ${data.default} needs a unit, because '${bound}' has one`,
+        {
+          expected,
+        },
+      );
       return undefined;
     }
     if (
@@ -177,8 +188,8 @@ function declaredValue(
       return undefined;
     }
   }
-  const wrong = whyNot(data, value);
-  if (wrong !== undefined) problems.add(at, `invalid default ${data.default}: ${wrong}`);
+  const problem = validateParam(data, value);
+  if (problem !== undefined) problems.add(valuePath, `invalid default ${data.default}: ${problem}`);
   return value;
 }
 
@@ -186,7 +197,7 @@ function declaredValue(
 const VERSION = /^\d+(?:\.\d+){2,}\S*$/;
 
 /** A quantity, true or false, or a text. */
-function valueOf(text: string): ParamValue {
+function parseValue(text: string): ParamValue {
   if (text === 'true' || text === 'false') return text === 'true';
   return /^\d/.test(text) && !VERSION.test(text) ? parseQuantity(text) : text;
 }
@@ -197,20 +208,22 @@ function mayBeVersion(value: ParamValue): boolean {
   return typeof value === 'string' && VERSION.test(value);
 }
 
-function whyNot(data: ParamData, value: ParamValue): string | undefined {
-  if (data.choices !== undefined && !data.choices.includes(paramText(value))) {
+function validateParam(data: ParamData, value: ParamValue): string | undefined {
+  if (data.choices !== undefined && !data.choices.includes(formatParamValue(value))) {
     return `expected one of ${data.choices.join(', ')}`;
   }
-  const model = valueOf(data.default);
-  if (typeof model !== 'object' || typeof value !== 'object') {
-    if (typeof model === typeof value || (mayBeVersion(model) && mayBeVersion(value)))
+  const defaultValue = parseValue(data.default);
+  if (typeof defaultValue !== 'object' || typeof value !== 'object') {
+    if (typeof defaultValue === typeof value || (mayBeVersion(defaultValue) && mayBeVersion(value)))
       return undefined;
-    if (typeof model === 'object') return `expected ${dimensionExamples[model.dimension]}`;
-    return typeof model === 'boolean' ? 'expected true or false' : 'expected a string';
+    if (typeof defaultValue === 'object')
+      return `expected ${dimensionExamples[defaultValue.dimension]}`;
+    return typeof defaultValue === 'boolean' ? 'expected true or false' : 'expected a string';
   }
-  if (model.dimension !== value.dimension) return `expected ${dimensionExamples[model.dimension]}`;
+  if (defaultValue.dimension !== value.dimension)
+    return `expected ${dimensionExamples[defaultValue.dimension]}`;
   const [min, max] = [data.min, data.max].map((text) =>
-    text === undefined ? undefined : valueOf(text),
+    text === undefined ? undefined : parseValue(text),
   );
   if (typeof min === 'object' && value.value < min.value)
     return `must be at least ${formatQuantity(min)}`;
@@ -219,8 +232,8 @@ function whyNot(data: ParamData, value: ParamValue): string | undefined {
   return undefined;
 }
 
-function unknownParam(name: string, known: readonly string[]): ChaosError {
-  const near = nearName(name, known);
+function unknownParamError(name: string, known: readonly string[]): ChaosError {
+  const near = suggestName(name, known);
   const hint =
     near !== undefined
       ? `did you mean ${near}?`

@@ -1,16 +1,16 @@
 import { ChaosError } from '../errors.ts';
 import type { Problem } from '../errors.ts';
 import { ExpressionError } from './expression/expression-error.ts';
-import { refusalOf, type Refusal, type Refused } from './refusal.ts';
+import { toParamRejection, type ParamRejection, type ParamRejectionInput } from './refusal.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
 
 /** What can be said beside a message. */
-export type ProblemExtra = Pick<Refusal, 'expected' | 'near' | 'hint'>;
+export type ProblemDetails = Pick<ParamRejection, 'expected' | 'near' | 'hint'>;
 
 /** Collects what is wrong with a file, so that a person sees all of it at once. */
-export class Problems {
+export class ProblemCollector {
   readonly document: YamlDocument;
-  readonly #found: Problem[] = [];
+  readonly #problems: Problem[] = [];
 
   constructor(document: YamlDocument) {
     this.document = document;
@@ -18,29 +18,29 @@ export class Problems {
 
   /** How many there are so far. */
   get count(): number {
-    return this.#found.length;
+    return this.#problems.length;
   }
 
   /** Something is wrong with the value at `path`. */
-  add(path: YamlPath, message: string, extra: ProblemExtra = {}): void {
-    this.#push(this.document.positionOf(path), message, extra);
+  add(path: YamlPath, message: string, details: ProblemDetails = {}): void {
+    this.#push(this.document.positionOf(path), message, details);
   }
 
   /** The parameters at `base` are refused. */
-  refuse(base: YamlPath, refused: Refused): void {
-    const { message, path = [], ...extra } = refusalOf(refused);
-    this.add([...base, ...path], message, extra);
+  addRejection(base: YamlPath, rejection: ParamRejectionInput): void {
+    const { message, path = [], ...details } = toParamRejection(rejection);
+    this.add([...base, ...path], message, details);
   }
 
   /** Something is wrong at a place that is known already. */
-  addAt(position: Problem['position'], message: string, extra: ProblemExtra = {}): void {
-    this.#push(position, message, extra);
+  addAt(position: Problem['position'], message: string, details: ProblemDetails = {}): void {
+    this.#push(position, message, details);
   }
 
   /** Something is wrong with the key at `path`. */
-  addKey(path: YamlPath, message: string, extra: ProblemExtra = {}): void {
-    const hint = extra.hint ?? this.document.hintFor(path, 'key');
-    this.#push(this.document.positionOf(path, 'key'), message, { ...extra, hint });
+  addKey(path: YamlPath, message: string, details: ProblemDetails = {}): void {
+    const hint = details.hint ?? this.document.hintFor(path, 'key');
+    this.#push(this.document.positionOf(path, 'key'), message, { ...details, hint });
   }
 
   /** Something is wrong inside the expression at `path`. */
@@ -71,20 +71,20 @@ export class Problems {
   /** @throws ChaosError when anything was found; all of it, in the order of the file */
   throwIfAny(code: 'invalid' | 'not-yet' = 'invalid'): void {
     // what is read for two purposes is wrong once
-    const different = new Map(this.#found.map((problem) => [JSON.stringify(problem), problem]));
-    const n = different.size;
+    const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
+    const n = unique.size;
     if (n === 0) return;
-    const problems = [...different.values()].sort(byPlace);
-    const what =
+    const problems = [...unique.values()].sort(compareByPosition);
+    const summary =
       code === 'invalid'
         ? `${String(n)} ${n === 1 ? 'problem' : 'problems'} in ${this.document.file}`
         : `${this.document.file} uses features that this version does not support`;
-    throw new ChaosError(code, what, { problems });
+    throw new ChaosError(code, summary, { problems });
   }
 
-  #push(position: Problem['position'], message: string, extra: ProblemExtra): void {
-    const { expected, near, hint } = extra;
-    this.#found.push({
+  #push(position: Problem['position'], message: string, details: ProblemDetails): void {
+    const { expected, near, hint } = details;
+    this.#problems.push({
       position,
       message,
       ...(expected === undefined ? {} : { expected }),
@@ -94,6 +94,6 @@ export class Problems {
   }
 }
 
-function byPlace({ position: a }: Problem, { position: b }: Problem): number {
+function compareByPosition({ position: a }: Problem, { position: b }: Problem): number {
   return a.line - b.line || a.column - b.column;
 }

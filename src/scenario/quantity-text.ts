@@ -11,15 +11,15 @@ export const dimensionExamples: Readonly<Record<Dimension, string>> = {
   count: 'a plain number such as 5',
 };
 
-interface Unit {
+interface UnitDefinition {
   readonly dimension: Dimension;
   readonly factor: number;
 }
 
-const unit = (dimension: Dimension, factor: number): Unit => ({ dimension, factor });
+const unit = (dimension: Dimension, factor: number): UnitDefinition => ({ dimension, factor });
 
 /** Every unit, with its factor to the canonical one (quantity.ts). */
-const units: Readonly<Record<string, Unit>> = {
+const units: Readonly<Record<string, UnitDefinition>> = {
   ns: unit('duration', 1),
   us: unit('duration', 1e3),
   ms: unit('duration', 1e6),
@@ -46,7 +46,7 @@ const units: Readonly<Record<string, Unit>> = {
 };
 
 /** Spellings that people bring along from other tools, with ours. */
-const otherSpellings: Readonly<Record<string, string>> = {
+const unitAliases: Readonly<Record<string, string>> = {
   µs: 'us',
   // the Greek letter, which is another character
   μs: 'us',
@@ -101,14 +101,14 @@ const otherSpellings: Readonly<Record<string, string>> = {
 };
 
 /** A unit as other tools, spreadsheets and people write it (`Mbit/s`, `µs`, `sec`), as ours; undefined: it is none. */
-export function unitMeant(text: string): string | undefined {
-  const known = (name: string): string | undefined => {
+export function findCanonicalUnit(text: string): string | undefined {
+  const lookUp = (name: string): string | undefined => {
     if (name === '%' || (name !== '' && Object.hasOwn(units, name))) return name;
-    return Object.hasOwn(otherSpellings, name) ? otherSpellings[name] : undefined;
+    return Object.hasOwn(unitAliases, name) ? unitAliases[name] : undefined;
   };
   // MBps may be megabytes: only where case says nothing is it of no account
-  const isPlain = text.length > 1 && !/b(?:ps|\/s)/iu.test(text);
-  return known(text) ?? (isPlain ? known(text.toLowerCase()) : undefined);
+  const canIgnoreCase = text.length > 1 && !/b(?:ps|\/s)/iu.test(text);
+  return lookUp(text) ?? (canIgnoreCase ? lookUp(text.toLowerCase()) : undefined);
 }
 
 /**
@@ -117,7 +117,7 @@ export function unitMeant(text: string): string | undefined {
  */
 export const quantityPattern: RegExp = /\d(?:[\w%µ]|\.(?=\d)|\/(?=[A-Za-z]))*/y;
 
-const onePart = /^(\d+(?:\.\d+)?)(.*)$/su;
+const numberWithSuffix = /^(\d+(?:\.\d+)?)(.*)$/su;
 const durationParts = /(\d+(?:\.\d+)?)(ns|us|ms|s|m|h|d)/gy;
 
 /**
@@ -125,47 +125,52 @@ const durationParts = /(\d+(?:\.\d+)?)(ns|us|ms|s|m|h|d)/gy;
  * @throws ChaosError 'invalid' that says what was expected
  */
 export function parseQuantity(text: string): Quantity {
-  const parts = onePart.exec(text);
-  if (/^\.\d/u.test(text)) throw notAQuantity(text, `write 0${text}`);
+  const parts = numberWithSuffix.exec(text);
+  if (/^\.\d/u.test(text)) throw invalidQuantityError(text, `write 0${text}`);
   if (parts === null)
-    throw notAQuantity(text, 'expected a number with a unit, such as 20ms or 30%');
+    throw invalidQuantityError(text, 'expected a number with a unit, such as 20ms or 30%');
   const [, digits = '', suffix = ''] = parts;
-  if (suffix === '%') return checked(text, 'ratio', Number(`${digits}e-2`));
+  if (suffix === '%') return toQuantity(text, 'ratio', Number(`${digits}e-2`));
   const found = Object.hasOwn(units, suffix) ? units[suffix] : undefined;
-  if (found !== undefined) return checked(text, found.dimension, times(digits, found.factor));
-  const compound = compoundDuration(text);
-  if (compound !== undefined) return checked(text, 'duration', compound);
-  const ours = Object.hasOwn(otherSpellings, suffix) ? otherSpellings[suffix] : undefined;
+  if (found !== undefined)
+    return toQuantity(text, found.dimension, parseScaled(digits, found.factor));
+  const compound = parseCompoundDuration(text);
+  if (compound !== undefined) return toQuantity(text, 'duration', compound);
+  const canonical = Object.hasOwn(unitAliases, suffix) ? unitAliases[suffix] : undefined;
   const comma = /^,(\d+)\s*(.*)$/su.exec(suffix);
   if (comma !== null) {
     const [, decimals = '', rest = ''] = comma;
-    throw notAQuantity(text, withoutComma(digits, decimals, unitMeant(rest) ?? rest));
-  }
-  const apart = /^\s/u.test(suffix) ? unitMeant(suffix.trim()) : undefined;
-  if (apart !== undefined) {
-    throw notAQuantity(
+    throw invalidQuantityError(
       text,
-      `no space is allowed between a number and its unit; write ${digits}${apart}`,
+      getDecimalCommaHint(digits, decimals, findCanonicalUnit(rest) ?? rest),
+    );
+  }
+  const spacedUnit = /^\s/u.test(suffix) ? findCanonicalUnit(suffix.trim()) : undefined;
+  if (spacedUnit !== undefined) {
+    throw invalidQuantityError(
+      text,
+      `no space is allowed between a number and its unit; write ${digits}${spacedUnit}`,
     );
   }
   const oneWord = text.replaceAll(/\s/gu, '');
-  if (oneWord !== text && compoundDuration(oneWord) !== undefined) {
-    throw notAQuantity(text, `no space is allowed inside a quantity; write ${oneWord}`);
+  if (oneWord !== text && parseCompoundDuration(oneWord) !== undefined) {
+    throw invalidQuantityError(text, `no space is allowed inside a quantity; write ${oneWord}`);
   }
-  if (suffix.startsWith(':')) throw notAQuantity(text, CLOCK);
-  const why = `'${suffix}' is not a unit`;
-  if (ours !== undefined) throw notAQuantity(text, `${why}; write ${digits}${ours}`);
-  throw notAQuantity(
+  if (suffix.startsWith(':')) throw invalidQuantityError(text, CLOCK_FORMAT_HINT);
+  const reason = `'${suffix}' is not a unit`;
+  if (canonical !== undefined)
+    throw invalidQuantityError(text, `${reason}; write ${digits}${canonical}`);
+  throw invalidQuantityError(
     text,
-    `${why}; valid units: ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`,
+    `${reason}; valid units: ns us ms s m h d, %, bit kbit mbit gbit, /s k/s, B kB KiB`,
   );
 }
 
 /** Of `0:01:30`, which may be minutes or hours. */
-export const CLOCK = 'write a duration with units, as in 1m30s';
+export const CLOCK_FORMAT_HINT = 'write a duration with units, as in 1m30s';
 
 /** How `2,5s` is written; `1,000ms` may be a thousand, or one. */
-export function withoutComma(whole: string, rest: string, unitName = ''): string {
+export function getDecimalCommaHint(whole: string, rest: string, unitName = ''): string {
   const decimal = `${whole}.${rest}${unitName}`;
   const mayBeThousands = rest.length === 3 && /^[1-9]\d{0,2}$/u.test(whole);
   return mayBeThousands
@@ -174,48 +179,52 @@ export function withoutComma(whole: string, rest: string, unitName = ''): string
 }
 
 /** `1m30s`: every unit once, in falling order. */
-function compoundDuration(text: string): number | undefined {
+function parseCompoundDuration(text: string): number | undefined {
   let sum = 0;
   let end = 0;
   let lastFactor = Infinity;
   for (const match of text.matchAll(durationParts)) {
     const factor = units[match[2] ?? '']?.factor ?? 0;
     if (factor >= lastFactor) {
-      throw notAQuantity(
+      throw invalidQuantityError(
         text,
         'order the units from largest to smallest and use each only once, as in 1m30s',
       );
     }
     lastFactor = factor;
-    sum += times(match[1] ?? '0', factor);
+    sum += parseScaled(match[1] ?? '0', factor);
     end = match.index + match[0].length;
   }
   return end > 0 && end === text.length ? sum : undefined;
 }
 
 /** Durations, sizes and bit rates are whole numbers of their canonical unit; everything stays below 2^53. */
-function checked(text: string, dimension: Dimension, value: number): Quantity {
-  if (value > Number.MAX_SAFE_INTEGER) throw notAQuantity(text, 'the value is too large');
-  const whole = dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
-  if (!whole) return { dimension, value, text };
+function toQuantity(text: string, dimension: Dimension, value: number): Quantity {
+  if (value > Number.MAX_SAFE_INTEGER) throw invalidQuantityError(text, 'the value is too large');
+  const mustBeInteger =
+    dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
+  if (!mustBeInteger) return { dimension, value, text };
   const rounded = Math.round(value);
   // 0.1ms * 1e6 is off by a rounding error of binary fractions; 0.5ns is off by half
   if (Math.abs(rounded - value) > 1e-6 * Math.max(1, value) || (rounded === 0 && value > 0)) {
     const smallest = { duration: '1ns', size: '1B', 'bit-rate': '1bit' }[dimension];
-    throw notAQuantity(text, `the value must be a whole multiple of ${smallest}`);
+    throw invalidQuantityError(text, `the value must be a whole multiple of ${smallest}`);
   }
   return { dimension, value: rounded, text };
 }
 
-function notAQuantity(text: string, why: string): ChaosError {
-  return new ChaosError('invalid', `'${text}': ${why}`);
+function invalidQuantityError(text: string, reason: string): ChaosError {
+  return new ChaosError('invalid', `'${text}': ${reason}`);
 }
 
 /**
  * A quantity as a plain number of `unitName` (`s`, `ms`, `%`, `kbit`, ...).
  * @throws ChaosError 'invalid'
  */
-export function inUnit(quantity: Pick<Quantity, 'dimension' | 'value'>, unitName: string): number {
+export function convertToUnit(
+  quantity: Pick<Quantity, 'dimension' | 'value'>,
+  unitName: string,
+): number {
   const found =
     unitName === '%'
       ? unit('ratio', 0.01)
@@ -223,15 +232,15 @@ export function inUnit(quantity: Pick<Quantity, 'dimension' | 'value'>, unitName
         ? units[unitName]
         : undefined;
   if (found === undefined || unitName === '') {
-    throw notAQuantity(unitName, 'unknown unit');
+    throw invalidQuantityError(unitName, 'unknown unit');
   }
   if (found.dimension !== quantity.dimension) {
-    throw notAQuantity(
+    throw invalidQuantityError(
       unitName,
       `this unit does not apply to ${dimensionExamples[quantity.dimension]}`,
     );
   }
-  return Number(shortest(quantity.value, found.factor));
+  return Number(formatScaled(quantity.value, found.factor));
 }
 
 /** The shortest text that `parseQuantity` reads back as this value. Negative values (differences) get a sign. */
@@ -243,15 +252,15 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
     case 'duration':
       return formatDuration(Math.round(value));
     case 'ratio':
-      return `${shortest(value, 0.01)}%`;
+      return `${formatScaled(value, 0.01)}%`;
     case 'bit-rate':
-      return withLargest(value, ['tbit', 'gbit', 'mbit', 'kbit', 'bit'], 1);
+      return formatWithLargestUnit(value, ['tbit', 'gbit', 'mbit', 'kbit', 'bit'], 1);
     case 'rate':
-      return withLargest(value, ['M/s', 'k/s', '/s'], 1);
+      return formatWithLargestUnit(value, ['M/s', 'k/s', '/s'], 1);
     case 'size':
       return formatSize(value);
     case 'count':
-      return plain(value);
+      return formatPlain(value);
     default:
       return dimension satisfies never;
   }
@@ -260,8 +269,8 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
 function formatDuration(ns: number): string {
   if (ns === 0) return '0s';
   if (ns < 1e3) return `${String(ns)}ns`;
-  if (ns < 1e6) return `${shortest(ns, 1e3)}us`;
-  if (ns < 1e9) return `${shortest(ns, 1e6)}ms`;
+  if (ns < 1e6) return `${formatScaled(ns, 1e3)}us`;
+  if (ns < 1e9) return `${formatScaled(ns, 1e6)}ms`;
   let text = '';
   let rest = ns;
   for (const name of ['d', 'h', 'm']) {
@@ -272,7 +281,7 @@ function formatDuration(ns: number): string {
   }
   if (rest === 0) return text;
   // a nanosecond after an hour is not 0.000000001s: seven leading zeros read badly
-  return rest < 1e6 ? text + formatDuration(rest) : `${text}${shortest(rest, 1e9)}s`;
+  return rest < 1e6 ? text + formatDuration(rest) : `${text}${formatScaled(rest, 1e9)}s`;
 }
 
 function formatSize(bytes: number): string {
@@ -280,22 +289,22 @@ function formatSize(bytes: number): string {
     const n = bytes / (units[name]?.factor ?? 1);
     if (n >= 1 && Number.isInteger(n)) return `${String(n)}${name}`;
   }
-  return `${plain(bytes)}B`;
+  return `${formatPlain(bytes)}B`;
 }
 
-function withLargest(value: number, names: readonly string[], smallest: number): string {
+function formatWithLargestUnit(value: number, names: readonly string[], smallest: number): string {
   for (const name of names) {
     const factor = units[name]?.factor ?? smallest;
-    if (value >= factor || factor === smallest) return `${shortest(value, factor)}${name}`;
+    if (value >= factor || factor === smallest) return `${formatScaled(value, factor)}${name}`;
   }
-  return plain(value);
+  return formatPlain(value);
 }
 
 /** value / factor in decimals: the digits stay as they are, the point moves, and what reads it moves it back. */
-function shortest(value: number, factor: number): string {
+function formatScaled(value: number, factor: number): string {
   const exponent = decimalExponent(factor);
-  if (exponent === undefined) return plain(value / factor);
-  const [whole = '', fraction = ''] = plain(value).split('.');
+  if (exponent === undefined) return formatPlain(value / factor);
+  const [whole = '', fraction = ''] = formatPlain(value).split('.');
   const digits = `${'0'.repeat(20)}${whole}${fraction}${'0'.repeat(20)}`;
   const point = 20 + whole.length - exponent;
   const text = `${digits.slice(0, point)}.${digits.slice(point)}`;
@@ -303,7 +312,7 @@ function shortest(value: number, factor: number): string {
 }
 
 /** What is written times a factor: shifted as text where that is possible, so that no digit is lost on the way. */
-function times(digits: string, factor: number): number {
+function parseScaled(digits: string, factor: number): number {
   const exponent = decimalExponent(factor);
   return exponent === undefined ? Number(digits) * factor : Number(`${digits}e${String(exponent)}`);
 }
@@ -314,7 +323,7 @@ function decimalExponent(factor: number): number | undefined {
 }
 
 /** Decimal notation without an exponent. */
-function plain(value: number): string {
+function formatPlain(value: number): string {
   const text = String(value);
   if (!text.includes('e')) return text;
   return value.toFixed(20).replace(/\.?0+$/, '');

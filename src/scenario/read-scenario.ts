@@ -1,5 +1,5 @@
 import { rejectForeignFile } from './foreign-file.ts';
-import { Problems } from './problems.ts';
+import { ProblemCollector } from './problems.ts';
 import { checkRules } from './rules.ts';
 import { scenarioSchema } from './schema.ts';
 import type { ScenarioData } from './schema.ts';
@@ -28,19 +28,19 @@ export type ScenarioLab =
 export function readScenario(text: string, file: string): Scenario {
   rejectForeignFile(text, file);
   const document = readYaml(text, file);
-  const problems = new Problems(document);
-  refuseLabFile(problems);
+  const problems = new ProblemCollector(document);
+  rejectLabFile(problems);
   const result = scenarioSchema.safeParse(document.value, PLAIN_MESSAGES);
   if (!result.success) addIssues(problems, [], result.error, scenarioSchema);
   problems.throwIfAny();
   const data = scenarioSchema.parse(document.value);
   checkRules(data, problems);
   problems.throwIfAny();
-  return { file, text, document, data, lab: labOf(data) };
+  return { file, text, document, data, lab: toScenarioLab(data) };
 }
 
 /** A lab file where a scenario is wanted: one sentence, and not one for each of its keys. */
-function refuseLabFile(problems: Problems): void {
+function rejectLabFile(problems: ProblemCollector): void {
   const { document } = problems;
   if (!document.has(['topology']) || document.has(['lab'])) return;
   const { file } = document.positionOf([]);
@@ -51,7 +51,7 @@ function refuseLabFile(problems: Problems): void {
   problems.throwIfAny();
 }
 
-function labOf({ lab }: ScenarioData): ScenarioLab {
+function toScenarioLab({ lab }: ScenarioData): ScenarioLab {
   if (typeof lab === 'string') return { type: 'file', file: lab };
   if ('attach' in lab) return { type: 'attach', name: lab.attach };
   return { type: 'file', file: lab.file };

@@ -1,29 +1,29 @@
-import { synonymOf } from './foreign-keys.ts';
-import type { Problems } from './problems.ts';
+import { findSynonym } from './foreign-keys.ts';
+import type { ProblemCollector } from './problems.ts';
 import { expectForms, measureForms } from './schema-check.ts';
 import type { ExpectData, MeasureData } from './schema-check.ts';
 import type { ScenarioData } from './schema.ts';
 import { stepKeys } from './schema-step.ts';
 import type { StepData } from './schema-step.ts';
-import { addUnknownKey, plainKey } from './schema-problems.ts';
+import { addUnknownKey, normalizeKey } from './schema-problems.ts';
 import type { YamlPath } from './yaml.ts';
 
 /** The keys of a step that are no keys of the language: kinds of faults, or misspelt. */
-export function kindKeys(step: StepData): readonly string[] {
+export function getFaultKeys(step: StepData): readonly string[] {
   return Object.keys(step).filter((key) => !stepKeys.includes(key));
 }
 
 /** The step key that `key` stands for, in another spelling (`AT`, `For`) or in another tool (`duration`). */
-function stepKeyMeant(key: string): string | undefined {
-  const plain = plainKey(key);
-  return stepKeys.includes(plain) ? plain : synonymOf(key, stepKeys);
+function findIntendedStepKey(key: string): string | undefined {
+  const normalized = normalizeKey(key);
+  return stepKeys.includes(normalized) ? normalized : findSynonym(key, stepKeys);
 }
 
 /** What a schema can't say: exactly one of several keys, and keys that go together. */
-export function checkRules(data: ScenarioData, problems: Problems): void {
+export function checkRules(data: ScenarioData, problems: ProblemCollector): void {
   for (const section of ['observe', 'probes'] as const) {
     for (const [id, kinds] of Object.entries(data[section] ?? {})) {
-      oneKind(
+      requireOneKind(
         problems,
         [section, id],
         Object.keys(kinds),
@@ -50,10 +50,10 @@ export function checkRules(data: ScenarioData, problems: Problems): void {
       problems.add([...path, 'guard'], `duplicate guard name '${guard}'`);
     }
     if (guard !== undefined) guards.add(guard);
-    stepRules(problems, path, step);
+    checkStep(problems, path, step);
   }
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
-    measureRules(problems, ['measure', name], measure);
+    checkMeasure(problems, ['measure', name], measure);
   }
   for (const section of ['observe', 'probes'] as const) {
     if (guards.size === 0 || data[section]?.['guard'] === undefined) continue;
@@ -69,31 +69,31 @@ export function checkRules(data: ScenarioData, problems: Problems): void {
       problems.add([...path, 'name'], `duplicate check name '${expect.name}'`);
     }
     names.add(expect.name ?? '');
-    expectRules(problems, path, expect);
+    checkExpectation(problems, path, expect);
   }
 }
 
-function stepRules(problems: Problems, path: YamlPath, written: StepData): void {
-  const misspelt = kindKeys(written).filter((key) => stepKeyMeant(key) !== undefined);
-  for (const key of misspelt) addUnknownKey(problems, [...path, key], stepKeys);
+function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData): void {
+  const misspelled = getFaultKeys(rawStep).filter((key) => findIntendedStepKey(key) !== undefined);
+  for (const key of misspelled) addUnknownKey(problems, [...path, key], stepKeys);
   const step = Object.fromEntries(
-    Object.entries(written).map(([key, value]) => [stepKeyMeant(key) ?? key, value]),
+    Object.entries(rawStep).map(([key, value]) => [findIntendedStepKey(key) ?? key, value]),
   ) as StepData;
-  exactlyOne(problems, path, step, ['at', 'after', 'when'], 'the step has no start time');
-  const kinds = kindKeys(step);
-  const given = [...kinds, ...(step.faults ? ['faults'] : []), ...(step.act ? ['act'] : [])];
-  if (given.length === 0) {
+  requireExactlyOne(problems, path, step, ['at', 'after', 'when'], 'the step has no start time');
+  const kinds = getFaultKeys(step);
+  const presentKeys = [...kinds, ...(step.faults ? ['faults'] : []), ...(step.act ? ['act'] : [])];
+  if (presentKeys.length === 0) {
     problems.add(path, `step '${step.id}' has no fault or action`, {
       expected: "a fault such as impair: {link: dci, loss: 30%}, or 'faults', or 'act'",
     });
-  } else if (given.length > kinds.length) refuseSecond(problems, path, given);
+  } else if (presentKeys.length > kinds.length) rejectMultipleFaults(problems, path, presentKeys);
   for (const [index, fault] of (step.faults ?? []).entries()) {
-    oneKind(problems, [...path, 'faults', index], Object.keys(fault), 'fault');
+    requireOneKind(problems, [...path, 'faults', index], Object.keys(fault), 'fault');
   }
   if (step.act === undefined)
-    exactlyOne(problems, path, step, ['for', 'until'], 'the step has no duration');
+    requireExactlyOne(problems, path, step, ['for', 'until'], 'the step has no duration');
   else
-    none(
+    forbidKeys(
       problems,
       path,
       step,
@@ -112,8 +112,12 @@ function stepRules(problems: Problems, path: YamlPath, written: StepData): void 
 }
 
 /** @param given what the step does, by its keys */
-export function refuseSecond(problems: Problems, path: YamlPath, given: readonly string[]): void {
-  const [first = '', second] = given;
+export function rejectMultipleFaults(
+  problems: ProblemCollector,
+  path: YamlPath,
+  presentKeys: readonly string[],
+): void {
+  const [first = '', second] = presentKeys;
   if (second === undefined) return;
   problems.addKey([...path, second], `a step cannot have both '${first}' and '${second}'`, {
     expected: 'one fault per step',
@@ -121,27 +125,34 @@ export function refuseSecond(problems: Problems, path: YamlPath, given: readonly
   });
 }
 
-function measureRules(problems: Problems, path: YamlPath, measure: MeasureData): void {
-  exactlyOne(problems, path, measure, measureForms, 'the measure has no type');
+function checkMeasure(problems: ProblemCollector, path: YamlPath, measure: MeasureData): void {
+  requireExactlyOne(problems, path, measure, measureForms, 'the measure has no type');
   if (measure.convergence !== undefined) {
-    none(problems, path, measure, ['at', 'during'], "'convergence' uses 'of'");
+    forbidKeys(problems, path, measure, ['at', 'during'], "'convergence' uses 'of'");
     if (measure.of === undefined) {
       problems.add(path, "'convergence' needs 'of' with the start or end of a step", {
         expected: 'of: cut.start',
       });
     }
   } else if (measure.value === undefined) {
-    none(problems, path, measure, ['at'], "only 'value' uses 'at'; other measures use 'during'");
+    forbidKeys(
+      problems,
+      path,
+      measure,
+      ['at'],
+      "only 'value' uses 'at'; other measures use 'during'",
+    );
   } else if (measure.at === undefined && measure.of === undefined) {
     problems.add(path, "'value' needs 'at' with a point in time", {
       expected: 'at: STEP.end or at: run.end',
     });
   }
-  if (measure.value !== undefined) none(problems, path, measure, ['during'], "'value' uses 'at'");
+  if (measure.value !== undefined)
+    forbidKeys(problems, path, measure, ['during'], "'value' uses 'at'");
 }
 
-function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): void {
-  const form = exactlyOne(problems, path, expect, expectForms, 'the check has no condition');
+function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: ExpectData): void {
+  const form = requireExactlyOne(problems, path, expect, expectForms, 'the check has no condition');
   const companions = {
     always: ['during', 'budget'],
     never: ['during'],
@@ -150,11 +161,11 @@ function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): vo
     that: ['at'],
   } as const;
   if (form === undefined) return;
-  const mine: readonly string[] = companions[form];
-  const others = Object.values(companions)
+  const allowedKeys: readonly string[] = companions[form];
+  const forbiddenKeys = Object.values(companions)
     .flat()
-    .filter((key) => !mine.includes(key));
-  none(problems, path, expect, others, `'${form}' accepts ${mine.join(', ')}`);
+    .filter((key) => !allowedKeys.includes(key));
+  forbidKeys(problems, path, expect, forbiddenKeys, `'${form}' accepts ${allowedKeys.join(', ')}`);
   const needed =
     form === 'eventually' || form === 'back'
       ? (['of', 'within'] as const)
@@ -170,26 +181,31 @@ function expectRules(problems: Problems, path: YamlPath, expect: ExpectData): vo
   }
 }
 
-function oneKind(problems: Problems, path: YamlPath, keys: readonly string[], what: string): void {
+function requireOneKind(
+  problems: ProblemCollector,
+  path: YamlPath,
+  keys: readonly string[],
+  noun: string,
+): void {
   const second = keys[1];
-  if (keys.length === 0) problems.add(path, `the ${what} kind is missing`);
+  if (keys.length === 0) problems.add(path, `the ${noun} kind is missing`);
   if (second !== undefined) {
     problems.addKey(
       [...path, second],
-      `each ${what} must have exactly one kind, but this one has '${keys[0] ?? ''}' and '${second}'`,
+      `each ${noun} must have exactly one kind, but this one has '${keys[0] ?? ''}' and '${second}'`,
     );
   }
 }
 
-function exactlyOne<K extends string>(
-  problems: Problems,
+function requireExactlyOne<K extends string>(
+  problems: ProblemCollector,
   path: YamlPath,
   data: Readonly<Partial<Record<K, unknown>>>,
   keys: readonly K[],
   missingMessage: string,
 ): K | undefined {
-  const given = keys.filter((key) => data[key] !== undefined);
-  const [first, second] = given;
+  const presentKeys = keys.filter((key) => data[key] !== undefined);
+  const [first, second] = presentKeys;
   const expected = `exactly one of ${keys.join(', ')}`;
   if (first === undefined) problems.add(path, missingMessage, { expected });
   if (second !== undefined) {
@@ -202,15 +218,15 @@ function exactlyOne<K extends string>(
   return first;
 }
 
-function none(
-  problems: Problems,
+function forbidKeys(
+  problems: ProblemCollector,
   path: YamlPath,
   data: object,
   keys: readonly string[],
-  why: string,
+  reason: string,
 ): void {
   for (const key of keys) {
     if ((data as Readonly<Record<string, unknown>>)[key] === undefined) continue;
-    problems.addKey([...path, key], `'${key}' is not allowed here: ${why}`);
+    problems.addKey([...path, key], `'${key}' is not allowed here: ${reason}`);
   }
 }

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import {
-  condition,
-  figure,
-  length,
-  moment,
-  number,
+  conditionField,
+  valueField,
+  durationField,
+  timePointField,
+  countField,
   oneOrMore,
-  only,
-  windowText,
+  onlyField,
+  windowField,
 } from './schema-text.ts';
 
 export const measureForms = [
@@ -24,8 +24,8 @@ export const measureForms = [
 export const expectForms = ['always', 'back', 'eventually', 'never', 'that'] as const;
 
 /** Which way of a measure is worse is said where its name and form don't: `chaos gate` asks. */
-export const betterWays = ['lower', 'higher', 'neither'] as const;
-export type BetterWay = (typeof betterWays)[number];
+export const betterDirections = ['lower', 'higher', 'neither'] as const;
+export type BetterDirection = (typeof betterDirections)[number];
 
 export interface MeasureData {
   readonly time?: string | undefined;
@@ -40,7 +40,7 @@ export interface MeasureData {
   readonly during?: string | undefined;
   readonly at?: string | undefined;
   readonly of?: string | undefined;
-  readonly better?: BetterWay | undefined;
+  readonly better?: BetterDirection | undefined;
   readonly about?: string | undefined;
   readonly only?: string | undefined;
 }
@@ -71,39 +71,41 @@ export interface ExpectData {
 
 export const measureSchema: z.ZodType<MeasureData> = z
   .strictObject({
-    time: condition.optional().describe('the total time for which the condition was true'),
-    count: figure
+    time: conditionField.optional().describe('the total time for which the condition was true'),
+    count: valueField
       .optional()
       .describe('how often the condition became true, or how often the value changed'),
-    longest: condition.optional().describe('the longest period for which the condition was true'),
-    value: figure.optional().describe("the value of the expression at the time given by 'at'"),
-    p50: figure
+    longest: conditionField
+      .optional()
+      .describe('the longest period for which the condition was true'),
+    value: valueField.optional().describe("the value of the expression at the time given by 'at'"),
+    p50: valueField
       .optional()
       .describe("the median over time; for a probe's latency, over its packets or requests"),
-    p99: figure
+    p99: valueField
       .optional()
       .describe(
         "the 99th percentile over time; for a probe's latency, over its packets or requests",
       ),
-    min: figure.optional().describe('the lowest value'),
-    max: figure.optional().describe('the highest value'),
+    min: valueField.optional().describe('the lowest value'),
+    max: valueField.optional().describe('the highest value'),
     convergence: z
       .string()
       .optional()
       .describe('the convergence time, as seen by this path probe or routes observer'),
-    during: windowText.optional().describe('the time window to measure; default: run'),
-    at: moment.optional().describe('for value: when to read it'),
-    of: moment
+    during: windowField.optional().describe('the time window to measure; default: run'),
+    at: timePointField.optional().describe('for value: when to read it'),
+    of: timePointField
       .optional()
       .describe('for convergence: the start or end of a step, such as cut.start'),
     better: z
-      .enum(betterWays)
+      .enum(betterDirections)
       .optional()
       .describe(
         'which direction is an improvement, for compare and gate; default: derived from the signals',
       ),
     about: z.string().optional(),
-    only: only.optional(),
+    only: onlyField.optional(),
   })
   .describe('exactly one of time, count, longest, value, p50, p99, min, max, convergence');
 
@@ -119,43 +121,45 @@ export const expectSchema: z.ZodType<ExpectData> = z
       .describe(
         'earlier names of this check, so that runs stored under these names still match it',
       ),
-    always: condition
+    always: conditionField
       .optional()
       .describe('the condition must be true throughout the window, except as the budget allows'),
-    back: condition
+    back: conditionField
       .optional()
       .describe(
         'the condition must recover in time (see of and within), and stay true until the next fault starts or ends',
       ),
-    eventually: condition
+    eventually: conditionField
       .optional()
       .describe(
         'the condition must become true in time (see of and within), and stay true for the hold time',
       ),
-    never: condition.optional().describe('the condition must be false throughout the window'),
-    that: condition.optional().describe('the condition must be true at one point in time (see at)'),
-    during: windowText
+    never: conditionField.optional().describe('the condition must be false throughout the window'),
+    that: conditionField
+      .optional()
+      .describe('the condition must be true at one point in time (see at)'),
+    during: windowField
       .optional()
       .describe('for always and never: the time window to check; default: run'),
     budget: z
       .strictObject({
-        longest: length.optional(),
-        total: length.optional(),
-        episodes: number.optional(),
+        longest: durationField.optional(),
+        total: durationField.optional(),
+        episodes: countField.optional(),
       })
       .optional()
       .describe('for always: how long and how often the condition may be false'),
-    of: moment.optional().describe('for back and eventually: when the time limit starts'),
-    within: length.optional().describe('for back and eventually: the time limit'),
-    hold: length
+    of: timePointField.optional().describe('for back and eventually: when the time limit starts'),
+    within: durationField.optional().describe('for back and eventually: the time limit'),
+    hold: durationField
       .optional()
       .describe('for back (default: 1s) and eventually: how long the condition must stay true'),
-    at: moment.optional().describe('for that: when to check the condition'),
+    at: timePointField.optional().describe('for that: when to check the condition'),
     known: z
       .string()
       .min(1)
       .optional()
       .describe('marks the check as an expected failure, and gives the reason'),
-    only: only.optional(),
+    only: onlyField.optional(),
   })
   .describe('exactly one of always, back, eventually, never, that');

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { oneOrMore, windowText } from './schema-text.ts';
+import { oneOrMore, windowField } from './schema-text.ts';
 
 /** An entry of `may-exit`: a program whose abnormal exit does not fail the run. */
 export interface MayExitData {
@@ -22,7 +22,7 @@ export const mayExitSchema: z.ZodType<readonly MayExitData[]> = z
       program: z.string().min(1).describe('a service name such as cmd or bgpd, or a process name'),
       code: z.int().min(1).max(255).optional().describe('allow only this exit code'),
       signal: z.enum(SIGNALS).optional().describe('allow only this signal'),
-      during: windowText.optional().describe('allow the exit only in this window'),
+      during: windowField.optional().describe('allow the exit only in this window'),
     }),
   )
   .describe('programs that may crash or exit with an error without failing the run');

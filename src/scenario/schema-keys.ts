@@ -1,42 +1,51 @@
 import { z } from 'zod';
 
-interface JsonSchema {
+interface JsonSchemaNode {
   readonly description?: string;
-  readonly properties?: Readonly<Record<string, JsonSchema>>;
-  readonly additionalProperties?: boolean | JsonSchema;
-  readonly items?: JsonSchema;
-  readonly anyOf?: readonly JsonSchema[];
-  readonly oneOf?: readonly JsonSchema[];
-  readonly allOf?: readonly JsonSchema[];
+  readonly properties?: Readonly<Record<string, JsonSchemaNode>>;
+  readonly additionalProperties?: boolean | JsonSchemaNode;
+  readonly items?: JsonSchemaNode;
+  readonly anyOf?: readonly JsonSchemaNode[];
+  readonly oneOf?: readonly JsonSchemaNode[];
+  readonly allOf?: readonly JsonSchemaNode[];
 }
 
 /** The keys that a map at `path` can have, for near names; empty where any key can be. */
-export function keysAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
-  return [...new Set(schemasAt(schema, path).flatMap((one) => Object.keys(one.properties ?? {})))];
+export function getKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
+  return [
+    ...new Set(
+      getSchemasAt(schema, path).flatMap((candidate) => Object.keys(candidate.properties ?? {})),
+    ),
+  ];
 }
 
 /** The documentation of the key at `path`, if the schema has any. */
-export function descriptionAt(schema: z.ZodType, path: readonly PropertyKey[]): string | undefined {
-  return schemasAt(schema, path).find((one) => one.description !== undefined)?.description;
+export function getDescriptionAt(
+  schema: z.ZodType,
+  path: readonly PropertyKey[],
+): string | undefined {
+  return getSchemasAt(schema, path).find((candidate) => candidate.description !== undefined)
+    ?.description;
 }
 
-function schemasAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly JsonSchema[] {
-  const root = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
-  let candidates = branches(root);
-  for (const step of path) candidates = candidates.flatMap((one) => child(one, step));
+function getSchemasAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly JsonSchemaNode[] {
+  const root = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchemaNode;
+  let candidates = flattenBranches(root);
+  for (const segment of path)
+    candidates = candidates.flatMap((candidate) => getChildSchemas(candidate, segment));
   return candidates;
 }
 
-function branches(schema: JsonSchema): readonly JsonSchema[] {
+function flattenBranches(schema: JsonSchemaNode): readonly JsonSchemaNode[] {
   const { anyOf = [], oneOf = [], allOf = [] } = schema;
-  return [schema, ...[...anyOf, ...oneOf, ...allOf].flatMap(branches)];
+  return [schema, ...[...anyOf, ...oneOf, ...allOf].flatMap(flattenBranches)];
 }
 
-function child(schema: JsonSchema, step: PropertyKey): readonly JsonSchema[] {
+function getChildSchemas(schema: JsonSchemaNode, segment: PropertyKey): readonly JsonSchemaNode[] {
   const { additionalProperties: rest } = schema;
   const found =
-    typeof step === 'number'
+    typeof segment === 'number'
       ? schema.items
-      : (schema.properties?.[String(step)] ?? (typeof rest === 'object' ? rest : undefined));
-  return found === undefined ? [] : branches(found);
+      : (schema.properties?.[String(segment)] ?? (typeof rest === 'object' ? rest : undefined));
+  return found === undefined ? [] : flattenBranches(found);
 }

@@ -1,12 +1,12 @@
 import type { z } from 'zod';
 import { suggestKey } from './foreign-keys.ts';
-import { nearName } from './near-name.ts';
-import type { ProblemExtra, Problems } from './problems.ts';
-import { descriptionAt, keysAt } from './schema-keys.ts';
+import { suggestName } from './near-name.ts';
+import type { ProblemDetails, ProblemCollector } from './problems.ts';
+import { getDescriptionAt, getKeysAt } from './schema-keys.ts';
 import type { YamlPath } from './yaml.ts';
-import { alternativesOf, typeName } from './issue-text.ts';
+import { describeAlternatives, toYamlTypeName } from './issue-text.ts';
 
-type Issue = z.core.$ZodIssue;
+type SchemaIssue = z.core.$ZodIssue;
 
 /** The scenario schema has these top-level keys only to reject them as not supported, so messages do not offer them. */
 const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
@@ -16,19 +16,19 @@ const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
  * takes out of that map, for near names.
  */
 export function addIssues(
-  problems: Problems,
+  problems: ProblemCollector,
   base: YamlPath,
   error: z.ZodError,
   schema: z.ZodType,
-  alsoKnown: readonly string[] = [],
+  extraKeys: readonly string[] = [],
 ): void {
-  const reader = new IssueReader(problems, base, schema, alsoKnown);
+  const reader = new IssueReporter(problems, base, schema, extraKeys);
   reader.addAll(error.issues, []);
 }
 
 /** A key that is none of `known`. */
 export function addUnknownKey(
-  problems: Problems,
+  problems: ProblemCollector,
   path: YamlPath,
   known: readonly string[],
   hint?: string,
@@ -47,49 +47,55 @@ export function addUnknownKey(
 }
 
 /** As keys are written here: `AT` and `at_most` are `at` and `at-most`. */
-export function plainKey(key: PropertyKey): string {
+export function normalizeKey(key: PropertyKey): string {
   return String(key).toLowerCase().replaceAll('_', '-');
 }
 
-class IssueReader {
-  readonly #problems: Problems;
+class IssueReporter {
+  readonly #problems: ProblemCollector;
   readonly #base: YamlPath;
   readonly #schema: z.ZodType;
-  readonly #alsoKnown: readonly string[];
+  readonly #extraKeys: readonly string[];
 
-  constructor(problems: Problems, base: YamlPath, schema: z.ZodType, alsoKnown: readonly string[]) {
+  constructor(
+    problems: ProblemCollector,
+    base: YamlPath,
+    schema: z.ZodType,
+    extraKeys: readonly string[],
+  ) {
     this.#problems = problems;
     this.#base = base;
     this.#schema = schema;
-    this.#alsoKnown = alsoKnown;
+    this.#extraKeys = extraKeys;
   }
 
-  addAll(issues: readonly Issue[], inside: readonly PropertyKey[]): void {
-    const placeOf = (path: readonly PropertyKey[]): string => JSON.stringify(path.map(plainKey));
+  addAll(issues: readonly SchemaIssue[], subPath: readonly PropertyKey[]): void {
+    const toPathKey = (path: readonly PropertyKey[]): string =>
+      JSON.stringify(path.map(normalizeKey));
     const unknown = issues.flatMap((issue) =>
       issue.code === 'unrecognized_keys'
-        ? issue.keys.map((key) => placeOf([...issue.path, key]))
+        ? issue.keys.map((key) => toPathKey([...issue.path, key]))
         : [],
     );
     for (const issue of issues) {
       // what is missing is there, as `At-Most` or `at_most`
-      const isThere =
+      const isMisspelled =
         issue.path.length > 0 &&
-        unknown.includes(placeOf(issue.path)) &&
-        !this.#problems.document.has([...this.#base, ...inside, ...issue.path]);
-      if (!isThere) this.#add(issue, [...inside, ...issue.path]);
+        unknown.includes(toPathKey(issue.path)) &&
+        !this.#problems.document.has([...this.#base, ...subPath, ...issue.path]);
+      if (!isMisspelled) this.#add(issue, [...subPath, ...issue.path]);
     }
   }
 
-  #add(issue: Issue, inside: readonly PropertyKey[]): void {
-    const path = [...this.#base, ...inside];
+  #add(issue: SchemaIssue, subPath: readonly PropertyKey[]): void {
+    const path = [...this.#base, ...subPath];
     switch (issue.code) {
       case 'unrecognized_keys': {
         const isTopLevel = path.length === 0;
-        const own = keysAt(this.#schema, inside).filter(
+        const schemaKeys = getKeysAt(this.#schema, subPath).filter(
           (key) => !isTopLevel || !RESERVED_KEYS.includes(key),
         );
-        const known = inside.length === 0 ? [...this.#alsoKnown, ...own] : own;
+        const known = subPath.length === 0 ? [...this.#extraKeys, ...schemaKeys] : schemaKeys;
         for (const key of issue.keys) addUnknownKey(this.#problems, [...path, key], known);
         return;
       }
@@ -99,18 +105,18 @@ class IssueReader {
         return;
       }
       case 'invalid_union':
-        this.#union(issue, inside);
+        this.#addUnionIssue(issue, subPath);
         return;
       case 'invalid_type':
-        this.#say(path, [typeName(issue.expected)]);
+        this.#addTypeProblem(path, [toYamlTypeName(issue.expected)]);
         return;
       case 'invalid_value': {
         const values = issue.values.map(String);
-        const given = this.#problems.document.textOf(path);
-        if (given === undefined) this.#say(path, values);
+        const text = this.#problems.document.textOf(path);
+        if (text === undefined) this.#addTypeProblem(path, values);
         else {
-          const near = nearName(given, values);
-          this.#problems.add(path, `invalid value '${given}'`, {
+          const near = suggestName(text, values);
+          this.#problems.add(path, `invalid value '${text}'`, {
             expected: values.join(', '),
             near,
           });
@@ -118,7 +124,7 @@ class IssueReader {
         return;
       }
       default:
-        this.#message(path, issue);
+        this.#addMessage(path, issue);
     }
   }
 
@@ -126,67 +132,74 @@ class IssueReader {
    * Of the branches of a union, the first that looked into the value is the one that its author meant, or the first that got
    * past the type.
    */
-  #union(issue: Extract<Issue, { code: 'invalid_union' }>, inside: readonly PropertyKey[]): void {
+  #addUnionIssue(
+    issue: Extract<SchemaIssue, { code: 'invalid_union' }>,
+    subPath: readonly PropertyKey[],
+  ): void {
     const isAddress = issue.errors.flat().every(({ code }) => code === 'invalid_format');
-    const formats = isAddress ? alternativesOf(issue.errors) : undefined;
+    const formats = isAddress ? describeAlternatives(issue.errors) : undefined;
     if (formats !== undefined) {
-      this.#say([...this.#base, ...inside], [formats]);
+      this.#addTypeProblem([...this.#base, ...subPath], [formats]);
       return;
     }
-    const wrongType = (one: Issue): boolean => one.code === 'invalid_type' && one.path.length === 0;
-    const looked = (one: Issue): boolean => one.code === 'unrecognized_keys' || one.path.length > 0;
-    const meant =
-      issue.errors.find((branch) => branch.some(looked)) ??
-      issue.errors.find((branch) => !branch.some(wrongType));
-    if (meant !== undefined) {
-      this.addAll(meant, inside);
+    const isWrongType = (branchIssue: SchemaIssue): boolean =>
+      branchIssue.code === 'invalid_type' && branchIssue.path.length === 0;
+    const isNestedIssue = (branchIssue: SchemaIssue): boolean =>
+      branchIssue.code === 'unrecognized_keys' || branchIssue.path.length > 0;
+    const intendedBranch =
+      issue.errors.find((branch) => branch.some(isNestedIssue)) ??
+      issue.errors.find((branch) => !branch.some(isWrongType));
+    if (intendedBranch !== undefined) {
+      this.addAll(intendedBranch, subPath);
       return;
     }
     const types = issue.errors
       .flat()
-      .flatMap((one) => ('expected' in one ? [typeName(one.expected)] : []));
-    this.#say([...this.#base, ...inside], [...new Set(types)]);
+      .flatMap((branchIssue) =>
+        'expected' in branchIssue ? [toYamlTypeName(branchIssue.expected)] : [],
+      );
+    this.#addTypeProblem([...this.#base, ...subPath], [...new Set(types)]);
   }
 
-  #say(path: YamlPath, expected: readonly string[]): void {
+  #addTypeProblem(path: YamlPath, expected: readonly string[]): void {
     const { document } = this.#problems;
-    const wanted = expected.join(' or ');
-    if (!document.has(path)) this.#missing(path, { expected: wanted });
+    const expectedType = expected.join(' or ');
+    if (!document.has(path)) this.#addMissingKey(path, { expected: expectedType });
     else {
-      const isText = wanted.includes('a string');
-      const cut = isText ? document.hintFor(path) : undefined;
-      const hint = cut ?? quoteHint(wanted, document.textOf(path));
-      this.#problems.add(path, `expected ${wanted}, not ${this.#found(path)}`, {
+      const isText = expectedType.includes('a string');
+      const yamlHint = isText ? document.hintFor(path) : undefined;
+      const hint = yamlHint ?? getQuoteHint(expectedType, document.textOf(path));
+      this.#problems.add(path, `expected ${expectedType}, not ${this.#describeActual(path)}`, {
         hint,
-        expected: this.#form(path, wanted),
+        expected: this.#getExample(path, expectedType),
       });
     }
   }
 
   /** How what is wanted is written. */
-  #form(path: YamlPath, wanted: string): string | undefined {
+  #getExample(path: YamlPath, expectedType: string): string | undefined {
     const name = String(path.at(-1) ?? '');
-    if (wanted === 'a list') return `${name}: followed by one '- ' line per item, or [a, b]`;
-    if (wanted !== 'a map') return undefined;
-    const keys = keysAt(this.#schema, path.slice(this.#base.length));
+    if (expectedType === 'a list') return `${name}: followed by one '- ' line per item, or [a, b]`;
+    if (expectedType !== 'a map') return undefined;
+    const keys = getKeysAt(this.#schema, path.slice(this.#base.length));
     if (keys.length === 0 || keys.length > 12) return undefined;
     return `${name}: {${keys.map((key) => `${key}: …`).join(', ')}}`;
   }
 
-  #message(path: YamlPath, issue: Issue): void {
+  #addMessage(path: YamlPath, issue: SchemaIssue): void {
     const missing: unknown = issue.code === 'custom' ? issue.params?.['missing'] : undefined;
-    if (typeof missing === 'string') this.#missing(path, { expected: missing });
+    if (typeof missing === 'string') this.#addMissingKey(path, { expected: missing });
     else this.#problems.add(path, issue.message, { hint: this.#problems.document.hintFor(path) });
   }
 
-  #missing(path: YamlPath, extra: ProblemExtra): void {
+  #addMissingKey(path: YamlPath, extra: ProblemDetails): void {
     const key = String(path.at(-1));
-    const about = descriptionAt(this.#schema, path.slice(this.#base.length));
+    const about = getDescriptionAt(this.#schema, path.slice(this.#base.length));
     const hint = about === undefined ? undefined : `add '${key}': ${about}`;
     this.#problems.add(path, `'${key}' is missing`, { hint, ...extra });
   }
 
-  #found(path: YamlPath): string {
+  #describeActual(path: YamlPath): string {
     const { document } = this.#problems;
     const text = document.textOf(path);
     if (text === '') return 'an empty value';
@@ -197,7 +210,7 @@ class IssueReader {
   }
 }
 
-function quoteHint(wanted: string, text: string | undefined): string | undefined {
-  if (text === undefined || text === '' || wanted !== 'a string') return undefined;
+function getQuoteHint(expectedType: string, text: string | undefined): string | undefined {
+  if (text === undefined || text === '' || expectedType !== 'a string') return undefined;
   return `YAML does not read ${text} as a string; put it in quotes: '${text}'`;
 }

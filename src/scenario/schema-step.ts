@@ -1,5 +1,13 @@
 import { z } from 'zod';
-import { condition, identifier, length, moment, number, only, oneOrMore } from './schema-text.ts';
+import {
+  conditionField,
+  identifierField,
+  durationField,
+  timePointField,
+  countField,
+  onlyField,
+  oneOrMore,
+} from './schema-text.ts';
 
 /** `when: {that, hold, after, at-most}`: a step that a signal triggers. */
 export interface WhenData {
@@ -15,7 +23,7 @@ export interface UntilData {
   readonly 'at-most': string;
 }
 
-export interface ActData {
+export interface ActionData {
   readonly argv: readonly string[];
   /** the node that does it */
   readonly as: string;
@@ -45,7 +53,7 @@ export interface StepData {
   readonly times?: string | undefined;
   readonly every?: string | undefined;
   readonly faults?: readonly Readonly<Record<string, unknown>>[] | undefined;
-  readonly act?: ActData | undefined;
+  readonly act?: ActionData | undefined;
   readonly guard?: GuardData | undefined;
   readonly only?: string | undefined;
   readonly [kind: string]: unknown;
@@ -76,45 +84,49 @@ export const reservedStepIds: readonly string[] = [
 ];
 
 const stepShape = {
-  id: identifier
+  id: identifierField
     .refine((id) => !reservedStepIds.includes(id), {
       error: (issue) => `'${String(issue.input)}' is a reserved word and cannot be a step id`,
     })
     .describe('the step name, which windows and other steps refer to'),
   about: z.string().optional(),
-  at: moment
+  at: timePointField
     .optional()
     .describe(
       'the start time: a duration after the lab is ready, or a time relative to a step such as STEP.start + 5s',
     ),
-  after: moment.optional().describe('start after another step ends, such as STEP + 20s'),
+  after: timePointField.optional().describe('start after another step ends, such as STEP + 20s'),
   when: z
     .strictObject({
-      that: oneOrMore(condition),
-      hold: length.optional(),
-      after: moment.optional(),
-      'at-most': length.optional(),
+      that: oneOrMore(conditionField),
+      hold: durationField.optional(),
+      after: timePointField.optional(),
+      'at-most': durationField.optional(),
     })
     .optional()
     .describe('start when a condition is true'),
-  for: length.optional().describe('how long the step lasts'),
+  for: durationField.optional().describe('how long the step lasts'),
   until: z
     .union([
-      moment,
-      z.strictObject({ that: oneOrMore(condition), hold: length.optional(), 'at-most': length }),
+      timePointField,
+      z.strictObject({
+        that: oneOrMore(conditionField),
+        hold: durationField.optional(),
+        'at-most': durationField,
+      }),
     ])
     .optional()
     .describe('end the step at a point in time, or when a condition is true'),
   flap: z
-    .strictObject({ on: length, off: length })
+    .strictObject({ on: durationField, off: durationField })
     .optional()
     .describe(
       "repeatedly activate the fault for 'on' and clear it for 'off'; it is cleared at the end",
     ),
-  times: number
+  times: countField
     .optional()
     .describe('the number of repetitions; their windows are id[1], id[2], ...'),
-  every: length.optional().describe('the interval between the starts of two repetitions'),
+  every: durationField.optional().describe('the interval between the starts of two repetitions'),
   faults: z
     .array(z.record(z.string(), z.unknown()))
     .min(1, 'a step needs at least one fault')
@@ -128,7 +140,7 @@ const stepShape = {
         .describe('the program and its arguments, run without a shell'),
       as: z.string().describe('the node that runs the command'),
       rc: z.int().min(0).max(255).optional().describe('the expected exit code (default 0)'),
-      within: length
+      within: durationField
         .optional()
         .describe(
           'the timeout, after which the command is killed and the action fails (default 1m)',
@@ -138,18 +150,18 @@ const stepShape = {
     .describe('an operator action: runs a command, which chaos does not undo'),
   guard: z
     .strictObject({
-      name: identifier
+      name: identifierField
         .optional()
         .describe('the name in the signal guard.<name> (default: the step id)'),
-      when: oneOrMore(condition),
-      for: length.optional().describe('how long the condition must stay true'),
+      when: oneOrMore(conditionField),
+      for: durationField.optional().describe('how long the condition must stay true'),
       then: z
         .enum(['heal', 'stop'])
         .describe('heal: end this step; stop: end all steps and start no more'),
     })
     .optional()
     .describe('a safety limit that ends the step early when a condition is true'),
-  only: only.optional(),
+  only: onlyField.optional(),
 };
 
 export const stepSchema: z.ZodType<StepData> = z.looseObject(stepShape);

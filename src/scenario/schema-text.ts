@@ -17,32 +17,50 @@ export function addExpected(context: z.RefinementCtx, input: unknown, expected: 
  * A text of our own little language in YAML. `true`, `5` and `0x10` are texts too here: YAML made something else of
  * them, and the reader takes them back by their place in the file.
  */
-function written(what: string, example: string): z.ZodType<string> {
+function expressionField(description: string, example: string): z.ZodType<string> {
   return z
     .unknown()
-    .meta({ type: ['string', 'number', 'boolean'], description: `${what}, such as ${example}` })
+    .meta({
+      type: ['string', 'number', 'boolean'],
+      description: `${description}, such as ${example}`,
+    })
     .transform((input, context): string => {
       if (typeof input === 'string' && input.trim() !== '') return input;
       if (typeof input === 'number' || typeof input === 'boolean') return String(input);
-      addExpected(context, input, `${what} such as ${example}`);
+      addExpected(context, input, `${description} such as ${example}`);
       return z.NEVER;
     });
 }
 
 /** `gw.masters <= 1 and not users-a.ok` */
-export const condition: z.ZodType<string> = written('a condition', 'gw.masters <= 1');
+export const conditionField: z.ZodType<string> = expressionField('a condition', 'gw.masters <= 1');
 /** what a measure of a value measures */
-export const figure: z.ZodType<string> = written('an expression over signals', 'gw.masters');
+export const valueField: z.ZodType<string> = expressionField(
+  'an expression over signals',
+  'gw.masters',
+);
 /** `bursts + 20s` */
-export const moment: z.ZodType<string> = written('a point in time', 'STEP + 20s, STEP.start, 20s');
+export const timePointField: z.ZodType<string> = expressionField(
+  'a point in time',
+  'STEP + 20s, STEP.start, 20s',
+);
 /** `4 * $advert` */
-export const length: z.ZodType<string> = written('a duration', '20ms or 4 * $advert');
+export const durationField: z.ZodType<string> = expressionField(
+  'a duration',
+  '20ms or 4 * $advert',
+);
 /** `bursts + 10s`, `each step` */
-export const windowText: z.ZodType<string> = written('a window', 'run, STEP + 10s, each step');
+export const windowField: z.ZodType<string> = expressionField(
+  'a window',
+  'run, STEP + 10s, each step',
+);
 /** `lossy` (a variant) or `$loss > 10%` */
-export const only: z.ZodType<string> = written('a variant name or a condition', '$loss > 10%');
+export const onlyField: z.ZodType<string> = expressionField(
+  'a variant name or a condition',
+  '$loss > 10%',
+);
 /** a plain number or an expression of parameters that gives one */
-export const number: z.ZodType<string> = written('a plain number', '5 or $n');
+export const countField: z.ZodType<string> = expressionField('a plain number', '5 or $n');
 
 /** One text or several. */
 export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]> {
@@ -51,7 +69,7 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
     .meta({ type: ['string', 'array'] })
     .transform((input, context): readonly string[] => {
       const items: readonly unknown[] = Array.isArray(input) ? input : [input];
-      const results = items.map((one) => item.safeParse(one, PLAIN_MESSAGES));
+      const results = items.map((element) => item.safeParse(element, PLAIN_MESSAGES));
       results.forEach((result, index) => {
         if (result.success) return;
         const path = Array.isArray(input) ? [index] : [];
@@ -64,25 +82,25 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
 }
 
 /** A name that expressions can say: letters, digits, `_`, `-`, beginning with a letter. */
-export const identifier: z.ZodType<string> = z
+export const identifierField: z.ZodType<string> = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*$/, {
     error: "a name must start with a letter and contain only letters, digits, '_' and '-'",
   });
 
 /** A parameter's value as YAML gives it. */
-export const paramText: z.ZodType<string> = z
+export const paramValueField: z.ZodType<string> = z
   .unknown()
   .meta({ type: ['string', 'number', 'boolean'] })
   .transform((input, context): string => {
     if (typeof input === 'string') return input;
-    if (typeof input === 'number' && Number.isFinite(input)) return plainNumber(input);
+    if (typeof input === 'number' && Number.isFinite(input)) return formatPlainNumber(input);
     if (typeof input === 'boolean') return String(input);
     addExpected(context, input, 'a single value such as 30%, 5 or fast');
     return z.NEVER;
   });
 
-function plainNumber(value: number): string {
+function formatPlainNumber(value: number): string {
   const quantity: Pick<Quantity, 'dimension' | 'value'> = { dimension: 'count', value };
   return formatQuantity(quantity);
 }

@@ -1,16 +1,22 @@
 import { z } from 'zod';
 import { isMap } from './is-map.ts';
-import { labDate } from './lab-date.ts';
+import { labDateSchema } from './lab-date.ts';
 import { stepSchema } from './schema-step.ts';
 import type { StepData } from './schema-step.ts';
 import { expectSchema, measureSchema } from './schema-check.ts';
 import type { ExpectData, MeasureData } from './schema-check.ts';
 import { mayExitSchema, type MayExitData } from './schema-exit.ts';
-import { condition, identifier, length, oneOrMore, paramText } from './schema-text.ts';
+import {
+  conditionField,
+  identifierField,
+  durationField,
+  oneOrMore,
+  paramValueField,
+} from './schema-text.ts';
 import { size } from './units.ts';
 
 const MEGABYTE = 2 ** 20;
-const MOST_MEMORY_BYTES = 2 ** 40;
+const MAX_MEMORY_BYTES = 2 ** 40;
 
 /** A scenario file after its shape has been checked; every text of the language is still text. */
 export interface ScenarioData {
@@ -94,24 +100,24 @@ export interface NeedsData {
 }
 
 const paramMap: z.ZodType<ParamData> = z.strictObject({
-  default: paramText,
-  min: paramText.optional(),
-  max: paramText.optional(),
-  choices: z.array(paramText).min(1).optional(),
+  default: paramValueField,
+  min: paramValueField.optional(),
+  max: paramValueField.optional(),
+  choices: z.array(paramValueField).min(1).optional(),
   about: z.string().optional(),
 });
 
 const param: z.ZodType<ParamData> = z
   .unknown()
   .meta({
-    anyOf: [{ type: ['string', 'number', 'boolean'] }, jsonSchemaOf(paramMap)],
+    anyOf: [{ type: ['string', 'number', 'boolean'] }, toJsonSchema(paramMap)],
     description: 'a value (30%, 5, fast), or {default, min, max, choices, about}',
   })
   .transform((input): unknown => (isMap(input) ? input : { default: input }))
   .pipe(paramMap);
 
 const answerMap: z.ZodType<AnswerData> = z.strictObject({
-  when: condition.optional(),
+  when: conditionField.optional(),
   say: z.string().min(1),
 });
 
@@ -120,20 +126,20 @@ const answer: z.ZodType<readonly AnswerData[]> = z
   .meta({
     anyOf: [
       { type: 'string' },
-      jsonSchemaOf(answerMap),
-      { type: 'array', items: { anyOf: [{ type: 'string' }, jsonSchemaOf(answerMap)] } },
+      toJsonSchema(answerMap),
+      { type: 'array', items: { anyOf: [{ type: 'string' }, toJsonSchema(answerMap)] } },
     ],
     description:
       "the answer to the question in 'about': a sentence with {measure} placeholders, or a list in which the first entry with a true 'when' is used",
   })
   .transform((input): unknown =>
-    (Array.isArray(input) ? (input as unknown[]) : [input]).map((one) =>
-      isMap(one) ? one : { say: one },
+    (Array.isArray(input) ? (input as unknown[]) : [input]).map((item) =>
+      isMap(item) ? item : { say: item },
     ),
   )
   .pipe(z.array(answerMap).min(1));
 
-const env = z.record(z.string(), paramText).optional();
+const env = z.record(z.string(), paramValueField).optional();
 
 const lab: z.ZodType<string | LabData | AttachData> = z
   .union([
@@ -149,8 +155,9 @@ const lab: z.ZodType<string | LabData | AttachData> = z
     'the path of the lab file (a containerlab topology), relative to this file; or {attach: NAME} for an existing containerlab lab',
   );
 
-const kindOf: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.string(), z.unknown());
-const named = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> => z.record(identifier, value);
+const kindEntry: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.string(), z.unknown());
+const namedMap = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
+  z.record(identifierField, value);
 
 /** What a scenario file may say; kinds' own parameters are checked by the plan, which knows the kinds. */
 export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
@@ -167,24 +174,24 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .describe('the scenario name, used for runs and test cases'),
   about: z.string().optional().describe('the question that this scenario answers'),
   lab,
-  date: labDate.optional(),
-  params: named(param)
+  date: labDateSchema.optional(),
+  params: namedMap(param)
     .optional()
     .describe('parameters that --set and sweep can change; refer to them as $name'),
-  groups: named(oneOrMore(z.string()))
+  groups: namedMap(oneOrMore(z.string()))
     .optional()
     .describe('node groups: a list of nodes, or a label selector such as site=a'),
-  observe: named(kindOf)
+  observe: namedMap(kindEntry)
     .optional()
     .describe('observers, which monitor the lab: each name maps to an observer kind'),
-  probes: named(kindOf)
+  probes: namedMap(kindEntry)
     .optional()
     .describe('probes, which send test traffic: each name maps to a probe kind'),
   ready: z
     .strictObject({
-      within: length.optional(),
-      hold: length.optional(),
-      that: oneOrMore(condition),
+      within: durationField.optional(),
+      hold: durationField.optional(),
+      that: oneOrMore(conditionField),
     })
     .optional()
     .describe(
@@ -193,22 +200,22 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   timeline: z.array(stepSchema).optional().describe('the steps that inject faults or run actions'),
   recovery: z
     .union([
-      length,
+      durationField,
       z.strictObject({
-        until: oneOrMore(condition),
-        hold: length.optional(),
-        'at-most': length,
+        until: oneOrMore(conditionField),
+        hold: durationField.optional(),
+        'at-most': durationField,
       }),
     ])
     .optional()
     .describe(
       'how long to keep observing after the last fault: a duration, or {until: ready, at-most: 90s}',
     ),
-  settled: oneOrMore(condition)
+  settled: oneOrMore(conditionField)
     .optional()
     .describe('conditions that must be true at the end of the run (default: the ready conditions)'),
   answer: answer.optional(),
-  measure: named(measureSchema)
+  measure: namedMap(measureSchema)
     .optional()
     .describe('values to measure and report; they do not pass or fail'),
   expect: z
@@ -216,11 +223,11 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .optional()
     .describe('the checks; each one passes, fails or is inconclusive'),
   'may-exit': mayExitSchema.optional(),
-  variants: named(
+  variants: namedMap(
     z.strictObject({
       about: z.string().optional(),
-      params: z.record(z.string(), paramText).optional(),
-      env: z.record(z.string(), paramText).optional(),
+      params: z.record(z.string(), paramValueField).optional(),
+      env: z.record(z.string(), paramValueField).optional(),
     }),
   ).optional(),
   sweep: z
@@ -234,7 +241,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   needs: z
     .strictObject({
       netem: z.boolean().optional(),
-      memory: size({ min: MEGABYTE, max: MOST_MEMORY_BYTES })
+      memory: size({ min: MEGABYTE, max: MAX_MEMORY_BYTES })
         .optional()
         .describe(
           'the total memory that the nodes need, if it exceeds the estimate for their images',
@@ -242,10 +249,10 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
       images: z.array(z.string()).optional(),
     })
     .optional(),
-  'wall-limit': length.optional().describe('stop the run after this much real time'),
+  'wall-limit': durationField.optional().describe('stop the run after this much real time'),
 });
 
-function jsonSchemaOf(schema: z.ZodType): Record<string, unknown> {
+function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
   const { $schema: _, ...rest } = z.toJSONSchema(schema, { io: 'input' });
   return rest;
 }

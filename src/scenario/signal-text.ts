@@ -1,7 +1,7 @@
 import type { SignalValue } from './expression/ast.ts';
 
 /** In what people read the values of signals that are kept in another unit (ns, ratios, bit/s). */
-export const SHOWN_UNITS: Readonly<
+export const DISPLAY_UNITS: Readonly<
   Record<string, { readonly factor: number; readonly unit: string } | undefined>
 > = {
   duration: { factor: 1e-6, unit: 'ms' },
@@ -10,11 +10,11 @@ export const SHOWN_UNITS: Readonly<
 };
 
 /** The value of a signal: '60.001 ms', '5 %', '2', 'fw-a'. `valueType` is what its declaration says. */
-export function signalText(value: SignalValue, valueType: string | undefined): string {
+export function formatSignalValue(value: SignalValue, valueType: string | undefined): string {
   if (value === null) return 'unknown';
   if (typeof value !== 'number') return String(value);
-  const shown = valueType === undefined ? undefined : SHOWN_UNITS[valueType];
-  const scaled = value * (shown?.factor ?? 1);
+  const display = valueType === undefined ? undefined : DISPLAY_UNITS[valueType];
+  const scaled = value * (display?.factor ?? 1);
   const text = String(Number(scaled.toFixed(Math.abs(scaled) >= 100 ? 1 : 3)));
-  return shown === undefined ? text : `${text} ${shown.unit}`;
+  return display === undefined ? text : `${text} ${display.unit}`;
 }

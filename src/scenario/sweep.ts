@@ -2,9 +2,15 @@ import { ChaosError } from '../errors.ts';
 import { parseRange } from './expression/parse.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import type { ParamValue } from './expression/scope.ts';
-import { nearName } from './near-name.ts';
-import { asWritten, paramText, readParam, resolveParams, type Params } from './params.ts';
-import { Problems } from './problems.ts';
+import { suggestName } from './near-name.ts';
+import {
+  getSourceText,
+  formatParamValue,
+  readParam,
+  resolveParams,
+  type Params,
+} from './params.ts';
+import { ProblemCollector } from './problems.ts';
 import { formatQuantity } from './quantity-text.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { YamlPath } from './yaml.ts';
@@ -27,7 +33,7 @@ export interface SweepOptions {
 }
 
 /** More cells than anybody waits for are a mistake in a range. */
-const MAX_CELLS = 100_000;
+const MAX_SWEEP_RUNS = 100_000;
 
 /**
  * The runs that a scenario asks for: the product of all parameters with the same seeds for each (paired), parameters
@@ -37,34 +43,34 @@ const MAX_CELLS = 100_000;
 export function expandSweep(scenario: Scenario, options: SweepOptions = {}): readonly SweepCell[] {
   const { set = {}, seed = 1 } = options;
   const values = resolveParams(scenario, set);
-  const problems = new Problems(scenario.document);
-  const { seeds: inFile, ...swept } = scenario.data.sweep ?? {};
+  const problems = new ProblemCollector(scenario.document);
+  const { seeds: seedsInFile, ...swept } = scenario.data.sweep ?? {};
   const axes = Object.entries(swept)
     .filter(([name]) => !Object.hasOwn(set, name))
-    .map(([name, given]) => [name, axis(scenario, problems, name, given)] as const);
+    .map(([name, input]) => [name, parseAxis(scenario, problems, name, input)] as const);
   const fileSeeds =
-    inFile === undefined
+    seedsInFile === undefined
       ? [seed]
-      : (problems.attempt(['sweep', 'seeds'], () => parseSeeds(seedText(inFile))) ?? []);
+      : (problems.attempt(['sweep', 'seeds'], () => parseSeeds(toSeedText(seedsInFile))) ?? []);
   problems.throwIfAny();
   const seeds = options.seeds === undefined ? fileSeeds : parseSeeds(options.seeds, 'usage');
   const size = axes.reduce((product, [, axisValues]) => product * axisValues.length, seeds.length);
-  if (size > MAX_CELLS) {
+  if (size > MAX_SWEEP_RUNS) {
     throw new ChaosError(
       'usage',
-      `the sweep has too many runs: ${String(size)} (limit ${String(MAX_CELLS)})`,
+      `the sweep has too many runs: ${String(size)} (limit ${String(MAX_SWEEP_RUNS)})`,
     );
   }
-  let cells: Omit<SweepCell, 'seed'>[] = [{ params: { ...set }, values }];
+  let points: Omit<SweepCell, 'seed'>[] = [{ params: { ...set }, values }];
   for (const [name, axisValues] of axes) {
-    cells = cells.flatMap((cell) =>
+    points = points.flatMap((point) =>
       axisValues.map((value) => ({
-        params: { ...cell.params, [name]: paramText(value) },
-        values: new Map([...cell.values, [name, value]]),
+        params: { ...point.params, [name]: formatParamValue(value) },
+        values: new Map([...point.values, [name, value]]),
       })),
     );
   }
-  return cells.flatMap((cell) => seeds.map((one) => ({ ...cell, seed: one })));
+  return points.flatMap((point) => seeds.map((item) => ({ ...point, seed: item })));
 }
 
 /**
@@ -82,53 +88,53 @@ export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'):
         `invalid seeds '${text}'; expected 1..20, 1,5,9 or 7, with each seed below 2^53`,
       );
     }
-    if (to - from >= MAX_CELLS) throw new ChaosError(code, `'${part}': too many seeds`);
+    if (to - from >= MAX_SWEEP_RUNS) throw new ChaosError(code, `'${part}': too many seeds`);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   });
   return [...new Set(seeds)];
 }
 
-function seedText(value: unknown): string {
+function toSeedText(value: unknown): string {
   if (Array.isArray(value)) return value.map(String).join(',');
   return typeof value === 'string' || typeof value === 'number' ? String(value) : 'this';
 }
 
 /** A list, `1..5` (counts), or `{from, to, step}`; every value one that the parameter takes. */
-function axis(
+function parseAxis(
   scenario: Scenario,
-  problems: Problems,
+  problems: ProblemCollector,
   name: string,
-  given: unknown,
+  input: unknown,
 ): readonly ParamValue[] {
   const path = ['sweep', name];
   const declared = scenario.data.params ?? {};
   const data = Object.hasOwn(declared, name) ? declared[name] : undefined;
   if (data === undefined) {
-    const near = nearName(name, [...Object.keys(declared), 'seeds']);
+    const near = suggestName(name, [...Object.keys(declared), 'seeds']);
     problems.addKey(path, `cannot sweep the unknown parameter '${name}'`, { near });
     return [];
   }
-  const read = (text: string, at: YamlPath): ParamValue | undefined => {
+  const read = (text: string, valuePath: YamlPath): ParamValue | undefined => {
     try {
       return readParam(name, data, text);
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
-      problems.add(at, error.message);
+      problems.add(valuePath, error.message);
       return undefined;
     }
   };
-  if (Array.isArray(given)) {
-    if (given.length === 0) problems.add(path, 'the list of sweep values must not be empty');
-    return given.flatMap((item: unknown, index) => {
+  if (Array.isArray(input)) {
+    if (input.length === 0) problems.add(path, 'the list of sweep values must not be empty');
+    return input.flatMap((item: unknown, index) => {
       if (typeof item !== 'string' && typeof item !== 'number' && typeof item !== 'boolean') {
         problems.add([...path, index], 'expected a single value such as 30%, 5 or fast');
         return [];
       }
-      const at = [...path, index];
-      return read(asWritten(scenario.document, at, String(item)), at) ?? [];
+      const valuePath = [...path, index];
+      return read(getSourceText(scenario.document, valuePath, String(item)), valuePath) ?? [];
     });
   }
-  const range = readRange(problems, path, given);
+  const range = readRange(problems, path, input);
   if (range === undefined) return [];
   const ends = [range.from, range.to, range.step].map((text) => read(text, path));
   const [from, to, step] = ends.map((end) => (typeof end === 'object' ? end : undefined));
@@ -138,10 +144,10 @@ function axis(
     return [];
   }
   const n = Math.floor((to.value - from.value) / step.value + 1e-9) + 1;
-  if (!(step.value > 0) || n < 1 || n > MAX_CELLS) {
+  if (!(step.value > 0) || n < 1 || n > MAX_SWEEP_RUNS) {
     problems.add(
       path,
-      `invalid range from ${from.text} to ${to.text}: it must ascend with a positive step and have at most ${String(MAX_CELLS)} values`,
+      `invalid range from ${from.text} to ${to.text}: it must ascend with a positive step and have at most ${String(MAX_SWEEP_RUNS)} values`,
     );
     return [];
   }
@@ -152,16 +158,20 @@ function axis(
   }).flat();
 }
 
-interface RangeText {
+interface SweepRange {
   readonly from: string;
   readonly to: string;
   readonly step: string;
 }
 
-function readRange(problems: Problems, path: YamlPath, given: unknown): RangeText | undefined {
+function readRange(
+  problems: ProblemCollector,
+  path: YamlPath,
+  input: unknown,
+): SweepRange | undefined {
   const expected = 'a list [10%, 30%], a range 1..5, or {from: 10%, to: 50%, step: 10%}';
-  if (typeof given === 'string') {
-    const range = problems.attempt(path, () => parseRange(given));
+  if (typeof input === 'string') {
+    const range = problems.attempt(path, () => parseRange(input));
     if (range === undefined) return undefined;
     if (
       range.from.type !== 'quantity' ||
@@ -175,8 +185,8 @@ function readRange(problems: Problems, path: YamlPath, given: unknown): RangeTex
     }
     return { from: String(range.from.value), to: String(range.to.value), step: '1' };
   }
-  if (typeof given === 'object' && given !== null && !Array.isArray(given)) {
-    const { from, to, step, ...rest } = given as Readonly<Record<string, unknown>>;
+  if (typeof input === 'object' && input !== null && !Array.isArray(input)) {
+    const { from, to, step, ...rest } = input as Readonly<Record<string, unknown>>;
     const unknown = Object.keys(rest)[0];
     if (unknown !== undefined) {
       problems.addKey([...path, unknown], `unknown key '${unknown}'`, {
@@ -184,7 +194,7 @@ function readRange(problems: Problems, path: YamlPath, given: unknown): RangeTex
       });
       return undefined;
     }
-    if ([from, to, step].every((one) => typeof one === 'string' || typeof one === 'number')) {
+    if ([from, to, step].every((item) => typeof item === 'string' || typeof item === 'number')) {
       return { from: String(from), to: String(to), step: String(step) };
     }
   }

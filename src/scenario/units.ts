@@ -51,11 +51,11 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
       ...maximum(bounds),
     })
     .transform((input, context) => {
-      const value = resolve(input, 'count', context);
+      const value = resolveQuantity(input, 'count', context);
       if (value === undefined) return z.NEVER;
       if (!Number.isInteger(value))
-        return refuse(context, `${String(value)} is not a whole number`);
-      return within(value, 'count', bounds, context);
+        return addError(context, `${String(value)} is not a whole number`);
+      return checkBounds(value, 'count', bounds, context);
     });
 }
 
@@ -77,8 +77,8 @@ function quantity(dimension: Dimension, bounds: QuantityBounds): z.ZodType<numbe
     .unknown()
     .meta({ type: 'string', pattern: patterns[dimension] })
     .transform((input, context) => {
-      const value = resolve(input, dimension, context);
-      return value === undefined ? z.NEVER : within(value, dimension, bounds, context);
+      const value = resolveQuantity(input, dimension, context);
+      return value === undefined ? z.NEVER : checkBounds(value, dimension, bounds, context);
     });
 }
 
@@ -92,7 +92,7 @@ const patterns: Readonly<Record<Dimension, string>> = {
   count: '^\\d+(\\.\\d+)?$|\\$',
 };
 
-function resolve(
+function resolveQuantity(
   input: unknown,
   dimension: Dimension,
   context: z.RefinementCtx,
@@ -101,10 +101,10 @@ function resolve(
   const found = readInput(input, context, expected);
   if (found === undefined) return undefined;
   if (found.dimension === dimension) return found.value;
-  const bare = found.dimension === 'count' ? `${found.text} has no unit` : undefined;
-  refuse(
+  const missingUnit = found.dimension === 'count' ? `${found.text} has no unit` : undefined;
+  addError(
     context,
-    `expected ${expected}; ${bare ?? `${found.text} is ${dimensionExamples[found.dimension].replace(/ such as .*/, '')}`}`,
+    `expected ${expected}; ${missingUnit ?? `${found.text} is ${dimensionExamples[found.dimension].replace(/ such as .*/, '')}`}`,
   );
   return undefined;
 }
@@ -118,15 +118,15 @@ function readInput(
   if (typeof input === 'number') return { dimension: 'count', value: input, text: String(input) };
   if (isQuantity(input)) return input;
   if (typeof input !== 'string') {
-    const not = input === undefined ? '' : `, not ${nameOf(input)}`;
-    addExpected(context, input, `${expected}${not}`);
+    const actualSuffix = input === undefined ? '' : `, not ${describeInput(input)}`;
+    addExpected(context, input, `${expected}${actualSuffix}`);
     return undefined;
   }
   try {
     return parseQuantity(input);
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
-    refuse(context, `expected ${expected}; ${error.message}`);
+    addError(context, `expected ${expected}; ${error.message}`);
     return undefined;
   }
 }
@@ -135,22 +135,24 @@ function isQuantity(input: unknown): input is Quantity {
   return typeof input === 'object' && input !== null && 'dimension' in input && 'value' in input;
 }
 
-function nameOf(input: unknown): string {
+function describeInput(input: unknown): string {
   if (input === null) return 'an empty value';
   if (Array.isArray(input)) return 'a list';
   return typeof input === 'boolean' ? String(input) : 'a map';
 }
 
-function within(
+function checkBounds(
   value: number,
   dimension: Dimension,
   bounds: QuantityBounds,
   context: z.RefinementCtx,
 ): number {
   const { min = 0, max = Infinity } = bounds;
-  const show = (n: number): string => formatQuantity({ dimension, value: n });
-  if (value < min) return refuse(context, `${show(value)} is too small (minimum ${show(min)})`);
-  if (value > max) return refuse(context, `${show(value)} is too large (maximum ${show(max)})`);
+  const format = (n: number): string => formatQuantity({ dimension, value: n });
+  if (value < min)
+    return addError(context, `${format(value)} is too small (minimum ${format(min)})`);
+  if (value > max)
+    return addError(context, `${format(value)} is too large (maximum ${format(max)})`);
   return value;
 }
 
@@ -159,7 +161,7 @@ function maximum(bounds: QuantityBounds): { readonly maximum?: number } {
 }
 
 /** Yields zod's NEVER, typed as the number that the caller would have returned. */
-function refuse(context: z.RefinementCtx, message: string): number {
+function addError(context: z.RefinementCtx, message: string): number {
   context.addIssue({ code: 'custom', message });
   return z.NEVER;
 }

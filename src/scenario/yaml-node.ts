@@ -1,10 +1,10 @@
 /** Where a node is used: for an alias the place of `*name`, else where the node is written. */
-export interface YamlUse {
+export interface YamlNodeRef {
   readonly offset: number;
   readonly node: YamlNode;
 }
 
-export interface YamlEntry extends YamlUse {
+export interface YamlEntry extends YamlNodeRef {
   readonly keyOffset: number;
   /** came in through `<<`: an explicit key may replace it */
   readonly merged: boolean;
@@ -24,7 +24,7 @@ export interface YamlScalar {
 
 export interface YamlSequence {
   readonly type: 'sequence';
-  readonly items: YamlUse[];
+  readonly items: YamlNodeRef[];
   readonly inFlow: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface YamlMerge {
   /** how many entries of the map stand before it */
   readonly after: number;
   /** a map, or a list of maps */
-  readonly use: YamlUse;
+  readonly use: YamlNodeRef;
 }
 
 export interface YamlMapping {
@@ -50,7 +50,7 @@ const integer = /^[-+]?\d+$|^0o[0-7]+$|^0x[\da-fA-F]+$/;
 const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
 /** The core schema of YAML 1.2.2 (§10.3.2): null, booleans, numbers; anything else is text. */
-export function resolvePlain(
+export function resolvePlainScalar(
   text: string,
   yaml11Booleans: boolean,
 ): string | number | boolean | null {

@@ -1,22 +1,27 @@
 import type { YamlNode } from './yaml-node.ts';
 
-export interface Explanation {
+export interface YamlErrorExplanation {
   readonly offset: number;
   readonly message: string;
   readonly hint?: string;
 }
 
-const QUOTE = 'put the whole value in quotes';
+const QUOTE_HINT = 'put the whole value in quotes';
 
 /** What the library's complaint means for somebody who wrote an expression, not YAML. */
-export function explainSyntaxError(text: string, offset: number, reason: string): Explanation {
-  const here = text[offset] ?? '';
+export function explainSyntaxError(
+  text: string,
+  offset: number,
+  reason: string,
+): YamlErrorExplanation {
+  const character = text[offset] ?? '';
   const lineStart = text.lastIndexOf('\n', offset - 1) + 1;
   const before = text.slice(lineStart, offset);
-  const dash = gluedDash(text, lineStart);
+  const dash = explainDashWithoutSpace(text, lineStart);
   if (dash !== undefined) return dash;
   if (/^unexpected end of the stream|^deficient indentation/.test(reason)) {
-    const open = openQuote(text.slice(0, offset)) ?? lastUnclosed(text.slice(0, offset));
+    const open =
+      findUnclosedQuote(text.slice(0, offset)) ?? findUnclosedBracket(text.slice(0, offset));
     if (open !== undefined) {
       return { offset: open, message: `this '${text[open] ?? ''}' is never closed` };
     }
@@ -28,22 +33,25 @@ export function explainSyntaxError(text: string, offset: number, reason: string)
       hint: 'indent YAML with spaces',
     };
   }
-  if (/["']\s*$/.test(before) && here !== '' && !'\n}],'.includes(here)) {
+  if (/["']\s*$/.test(before) && character !== '' && !'\n}],'.includes(character)) {
     return {
       offset,
       message: 'a quoted YAML string ends at its closing quote, but more text follows here',
-      hint: `${QUOTE} of the other kind: '"up" == x.state'`,
+      hint: `${QUOTE_HINT} of the other kind: '"up" == x.state'`,
     };
   }
-  if (here === ':') {
+  if (character === ':') {
     const word = /[^\s,[\]{}:]*$/.exec(before)?.[0] ?? '';
-    const glued = gluedKey(text, lineStart);
-    if (glued !== undefined) return glued;
-    if (lastUnclosed(text.slice(0, offset)) !== undefined && /\S\s+\S+$/.test(before.slice(-200))) {
+    const colonProblem = explainColonWithoutSpace(text, lineStart);
+    if (colonProblem !== undefined) return colonProblem;
+    if (
+      findUnclosedBracket(text.slice(0, offset)) !== undefined &&
+      /\S\s+\S+$/.test(before.slice(-200))
+    ) {
       return {
         offset: offset - word.length,
         message: `YAML reads '${word}' as a key, but the comma before it is missing`,
-        hint: `add a comma, or if this is part of the previous value, ${QUOTE}`,
+        hint: `add a comma, or if this is part of the previous value, ${QUOTE_HINT}`,
       };
     }
     const ternary = before.includes(' ? ')
@@ -52,31 +60,38 @@ export function explainSyntaxError(text: string, offset: number, reason: string)
     return {
       offset,
       message: `YAML reads '${word}' as a key, because an unquoted ': ' follows it`,
-      hint: `${QUOTE}${ternary}`,
+      hint: `${QUOTE_HINT}${ternary}`,
     };
   }
-  if (reason.startsWith('missed comma') && '[]{}'.includes(here)) {
+  if (reason.startsWith('missed comma') && '[]{}'.includes(character)) {
     return {
       offset,
-      message: `YAML stops at this '${here}': inside { } or [ ], an unquoted value ends at a comma or bracket`,
-      hint: `${QUOTE}: 'x["a","b"] == 1'`,
+      message: `YAML stops at this '${character}': inside { } or [ ], an unquoted value ends at a comma or bracket`,
+      hint: `${QUOTE_HINT}: 'x["a","b"] == 1'`,
     };
   }
   if (text.startsWith('```', offset)) {
     const message = 'this is a Markdown code fence, not YAML';
     return { offset, message, hint: 'remove the lines that start with ```' };
   }
-  if ('@`%'.includes(here) && here !== '') {
-    return { offset, message: `an unquoted YAML value cannot start with '${here}'`, hint: QUOTE };
+  if ('@`%'.includes(character) && character !== '') {
+    return {
+      offset,
+      message: `an unquoted YAML value cannot start with '${character}'`,
+      hint: QUOTE_HINT,
+    };
   }
-  if ('}]'.includes(here) && here !== '') {
-    return { offset, message: `this '${here}' has no matching opening bracket` };
+  if ('}]'.includes(character) && character !== '') {
+    return { offset, message: `this '${character}' has no matching opening bracket` };
   }
   return { offset, message: `invalid YAML: ${reason}` };
 }
 
 /** `-id: a` in this line or the one before is a key to YAML, and no entry of a list. */
-function gluedDash(text: string, lineStart: number): Explanation | undefined {
+function explainDashWithoutSpace(
+  text: string,
+  lineStart: number,
+): YamlErrorExplanation | undefined {
   const above = text.lastIndexOf('\n', lineStart - 2) + 1;
   for (const start of [lineStart, above]) {
     const match = /^([ \t]*)-([A-Za-z_][\w-]*:(?:[ \t][^\r\n]*)?)(?=[\r\n]|$)/u.exec(
@@ -94,7 +109,10 @@ function gluedDash(text: string, lineStart: number): Explanation | undefined {
 }
 
 /** `name:two-nodes` in the line before is a text to YAML, which goes on with the next line. */
-function gluedKey(text: string, lineStart: number): Explanation | undefined {
+function explainColonWithoutSpace(
+  text: string,
+  lineStart: number,
+): YamlErrorExplanation | undefined {
   const above = text.slice(0, Math.max(0, lineStart - 1));
   const start = above.lastIndexOf('\n') + 1;
   const match = /^(\s*(?:- +)?)([A-Za-z_][\w-]*)(?::(?=[^ \t/])|([：﹕]))(.*)$/u.exec(
@@ -115,14 +133,14 @@ function gluedKey(text: string, lineStart: number): Explanation | undefined {
 }
 
 /** A quote that begins a text and is not closed. */
-function openQuote(text: string): number | undefined {
+function findUnclosedQuote(text: string): number | undefined {
   const token = /"(?:[^"\\]|\\.)*"|'[^']*'|(?<=^|\s)#[^\n]*|(?<=^|[\s,[{])["']/gsu;
   for (const match of text.matchAll(token)) if (match[0].length === 1) return match.index;
   return undefined;
 }
 
 /** The last bracket of a flow collection that stays open; quotes and comments are skipped. */
-function lastUnclosed(text: string): number | undefined {
+function findUnclosedBracket(text: string): number | undefined {
   const open: number[] = [];
   const token = /"(?:[^"\\]|\\.)*"|'[^']*'|(?<=^|\s)#[^\n]*|[[\]{}]/gsu;
   for (const match of text.matchAll(token)) {
@@ -137,10 +155,10 @@ export function explainValue(text: string, node: YamlNode): string | undefined {
   if (node.type !== 'scalar' || !node.plain) return undefined;
   const rest = /^[ \t]+#[^\n]*/.exec(text.slice(node.end));
   if (rest !== null) {
-    return `YAML reads '${rest[0].trim()}' as a comment; if it is part of the value, ${QUOTE}`;
+    return `YAML reads '${rest[0].trim()}' as a comment; if it is part of the value, ${QUOTE_HINT}`;
   }
-  if (node.inFlow && unbalanced(node.text)) {
-    return `inside { } or [ ], a comma ends an unquoted value, so YAML read only '${node.text}'; ${QUOTE}`;
+  if (node.inFlow && hasUnbalancedBrackets(node.text)) {
+    return `inside { } or [ ], a comma ends an unquoted value, so YAML read only '${node.text}'; ${QUOTE_HINT}`;
   }
   return undefined;
 }
@@ -151,10 +169,10 @@ export function explainKey(text: string, key: string, keyOffset: number): string
   if (!/^\s*[,}\]]/.test(after) || !text.startsWith(key, keyOffset)) return undefined;
   if (/^[^:]*:\S/.test(key))
     return `a key needs a space after its colon: '${key.replace(':', ': ')}'`;
-  return `inside { }, a comma ends an unquoted value, so YAML reads '${key}' as a separate key; ${QUOTE}`;
+  return `inside { }, a comma ends an unquoted value, so YAML reads '${key}' as a separate key; ${QUOTE_HINT}`;
 }
 
-function unbalanced(text: string): boolean {
+function hasUnbalancedBrackets(text: string): boolean {
   const count = (character: string): number => text.split(character).length - 1;
   return count('(') !== count(')') || count('[') !== count(']');
 }

@@ -1,11 +1,11 @@
 import { EVENT_ID, SCALAR_STYLE, getScalarValue, parseEvents } from 'js-yaml';
 import type { Event, ScalarEvent } from 'js-yaml';
-import { withoutComma } from './quantity-text.ts';
-import { resolvePlain } from './yaml-node.ts';
-import type { YamlMapping, YamlNode, YamlScalar, YamlSequence, YamlUse } from './yaml-node.ts';
+import { getDecimalCommaHint } from './quantity-text.ts';
+import { resolvePlainScalar } from './yaml-node.ts';
+import type { YamlMapping, YamlNode, YamlScalar, YamlSequence, YamlNodeRef } from './yaml-node.ts';
 
 /** A refusal with the offset that it is about; yaml.ts gives it a line and a column. */
-export class YamlRefusal extends Error {
+export class YamlParseError extends Error {
   readonly offset: number;
   readonly hint: string | undefined;
 
@@ -16,7 +16,7 @@ export class YamlRefusal extends Error {
   }
 }
 
-export interface TreeOptions {
+export interface YamlTreeOptions {
   /** how many nodes aliases and merges may add to those that are written */
   readonly maxExpansion: number;
   /** `yes no on off` are booleans too, as containerlab's YAML library reads them */
@@ -26,40 +26,40 @@ export interface TreeOptions {
 }
 
 /** The one document in `text` as a tree that shares what aliases share. */
-export function parseTree(text: string, options: TreeOptions): YamlUse {
+export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeRef {
   const events = parseEvents(text, {});
-  if (events.length === 0) throw new YamlRefusal(0, 'the file is empty');
-  return new TreeBuilder(text, events, options).document();
+  if (events.length === 0) throw new YamlParseError(0, 'the file is empty');
+  return new YamlTreeBuilder(text, events, options).document();
 }
 
-interface Anchor {
+interface YamlAnchor {
   /** undefined while the node is still being read: an alias to it would be a cycle */
   node: YamlNode | undefined;
 }
 
-class TreeBuilder {
+class YamlTreeBuilder {
   readonly #text: string;
   readonly #events: readonly Event[];
-  readonly #options: TreeOptions;
-  readonly #anchors = new Map<string, Anchor>();
+  readonly #options: YamlTreeOptions;
+  readonly #anchors = new Map<string, YamlAnchor>();
   readonly #sizes = new Map<YamlNode, number>();
   #next = 0;
   #expansion = 0;
 
-  constructor(text: string, events: readonly Event[], options: TreeOptions) {
+  constructor(text: string, events: readonly Event[], options: YamlTreeOptions) {
     this.#text = text;
     this.#events = events;
     this.#options = options;
   }
 
-  document(): YamlUse {
+  document(): YamlNodeRef {
     this.#next = 1;
     const root = this.#read(false, 0);
     this.#next += 1;
     if (this.#next < this.#events.length) {
       this.#next += 1;
       const { offset } = this.#read(false, 0);
-      throw new YamlRefusal(
+      throw new YamlParseError(
         offset,
         'a second YAML document starts here, but a file may contain only one',
       );
@@ -67,7 +67,7 @@ class TreeBuilder {
     return root;
   }
 
-  #read(inFlow: boolean, fallbackOffset: number): YamlUse {
+  #read(inFlow: boolean, fallbackOffset: number): YamlNodeRef {
     const event = this.#events[this.#next];
     this.#next += 1;
     switch (event?.type) {
@@ -75,7 +75,7 @@ class TreeBuilder {
         return this.#scalar(event, inFlow, fallbackOffset);
       case EVENT_ID.SEQUENCE: {
         const anchor = this.#open(event);
-        this.#refuseTag(event, ['!!seq']);
+        this.#checkTag(event, ['!!seq']);
         const flow = inFlow || event.style === 2;
         const node: YamlSequence = { type: 'sequence', items: [], inFlow: flow };
         let size = 1;
@@ -88,7 +88,7 @@ class TreeBuilder {
       }
       case EVENT_ID.MAPPING: {
         const anchor = this.#open(event);
-        this.#refuseTag(event, ['!!map']);
+        this.#checkTag(event, ['!!map']);
         const flow = inFlow || event.style === 2;
         const node: YamlMapping = {
           type: 'mapping',
@@ -102,7 +102,7 @@ class TreeBuilder {
       case EVENT_ID.ALIAS:
         return this.#alias(event.anchorStart, event.anchorEnd);
       default:
-        throw new YamlRefusal(fallbackOffset, 'unexpected end of the document');
+        throw new YamlParseError(fallbackOffset, 'unexpected end of the document');
     }
   }
 
@@ -111,21 +111,21 @@ class TreeBuilder {
     while (this.#events[this.#next]?.type !== EVENT_ID.POP) {
       const key = this.#read(flow, start);
       if (key.node.type !== 'scalar') {
-        throw new YamlRefusal(key.offset, 'a key must be a string, not a list or a map');
+        throw new YamlParseError(key.offset, 'a key must be a string, not a list or a map');
       }
       const name = key.node.text;
-      if (name === '__proto__') throw new YamlRefusal(key.offset, `'${name}' cannot be a key`);
+      if (name === '__proto__') throw new YamlParseError(key.offset, `'${name}' cannot be a key`);
       const value = this.#read(flow, key.offset);
-      this.#refuseDecimalComma(key, value);
+      this.#rejectDecimalComma(key, value);
       size += 1 + this.#sizeOf(value.node);
       if (name === '<<' && key.node.plain) {
         size += this.#merge(mapping, value);
         continue;
       }
-      const before = mapping.entries.get(name);
-      if (before !== undefined && !before.merged) {
-        const line = this.#text.slice(0, before.keyOffset).split(/\r\n|\n|\r/u).length;
-        throw new YamlRefusal(
+      const existing = mapping.entries.get(name);
+      if (existing !== undefined && !existing.merged) {
+        const line = this.#text.slice(0, existing.keyOffset).split(/\r\n|\n|\r/u).length;
+        throw new YamlParseError(
           key.offset,
           `duplicate key '${name}' (first used on line ${String(line)})`,
         );
@@ -136,29 +136,29 @@ class TreeBuilder {
   }
 
   /** `{for: 2,5s}` is `for: 2` and a key `5s` to YAML. */
-  #refuseDecimalComma({ offset, node }: YamlUse, value: YamlUse): void {
+  #rejectDecimalComma({ offset, node }: YamlNodeRef, value: YamlNodeRef): void {
     if (node.type !== 'scalar' || !node.plain || !/^\d/u.test(node.text)) return;
     if (value.node.type !== 'scalar' || value.node.value !== null) return;
     const whole = /\d+(?=,$)/u.exec(this.#text.slice(Math.max(0, offset - 20), offset))?.[0];
     if (whole === undefined) return;
     const [, digits = '', unitName = ''] = /^(\d+)(.*)$/su.exec(node.text) ?? [];
-    throw new YamlRefusal(
+    throw new YamlParseError(
       offset - whole.length - 1,
       `'${whole},${node.text}' is not one value: inside { }, a comma ends a value`,
-      withoutComma(whole, digits, unitName),
+      getDecimalCommaHint(whole, digits, unitName),
     );
   }
 
   /** `<<: *a` and `<<: [*a, *b]`: earlier wins, explicit keys win over all. */
-  #merge(into: YamlMapping, value: YamlUse): number {
+  #merge(target: YamlMapping, value: YamlNodeRef): number {
     const sources = value.node.type === 'sequence' ? value.node.items : [value];
-    into.merges?.push({ after: into.entries.size, use: value });
+    target.merges?.push({ after: target.entries.size, use: value });
     let size = 0;
     for (const source of sources) {
       if (source.node.type !== 'mapping') {
-        throw new YamlRefusal(source.offset, "'<<' needs a map or a list of maps");
+        throw new YamlParseError(source.offset, "'<<' needs a map or a list of maps");
       }
-      if (into.merges !== undefined) {
+      if (target.merges !== undefined) {
         this.#expand(this.#sizeOf(source.node), source.offset);
         size += this.#sizeOf(source.node);
         continue;
@@ -166,27 +166,27 @@ class TreeBuilder {
       for (const [name, entry] of source.node.entries) {
         size += 1 + this.#sizeOf(entry.node);
         this.#expand(1 + this.#sizeOf(entry.node), source.offset);
-        if (!into.entries.has(name)) into.entries.set(name, { ...entry, merged: true });
+        if (!target.entries.has(name)) target.entries.set(name, { ...entry, merged: true });
       }
     }
     return size;
   }
 
-  #alias(start: number, end: number): YamlUse {
+  #alias(start: number, end: number): YamlNodeRef {
     const name = this.#text.slice(start, end);
     const offset = start - 1;
     const anchor = this.#anchors.get(name);
     if (anchor === undefined) {
       const hint =
         "quote a value that starts with *, or define the anchor '&name' before the alias";
-      throw new YamlRefusal(
+      throw new YamlParseError(
         offset,
         `YAML reads '*${name}' as an alias, but the anchor '${name}' is not defined`,
         hint,
       );
     }
     if (anchor.node === undefined) {
-      throw new YamlRefusal(
+      throw new YamlParseError(
         offset,
         `circular alias: '*${name}' is used inside the value that it refers to`,
       );
@@ -199,11 +199,11 @@ class TreeBuilder {
     this.#expansion += nodes;
     if (this.#expansion > this.#options.maxExpansion) {
       const limit = String(this.#options.maxExpansion);
-      throw new YamlRefusal(offset, `aliases expand to more than ${limit} YAML nodes`);
+      throw new YamlParseError(offset, `aliases expand to more than ${limit} YAML nodes`);
     }
   }
 
-  #scalar(event: ScalarEvent, inFlow: boolean, fallbackOffset: number): YamlUse {
+  #scalar(event: ScalarEvent, inFlow: boolean, fallbackOffset: number): YamlNodeRef {
     const anchor = this.#open(event);
     const empty = event.valueStart < 0;
     const text = empty ? '' : getScalarValue(this.#text, event);
@@ -213,14 +213,14 @@ class TreeBuilder {
     const offset = empty ? fallbackOffset : event.valueStart - (quoted ? 1 : 0);
     // commands, names, paths and variables end at one: half of the text would be lost without a word
     if (text.includes('\0'))
-      throw new YamlRefusal(offset, 'a string cannot contain a NUL character');
-    const tag = this.#refuseTag(event, ['!!str', '!!int', '!!float', '!!bool', '!!null']);
+      throw new YamlParseError(offset, 'a string cannot contain a NUL character');
+    const tag = this.#checkTag(event, ['!!str', '!!int', '!!float', '!!bool', '!!null']);
     const resolved =
-      plain && tag !== '!!str' ? resolvePlain(text, this.#options.yaml11Booleans) : text;
+      plain && tag !== '!!str' ? resolvePlainScalar(text, this.#options.yaml11Booleans) : text;
     const { valueStart, valueEnd } = event;
     const node: YamlScalar = {
       type: 'scalar',
-      value: tag === undefined || plain ? resolved : resolvePlain(text, false),
+      value: tag === undefined || plain ? resolved : resolvePlainScalar(text, false),
       text,
       start: empty ? fallbackOffset : valueStart,
       end: empty ? fallbackOffset : valueEnd,
@@ -230,9 +230,12 @@ class TreeBuilder {
     return this.#close(node, offset, anchor, 1, false);
   }
 
-  #open(event: { readonly anchorStart: number; readonly anchorEnd: number }): Anchor | undefined {
+  #open(event: {
+    readonly anchorStart: number;
+    readonly anchorEnd: number;
+  }): YamlAnchor | undefined {
     if (event.anchorStart < 0) return undefined;
-    const anchor: Anchor = { node: undefined };
+    const anchor: YamlAnchor = { node: undefined };
     this.#anchors.set(this.#text.slice(event.anchorStart, event.anchorEnd), anchor);
     return anchor;
   }
@@ -240,10 +243,10 @@ class TreeBuilder {
   #close(
     node: YamlNode,
     offset: number,
-    anchor: Anchor | undefined,
+    anchor: YamlAnchor | undefined,
     size: number,
     pop = true,
-  ): YamlUse {
+  ): YamlNodeRef {
     if (pop) this.#next += 1;
     if (anchor !== undefined) anchor.node = node;
     this.#sizes.set(node, size);
@@ -254,14 +257,14 @@ class TreeBuilder {
     return this.#sizes.get(node) ?? 1;
   }
 
-  #refuseTag(
+  #checkTag(
     event: { readonly tagStart: number; readonly tagEnd: number },
     allowed: readonly string[],
   ): string | undefined {
     if (event.tagStart < 0) return undefined;
     const tag = this.#text.slice(event.tagStart, event.tagEnd);
     if (allowed.includes(tag)) return tag;
-    throw new YamlRefusal(
+    throw new YamlParseError(
       event.tagStart,
       `YAML reads '${tag}' as a tag`,
       "write 'not …' for a negation, or put the value in quotes",

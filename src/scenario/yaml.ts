@@ -2,8 +2,8 @@ import { YAMLException } from 'js-yaml';
 import { ChaosError } from '../errors.ts';
 import type { SourcePosition } from '../errors.ts';
 import { formatQuantity } from './quantity-text.ts';
-import { parseTree, YamlRefusal } from './yaml-tree.ts';
-import type { YamlEntry, YamlNode, YamlUse } from './yaml-node.ts';
+import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
+import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
 import { explainKey, explainSyntaxError, explainValue } from './yaml-traps.ts';
 
 /** Keys and indices from the root: `['timeline', 0, 'impair']`. */
@@ -17,7 +17,7 @@ export interface YamlOptions {
   /** `yes no on off` are booleans too, as containerlab's YAML library reads them; default false */
   readonly yaml11Booleans?: boolean;
   /** resolves `<<` (`YamlMapping.merges`) in some other way than YAML 1.1 says; may throw YamlRefusal */
-  readonly merge?: (root: YamlUse) => YamlUse;
+  readonly merge?: (root: YamlNodeRef) => YamlNodeRef;
 }
 
 /** A YAML file as plain data that remembers where everything was written, through anchors, aliases and merges. */
@@ -27,7 +27,7 @@ export interface YamlDocument {
   /** maps as plain objects, lists as arrays; what aliases share is shared */
   readonly value: unknown;
   /** the same as a tree that knows what was quoted */
-  readonly root: YamlUse;
+  readonly root: YamlNodeRef;
   /**
    * Where a key or a value is written. A direct alias counts as written where it is used, what lies inside of it where
    * the anchor is. A path that does not exist gives its nearest parent. What is
@@ -60,29 +60,29 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
   const source = text.startsWith('\uFEFF') ? text.slice(1) : text;
   const lines = new LineIndex(source, file);
   if (source.length > maxBytes) {
-    throw refusal(
+    throw yamlError(
       lines.at(0),
       `the file is larger than ${formatQuantity({ dimension: 'size', value: maxBytes })}`,
     );
   }
   try {
     const keepMerges = merge !== undefined;
-    const root = parseTree(source, { maxExpansion, yaml11Booleans, keepMerges });
+    const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges });
     return new TreeDocument(lines, merge === undefined ? root : merge(root));
   } catch (error) {
-    if (error instanceof YamlRefusal)
-      throw refusal(lines.at(error.offset), error.message, error.hint);
+    if (error instanceof YamlParseError)
+      throw yamlError(lines.at(error.offset), error.message, error.hint);
     if (!(error instanceof YAMLException)) throw error;
     const { offset, message, hint } = explainSyntaxError(
       source,
       error.mark?.position ?? 0,
       error.reason,
     );
-    throw refusal(lines.at(offset), message, hint);
+    throw yamlError(lines.at(offset), message, hint);
   }
 }
 
-function refusal(position: SourcePosition, message: string, hint?: string): ChaosError {
+function yamlError(position: SourcePosition, message: string, hint?: string): ChaosError {
   const problem = { position, message, ...(hint === undefined ? {} : { hint }) };
   return new ChaosError('invalid', `cannot parse ${position.file} as YAML`, {
     problems: [problem],
@@ -116,10 +116,10 @@ class LineIndex {
 
 class TreeDocument implements YamlDocument {
   readonly value: unknown;
-  readonly root: YamlUse;
+  readonly root: YamlNodeRef;
   readonly #lines: LineIndex;
 
-  constructor(lines: LineIndex, root: YamlUse) {
+  constructor(lines: LineIndex, root: YamlNodeRef) {
     this.#lines = lines;
     this.root = root;
     this.value = toValue(root.node, new Map());
@@ -147,7 +147,7 @@ class TreeDocument implements YamlDocument {
     const { use, found } = this.#find(path);
     if (!found || use.node.type !== 'scalar') return this.positionOf(path);
     const { start, end, text } = use.node;
-    return this.#lines.at(start + sourceIndex(this.text.slice(start, end), text, index));
+    return this.#lines.at(start + toSourceIndex(this.text.slice(start, end), text, index));
   }
 
   textOf(path: YamlPath): string | undefined {
@@ -168,18 +168,18 @@ class TreeDocument implements YamlDocument {
   }
 
   /** As far along the path as the document goes; `entry` is the map entry that `use` is the value of. */
-  #find(path: YamlPath): { use: YamlUse; entry: YamlEntry | undefined; found: boolean } {
+  #find(path: YamlPath): { use: YamlNodeRef; entry: YamlEntry | undefined; found: boolean } {
     let use = this.root;
     let entry: YamlEntry | undefined;
-    for (const step of path) {
+    for (const segment of path) {
       const { node } = use;
-      if (node.type !== 'sequence' && typeof step === 'number') continue;
+      if (node.type !== 'sequence' && typeof segment === 'number') continue;
       if (node.type === 'mapping') {
-        const next = node.entries.get(String(step));
+        const next = node.entries.get(String(segment));
         if (next === undefined) return { use, entry, found: false };
         use = entry = next;
       } else if (node.type === 'sequence') {
-        const next = node.items[Number(step)];
+        const next = node.items[Number(segment)];
         if (next === undefined) return { use, entry, found: false };
         use = next;
         entry = undefined;
@@ -189,21 +189,21 @@ class TreeDocument implements YamlDocument {
   }
 }
 
-function toValue(node: YamlNode, done: Map<YamlNode, unknown>): unknown {
+function toValue(node: YamlNode, cache: Map<YamlNode, unknown>): unknown {
   if (node.type === 'scalar') return node.value;
-  if (done.has(node)) return done.get(node);
+  if (cache.has(node)) return cache.get(node);
   const value =
     node.type === 'sequence'
-      ? node.items.map((item) => toValue(item.node, done))
+      ? node.items.map((item) => toValue(item.node, cache))
       : Object.fromEntries(
-          [...node.entries].map(([key, entry]) => [key, toValue(entry.node, done)]),
+          [...node.entries].map(([key, entry]) => [key, toValue(entry.node, cache)]),
         );
-  done.set(node, value);
+  cache.set(node, value);
   return value;
 }
 
 /** The index in the source of the decoded character `index`: escapes, doubled quotes and folded lines are skipped. */
-function sourceIndex(source: string, decoded: string, index: number): number {
+function toSourceIndex(source: string, decoded: string, index: number): number {
   let i = 0;
   for (let j = 0; j < index && i < source.length;) {
     const folded = (decoded[j] === ' ' || decoded[j] === '\n') && /[\r\n]/.test(source[i] ?? '');

@@ -1,5 +1,5 @@
 /** A page that this server makes, as it was at one moment. */
-export interface Document {
+export interface ServedPage {
   readonly html: Uint8Array;
   /** changes with what the page shows */
   readonly version: string;
@@ -8,17 +8,17 @@ export interface Document {
   /** what the line at its top says */
   readonly said: string;
   /** runs that go on, among those of an index */
-  readonly running: readonly DocumentLink[];
+  readonly running: readonly RunningRunLink[];
 }
 
-export interface DocumentLink {
+export interface RunningRunLink {
   /** relative to the directory that is served */
   readonly directory: string;
   readonly text: string;
 }
 
 /** What the reader is asked for: the page of a run, or of all. */
-export interface Question {
+export interface RenderRequest {
   readonly id: number;
   /** relative to the directory that is served; null: the index */
   readonly run: string | null;
@@ -26,8 +26,8 @@ export interface Question {
   readonly version: string | null;
 }
 
-export type Answer =
-  | { readonly id: number; readonly document: Document }
+export type RenderResponse =
+  | { readonly id: number; readonly document: ServedPage }
   /** it is as it was */
   | { readonly id: number; readonly document: null }
   | { readonly id: number; readonly error: { readonly code: string; readonly message: string } };

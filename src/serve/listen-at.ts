@@ -2,12 +2,12 @@ import { isIP } from 'node:net';
 import { ChaosError } from '../errors.ts';
 
 /** Where a server listens. */
-export interface ListenAt {
+export interface ServeListenAddress {
   /** the first one is in the URL */
   readonly hosts: readonly string[];
   readonly port: number;
   /** others reach it than who is on this machine */
-  readonly isOpen: boolean;
+  readonly isPublic: boolean;
 }
 
 export const DEFAULT_PORT = 8642;
@@ -19,8 +19,12 @@ const LOOPBACK = ['127.0.0.1', '::1'];
  * @param listen ADDRESS[:PORT]; an IPv6 address with a port is in brackets
  * @throws ChaosError 'usage'
  */
-export function listenAt(listen: string | undefined, port: string | undefined): ListenAt {
-  if (listen === undefined) return { hosts: LOOPBACK, port: portOf(port, '--port'), isOpen: false };
+export function parseServeListenAddress(
+  listen: string | undefined,
+  port: string | undefined,
+): ServeListenAddress {
+  if (listen === undefined)
+    return { hosts: LOOPBACK, port: parsePort(port, '--port'), isPublic: false };
   const { host, portText } = splitAddress(listen);
   if (portText !== undefined && port !== undefined) {
     throw new ChaosError(
@@ -28,9 +32,9 @@ export function listenAt(listen: string | undefined, port: string | undefined): 
       `--listen ${listen} already has a port, so --port cannot be used`,
     );
   }
-  const chosen = portOf(portText ?? port, portText === undefined ? '--port' : '--listen');
+  const chosen = parsePort(portText ?? port, portText === undefined ? '--port' : '--listen');
   const hosts = host === 'localhost' ? LOOPBACK : [host];
-  return { hosts, port: chosen, isOpen: !hosts.every(isLoopback) };
+  return { hosts, port: chosen, isPublic: !hosts.every(isLoopback) };
 }
 
 function splitAddress(listen: string): { readonly host: string; readonly portText?: string } {
@@ -49,7 +53,7 @@ function splitAddress(listen: string): { readonly host: string; readonly portTex
   return { host, ...(portText !== undefined && { portText }) };
 }
 
-function portOf(text: string | undefined, option: string): number {
+function parsePort(text: string | undefined, option: string): number {
   if (text === undefined) return DEFAULT_PORT;
   const port = /^\d{1,5}$/u.test(text) ? Number(text) : Infinity;
   if (port <= 65_535) return port;

@@ -2,20 +2,20 @@ import { createHash, type Hash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
-import { eventReader, type LogReader } from '../check/read-log.ts';
-import { ifThere } from '../host/absent.ts';
+import { createEventReader, type LogReader } from '../check/read-log.ts';
+import { readOrDefault } from '../host/absent.ts';
 import type { RunEvent } from '../record/events.ts';
 import type { RunFile } from '../record/run-file.ts';
-import { judgeLogs, type JudgedRun } from '../report/render-reports.ts';
+import { evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
 import { readRunFile } from '../runner/run-directory.ts';
 
-const PIECE_BYTES = 4 * 1024 * 1024;
+const CHUNK_BYTES = 4 * 1024 * 1024;
 
 /** A run that goes on: of its log only what has been added is read again. */
 export class LiveRun {
   readonly #directory: string;
   readonly #run: RunFile;
-  readonly #startedWith: string;
+  readonly #initialStamp: string;
   readonly #events: LogReader<RunEvent>;
   readonly #decoder = new StringDecoder('utf8');
   readonly #hash: Hash = createHash('sha256');
@@ -23,45 +23,49 @@ export class LiveRun {
 
   constructor(directory: string) {
     this.#directory = directory;
-    this.#startedWith = this.#runFile();
+    this.#initialStamp = this.#runFileStamp();
     this.#run = readRunFile(directory);
-    this.#events = eventReader(join(directory, 'events.ndjson'));
+    this.#events = createEventReader(join(directory, 'events.ndjson'));
   }
 
   /** Is it the same run still? Another one may have taken its directory. */
-  isThere(): boolean {
-    return this.#startedWith === this.#runFile() && this.#size('events.ndjson') >= this.#bytesRead;
+  isSameRun(): boolean {
+    return (
+      this.#initialStamp === this.#runFileStamp() && this.#size('events.ndjson') >= this.#bytesRead
+    );
   }
 
   /** What changes whenever there is more to show. */
   version(): string {
     const sizes = ['events.ndjson', 'host.ndjson'].map((name) => this.#size(name));
-    return [this.#startedWith, ...sizes].join(' ');
+    return [this.#initialStamp, ...sizes].join(' ');
   }
 
-  judge(): JudgedRun {
-    this.#readOn();
+  evaluate(): EvaluatedRun {
+    this.#readNewEvents();
     const path = join(this.#directory, 'host.ndjson');
-    return judgeLogs({
+    return evaluateLogs({
       run: this.#run,
       events: this.#events.records,
       digest: this.#hash.copy().digest('hex'),
-      host: ifThere(undefined, () => readFileSync(path, 'utf8')),
-      isGoingOn: true,
+      host: readOrDefault(undefined, () => readFileSync(path, 'utf8')),
+      isInProgress: true,
     });
   }
 
-  #readOn(): void {
-    const file = ifThere(undefined, () => openSync(join(this.#directory, 'events.ndjson'), 'r'));
+  #readNewEvents(): void {
+    const file = readOrDefault(undefined, () =>
+      openSync(join(this.#directory, 'events.ndjson'), 'r'),
+    );
     // until the lab is ready nothing is written
     if (file === undefined) return;
     try {
-      const piece = Buffer.allocUnsafe(PIECE_BYTES);
+      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
       for (;;) {
-        const length = readSync(file, piece, 0, PIECE_BYTES, this.#bytesRead);
+        const length = readSync(file, chunk, 0, CHUNK_BYTES, this.#bytesRead);
         if (length === 0) return;
         this.#bytesRead += length;
-        const bytes = piece.subarray(0, length);
+        const bytes = chunk.subarray(0, length);
         this.#hash.update(bytes);
         this.#events.add(this.#decoder.write(bytes));
       }
@@ -71,11 +75,11 @@ export class LiveRun {
   }
 
   #size(name: string): number {
-    return ifThere(0, () => statSync(join(this.#directory, name)).size);
+    return readOrDefault(0, () => statSync(join(this.#directory, name)).size);
   }
 
-  #runFile(): string {
-    const found = ifThere(undefined, () => statSync(join(this.#directory, 'run.json')));
+  #runFileStamp(): string {
+    const found = readOrDefault(undefined, () => statSync(join(this.#directory, 'run.json')));
     return found === undefined ? '' : `${String(found.ino)} ${String(found.mtimeMs)}`;
   }
 }

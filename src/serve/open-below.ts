@@ -7,22 +7,22 @@ import { join } from 'node:path';
  * and whenever, leads to another place than was asked for, and is refused.
  * @returns undefined: there is no such file, or it may not be read
  */
-export async function openBelow(
-  top: string,
+export async function openFileWithin(
+  root: string,
   names: readonly string[],
 ): Promise<FileHandle | undefined> {
-  const path = join(realpathSync(top), ...names);
+  const path = join(realpathSync(root), ...names);
   let file: FileHandle;
   try {
     // a named pipe would wait for its writer
     file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   } catch (error) {
-    if (SHORTAGES.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    if (RESOURCE_ERRORS.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
     return undefined;
   }
   try {
-    const isThere = (await readlink(`/proc/self/fd/${String(file.fd)}`)) === path;
-    if (isThere && (await file.stat()).isFile()) return file;
+    const isExpectedPath = (await readlink(`/proc/self/fd/${String(file.fd)}`)) === path;
+    if (isExpectedPath && (await file.stat()).isFile()) return file;
   } catch (error) {
     await file.close();
     throw error;
@@ -32,4 +32,4 @@ export async function openBelow(
 }
 
 /** They say nothing of the file. */
-const SHORTAGES: readonly string[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
+const RESOURCE_ERRORS: readonly string[] = ['EMFILE', 'ENFILE', 'ENOMEM'];

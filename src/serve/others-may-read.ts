@@ -1,13 +1,14 @@
 import { realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-const OTHERS = { read: 0o4, enter: 0o1 } as const;
+const OTHERS_MODE = { read: 0o4, enter: 0o1 } as const;
 
 /** May other users of this machine read what is in a directory? They reach its loopback addresses as we do. */
-export function othersMayRead(directory: string): boolean {
-  const may = (path: string, what: number): boolean => (statSync(path).mode & what) === what;
+export function isWorldReadableDirectory(directory: string): boolean {
+  const hasMode = (path: string, bits: number): boolean => (statSync(path).mode & bits) === bits;
   let path = realpathSync(directory);
-  if (!may(path, OTHERS.read)) return false;
-  for (; path !== dirname(path); path = dirname(path)) if (!may(path, OTHERS.enter)) return false;
-  return may(path, OTHERS.enter);
+  if (!hasMode(path, OTHERS_MODE.read)) return false;
+  for (; path !== dirname(path); path = dirname(path))
+    if (!hasMode(path, OTHERS_MODE.enter)) return false;
+  return hasMode(path, OTHERS_MODE.enter);
 }

@@ -2,7 +2,7 @@
 const HASH = /'sha256-[A-Za-z0-9+/]{43}='/gu;
 
 /** Nothing but what stands here, in no frame. */
-const NOTHING = [
+const DENY_ALL = [
   "default-src 'none'",
   "base-uri 'none'",
   "form-action 'none'",
@@ -10,7 +10,7 @@ const NOTHING = [
 ];
 
 /** Of text and data. */
-export const PLAIN_POLICY = [...NOTHING, 'sandbox'].join('; ');
+export const PLAIN_POLICY = [...DENY_ALL, 'sandbox'].join('; ');
 
 /**
  * What a page that lies in a run directory may do. Whoever wrote it may have meant ill, so it is a stranger to this server: in a
@@ -18,19 +18,19 @@ export const PLAIN_POLICY = [...NOTHING, 'sandbox'].join('; ');
  * runs, the one that it names by hash.
  * @param head where the page says its own policy
  */
-export function filePolicy(head: string): string {
-  return [...allowed(head), ...NOTHING, 'sandbox allow-scripts'].join('; ');
+export function storedPagePolicy(head: string): string {
+  return [...inlineSourceDirectives(head), ...DENY_ALL, 'sandbox allow-scripts'].join('; ');
 }
 
 /** What a page may do that this build has made just now: it asks this server for what is new. */
-export function ownPolicy(head: string): string {
-  return [...allowed(head), ...NOTHING, "connect-src 'self'"].join('; ');
+export function renderedPagePolicy(head: string): string {
+  return [...inlineSourceDirectives(head), ...DENY_ALL, "connect-src 'self'"].join('; ');
 }
 
-function allowed(head: string): readonly string[] {
-  const said = /<meta http-equiv="Content-Security-Policy" content="([^"]*)">/u.exec(head)?.[1];
+function inlineSourceDirectives(head: string): readonly string[] {
+  const declared = /<meta http-equiv="Content-Security-Policy" content="([^"]*)">/u.exec(head)?.[1];
   const hashes = (directive: string): readonly string[] => {
-    const part = said?.split(';').find((text) => text.trim().startsWith(`${directive} `));
+    const part = declared?.split(';').find((text) => text.trim().startsWith(`${directive} `));
     return part?.match(HASH) ?? [];
   };
   const [scripts, styles] = [hashes('script-src'), hashes('style-src')];

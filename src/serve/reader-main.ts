@@ -1,23 +1,24 @@
 // The thread that reads runs and makes their pages: a log of a million events takes seconds, in which others are served.
 import { parentPort, workerData } from 'node:worker_threads';
-import { ChaosError, messageOf } from '../errors.ts';
-import type { Answer, Document, Question } from './document.ts';
-import { PageMaker } from './page-maker.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
+import type { RenderResponse, ServedPage, RenderRequest } from './document.ts';
+import { ServedPageRenderer } from './page-maker.ts';
 
-const pages = new PageMaker(workerData as string);
+const renderer = new ServedPageRenderer(workerData as string);
 
-function answer({ id, run, version }: Question): Answer {
+function handleRequest({ id, run, version }: RenderRequest): RenderResponse {
   try {
-    const made = run === null ? pages.index(version) : pages.run(run, version);
-    return { id, document: made ?? null };
+    const page =
+      run === null ? renderer.renderDashboard(version) : renderer.renderRun(run, version);
+    return { id, document: page ?? null };
   } catch (error) {
     const code = error instanceof ChaosError ? error.code : 'bug';
-    return { id, error: { code, message: messageOf(error) } };
+    return { id, error: { code, message: errorMessage(error) } };
   }
 }
 
-parentPort?.on('message', (question: Question) => {
-  const said = answer(question);
-  const document: Document | null = 'document' in said ? said.document : null;
-  parentPort?.postMessage(said, document === null ? [] : [document.html.buffer as ArrayBuffer]);
+parentPort?.on('message', (request: RenderRequest) => {
+  const response = handleRequest(request);
+  const document: ServedPage | null = 'document' in response ? response.document : null;
+  parentPort?.postMessage(response, document === null ? [] : [document.html.buffer as ArrayBuffer]);
 });

@@ -1,29 +1,29 @@
 import { Worker } from 'node:worker_threads';
 import { ChaosError, type ErrorCode } from '../errors.ts';
-import type { Answer, Document, Question } from './document.ts';
+import type { RenderResponse, ServedPage, RenderRequest } from './document.ts';
 
-interface Waiting {
-  readonly resolve: (document: Document | null) => void;
+interface PendingRender {
+  readonly resolve: (document: ServedPage | null) => void;
   readonly reject: (error: Error) => void;
 }
 
 /** Asks the thread that reads runs. One that died is started again for the next question. */
-export class Reader implements AsyncDisposable {
-  readonly #top: string;
-  readonly #waiting = new Map<number, Waiting>();
+export class RenderWorker implements AsyncDisposable {
+  readonly #root: string;
+  readonly #pending = new Map<number, PendingRender>();
   #worker: Worker | undefined;
   #lastId = 0;
 
-  constructor(top: string) {
-    this.#top = top;
+  constructor(root: string) {
+    this.#root = root;
   }
 
   /** @returns null: the document of that version is still right */
-  ask(question: Omit<Question, 'id'>): Promise<Document | null> {
+  render(request: Omit<RenderRequest, 'id'>): Promise<ServedPage | null> {
     const id = ++this.#lastId;
     this.#worker ??= this.#start();
-    this.#worker.postMessage({ id, ...question } satisfies Question);
-    return new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
+    this.#worker.postMessage({ id, ...request } satisfies RenderRequest);
+    return new Promise((resolve, reject) => this.#pending.set(id, { resolve, reject }));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -32,22 +32,23 @@ export class Reader implements AsyncDisposable {
 
   #start(): Worker {
     const worker = new Worker(new URL('./reader-main.js', import.meta.url), {
-      workerData: this.#top,
+      workerData: this.#root,
     });
-    worker.on('message', (answer: Answer) => {
-      const waiting = this.#waiting.get(answer.id);
-      this.#waiting.delete(answer.id);
-      if ('document' in answer) waiting?.resolve(answer.document);
-      else waiting?.reject(new ChaosError(answer.error.code as ErrorCode, answer.error.message));
+    worker.on('message', (response: RenderResponse) => {
+      const pending = this.#pending.get(response.id);
+      this.#pending.delete(response.id);
+      if ('document' in response) pending?.resolve(response.document);
+      else
+        pending?.reject(new ChaosError(response.error.code as ErrorCode, response.error.message));
     });
-    const end = (error: Error): void => {
+    const failPending = (error: Error): void => {
       if (this.#worker === worker) this.#worker = undefined;
-      for (const { reject } of this.#waiting.values()) reject(error);
-      this.#waiting.clear();
+      for (const { reject } of this.#pending.values()) reject(error);
+      this.#pending.clear();
     };
-    worker.on('error', end);
+    worker.on('error', failPending);
     worker.on('exit', () => {
-      end(new ChaosError('interrupted', 'the worker that reads runs has exited'));
+      failPending(new ChaosError('interrupted', 'the worker that reads runs has exited'));
     });
     return worker;
   }

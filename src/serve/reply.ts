@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { quotedMarkup } from '../report/markup.ts';
+import { escapeMarkupAndQuotes } from '../report/markup.ts';
 import { PLAIN_POLICY } from './page-policy.ts';
 
 const REFRESH = '\n<meta http-equiv="refresh" content="1">';
 
 /** For every answer, whatever is in it. */
-const ALWAYS: Readonly<Record<string, string>> = {
+const COMMON_HEADERS: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
   'X-Frame-Options': 'DENY',
   'Referrer-Policy': 'no-referrer',
@@ -13,17 +13,21 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'Cache-Control': 'private, no-cache',
 };
 
-export interface Reply {
+export interface HttpReplyOptions {
   readonly status?: number;
   readonly type: string;
   readonly policy?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export function startReply(response: ServerResponse, reply: Reply, bytes?: number): void {
+export function startReply(
+  response: ServerResponse,
+  reply: HttpReplyOptions,
+  bytes?: number,
+): void {
   const { status = 200, type, policy = PLAIN_POLICY, headers } = reply;
   response.writeHead(status, {
-    ...ALWAYS,
+    ...COMMON_HEADERS,
     'Content-Type': type,
     'Content-Security-Policy': policy,
     ...(bytes !== undefined && { 'Content-Length': String(bytes) }),
@@ -32,10 +36,10 @@ export function startReply(response: ServerResponse, reply: Reply, bytes?: numbe
 }
 
 /** What is in memory already, and is there once however many ask for it. */
-export function send(
+export function sendBody(
   { method }: IncomingMessage,
   response: ServerResponse,
-  reply: Reply & { readonly body: Uint8Array | string },
+  reply: HttpReplyOptions & { readonly body: Uint8Array | string },
 ): void {
   const body = typeof reply.body === 'string' ? Buffer.from(reply.body) : reply.body;
   startReply(response, reply, body.byteLength);
@@ -55,28 +59,28 @@ export function sendRedirect(
   response.end();
 }
 
-export interface Notice {
+export interface NoticePage {
   readonly status: number;
   readonly text: string;
   readonly hint?: string;
   /** the page asks again */
-  readonly isSoonOver?: boolean;
+  readonly autoRefresh?: boolean;
 }
 
 /** A page of a sentence, and of what to do. */
 export function sendNotice(
   request: IncomingMessage,
   response: ServerResponse,
-  { status, text, hint = '', isSoonOver = false }: Notice,
+  { status, text, hint = '', autoRefresh: isSoonOver = false }: NoticePage,
 ): void {
   const body = `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="color-scheme" content="light dark">
 <meta name="viewport" content="width=device-width, initial-scale=1">${isSoonOver ? REFRESH : ''}
-<title>${quotedMarkup(text)}</title>
+<title>${escapeMarkupAndQuotes(text)}</title>
 <style>body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}</style>
-<main><h1>${quotedMarkup(text)}</h1><p>${quotedMarkup(hint)}</p></main>
+<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>
 </html>
 `;
   const policy = PLAIN_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore
-  send(request, response, { status, type: 'text/html; charset=utf-8', policy, body });
+  sendBody(request, response, { status, type: 'text/html; charset=utf-8', policy, body });
 }

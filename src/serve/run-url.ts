@@ -1,7 +1,7 @@
-import { REPORT_FILES } from './served-files.ts';
+import { SERVED_PAGE_FILES } from './served-files.ts';
 
 /** What an address asks for: '' is the directory that is served, and `file` lies in `directory`. */
-export interface Target {
+export interface RequestTarget {
   /** names from the directory that is served to the one that the file is in */
   readonly directory: readonly string[];
   /** '' of a directory itself */
@@ -15,32 +15,35 @@ export interface Target {
  * only dots in it is refused, not interpreted.
  * @param url as it stands in the request
  */
-export function targetOf(url: string): Target | undefined {
+export function parseRequestTarget(url: string): RequestTarget | undefined {
   const [path = '', query = ''] = splitOnce(url, '?');
   if (!path.startsWith('/')) return undefined;
-  const names = path.slice(1).split('/').map(decoded);
+  const names = path.slice(1).split('/').map(tryDecode);
   const file = names.pop();
-  const directory = names.filter((name) => name !== undefined && isName(name)) as string[];
+  const directory = names.filter((name) => name !== undefined && isValidName(name)) as string[];
   if (directory.length < names.length || file === undefined) return undefined;
-  return file === '' || isName(file) ? { directory, file, query } : undefined;
+  return file === '' || isValidName(file) ? { directory, file, query } : undefined;
 }
 
 /** The address of a file, as the path of a URL: any name that a file may have stays one name. */
-export function pathOf(names: readonly string[]): string {
+export function toUrlPath(names: readonly string[]): string {
   return `/${names.map(encodeURIComponent).join('/')}`;
 }
 
 /** The page of a run. @param below its directory, relative to the one that is served */
-export function reportPathOf(below: string): string {
-  return pathOf([...below.split('/').filter((name) => name !== ''), REPORT_FILES.page]);
+export function reportUrlPath(relativePath: string): string {
+  return toUrlPath([
+    ...relativePath.split('/').filter((name) => name !== ''),
+    SERVED_PAGE_FILES.page,
+  ]);
 }
 
-function splitOnce(text: string, at: string): readonly string[] {
-  const index = text.indexOf(at);
+function splitOnce(text: string, separator: string): readonly string[] {
+  const index = text.indexOf(separator);
   return index === -1 ? [text] : [text.slice(0, index), text.slice(index + 1)];
 }
 
-function decoded(name: string): string | undefined {
+function tryDecode(name: string): string | undefined {
   try {
     return decodeURIComponent(name);
   } catch {
@@ -48,6 +51,6 @@ function decoded(name: string): string | undefined {
   }
 }
 
-function isName(name: string): boolean {
+function isValidName(name: string): boolean {
   return name !== '' && name !== '.' && name !== '..' && !/[/\0]/u.test(name);
 }

@@ -1,14 +1,14 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { filePolicy, PLAIN_POLICY } from './page-policy.ts';
+import { storedPagePolicy, PLAIN_POLICY } from './page-policy.ts';
 import { startReply } from './reply.ts';
 
 /** A page says its policy before anything else. */
 const HEAD_BYTES = 4096;
 
 /** A file of a run directory, as fast as who asks for it reads it. */
-export async function sendFile(
+export async function sendRunFile(
   request: IncomingMessage,
   response: ServerResponse,
   { file, type }: { readonly file: FileHandle; readonly type: string },
@@ -21,7 +21,9 @@ export async function sendFile(
     response.end();
     return;
   }
-  const policy = type.startsWith('text/html') ? filePolicy(await headOf(file)) : PLAIN_POLICY;
+  const policy = type.startsWith('text/html')
+    ? storedPagePolicy(await readHead(file))
+    : PLAIN_POLICY;
   startReply(response, { type, policy, headers }, size);
   if (request.method === 'HEAD' || size === 0) {
     response.end();
@@ -31,7 +33,7 @@ export async function sendFile(
   await pipeline(bytes, response);
 }
 
-async function headOf(file: FileHandle): Promise<string> {
+async function readHead(file: FileHandle): Promise<string> {
   const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
   return buffer.subarray(0, bytesRead).toString('utf8');
 }

@@ -1,18 +1,24 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { isIP, type AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
-import { ChaosError, messageOf } from '../errors.ts';
-import type { ListenAt } from './listen-at.ts';
-import { Reader } from './reader.ts';
+import { ChaosError, errorMessage } from '../errors.ts';
+import type { ServeListenAddress } from './listen-at.ts';
+import { RenderWorker } from './reader.ts';
 import { sendNotice, sendRedirect } from './reply.ts';
-import { targetOf } from './run-url.ts';
-import { Site } from './site.ts';
-import { bearerTokenOf, cookieName, cookieOf, isOurHost, isSame } from './visitor.ts';
+import { parseRequestTarget } from './run-url.ts';
+import { RunSite } from './site.ts';
+import {
+  getBearerToken,
+  tokenCookieName,
+  getCookie,
+  isAllowedHostHeader,
+  tokensEqual,
+} from './visitor.ts';
 
 /** Who reads nothing for so long has gone. */
-const SILENCE_MS = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 /** How often a free port is looked for that is free on every address. */
-const MOST_TRIES = 20;
+const MAX_PORT_ATTEMPTS = 20;
 
 /** Programs such as Prometheus fetch these files and keep no cookies, so they get the file without a redirect. */
 const DATA_FILE = /\.(?:prom|json|xml|md)$/u;
@@ -20,7 +26,7 @@ const DATA_FILE = /\.(?:prom|json|xml|md)$/u;
 export interface ServeOptions {
   /** of runs, or of one */
   readonly directory: string;
-  readonly at: ListenAt;
+  readonly at: ServeListenAddress;
   /** what visitors have to know; undefined: nothing */
   readonly token: string | undefined;
 }
@@ -32,79 +38,79 @@ export interface ServedRuns extends AsyncDisposable {
 
 /** @throws ChaosError 'cannot-run-here' where it cannot listen */
 export async function serveRuns({ directory, at, token }: ServeOptions): Promise<ServedRuns> {
-  const reader = new Reader(directory);
-  const site = new Site(directory, reader);
+  const worker = new RenderWorker(directory);
+  const site = new RunSite(directory, worker);
   const names = [
     'localhost',
     hostname().toLowerCase(),
     ...at.hosts.map((host) => host.toLowerCase()),
   ];
   const servers = await listen(at, (request, response) => {
-    void answer(request, response, { site, names, token });
+    void handleRequest(request, response, { site, names, token });
   });
-  site.prepare();
+  site.warmUp();
   const [host = ''] = at.hosts;
   const query = token === undefined ? '' : `?token=${token}`;
   return {
-    url: `http://${shownHost(host)}:${String(portOf(servers))}/${query}`,
+    url: `http://${formatUrlHost(host)}:${String(boundPort(servers))}/${query}`,
     async [Symbol.asyncDispose]() {
       for (const server of servers) {
         server.close();
         server.closeAllConnections();
       }
-      await reader[Symbol.asyncDispose]();
+      await worker[Symbol.asyncDispose]();
     },
   };
 }
 
 /** Every address is this machine's: its name is what others know it by. */
-function shownHost(host: string): string {
+function formatUrlHost(host: string): string {
   if (host === '0.0.0.0' || host === '::') return hostname();
   return isIP(host) === 6 ? `[${host}]` : host;
 }
 
-interface Asked {
-  readonly site: Site;
+interface ServeContext {
+  readonly site: RunSite;
   readonly names: readonly string[];
   readonly token: string | undefined;
 }
 
-async function answer(
+async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
-  { site, names, token }: Asked,
+  { site, names, token }: ServeContext,
 ): Promise<void> {
-  const refuse = (status: number, text: string, hint?: string): void => {
+  const reject = (status: number, text: string, hint?: string): void => {
     sendNotice(request, response, { status, text, ...(hint !== undefined && { hint }) });
   };
   const { method = '', url = '', headers } = request;
   try {
     if (method !== 'GET' && method !== 'HEAD') {
       response.setHeader('Allow', 'GET, HEAD');
-      refuse(405, 'Method not allowed', 'This server is read-only.');
+      reject(405, 'Method not allowed', 'This server is read-only.');
       return;
     }
-    const target = targetOf(url);
-    const cookie = cookieName(request.socket.localPort ?? 0);
-    const isToken = (given: string): boolean => token !== undefined && isSame(given, token);
+    const target = parseRequestTarget(url);
+    const cookie = tokenCookieName(request.socket.localPort ?? 0);
+    const isToken = (given: string): boolean => token !== undefined && tokensEqual(given, token);
     const hasUrlToken = isToken(new URLSearchParams(target?.query).get('token') ?? '');
     const hasToken =
-      hasUrlToken || isToken(bearerTokenOf(headers)) || isToken(cookieOf(headers, cookie));
+      hasUrlToken || isToken(getBearerToken(headers)) || isToken(getCookie(headers, cookie));
     // A page that uses DNS rebinding has neither the token nor the cookie, so a client with the token may use any name.
-    if (!hasToken && !isOurHost(headers.host, names)) {
+    if (!hasToken && !isAllowedHostHeader(headers.host, names)) {
       const hint =
         token === undefined
           ? 'Use the IP address of the server, or the name that you gave to chaos serve --listen.'
           : 'Add the token that chaos serve printed to the URL.';
-      refuse(421, 'Unknown host name', hint);
+      reject(421, 'Unknown host name', hint);
       return;
     }
     if (target === undefined) {
-      refuse(400, 'Invalid URL');
+      reject(400, 'Invalid URL');
       return;
     }
     if (token !== undefined && !hasToken) {
-      refuse(
+      reject(
         403,
         'Token required',
         'Open the full URL that chaos serve printed, including its token.',
@@ -113,26 +119,29 @@ async function answer(
     }
     if (hasUrlToken && !DATA_FILE.test(target.file)) {
       // Lax: pages of runs have no origin of their own, and their links lead here all the same
-      const set = `${cookie}=${token ?? ''}; HttpOnly; SameSite=Lax; Path=/`;
-      sendRedirect(response, url.slice(0, url.indexOf('?')), { 'Set-Cookie': set });
+      const setCookie = `${cookie}=${token ?? ''}; HttpOnly; SameSite=Lax; Path=/`;
+      sendRedirect(response, url.slice(0, url.indexOf('?')), { 'Set-Cookie': setCookie });
       return;
     }
-    await site.answer(request, response, target);
+    await site.handle(request, response, target);
   } catch (error) {
     if (response.headersSent) response.destroy();
-    else refuse(error instanceof ChaosError ? 404 : 500, messageOf(error));
+    else reject(error instanceof ChaosError ? 404 : 500, errorMessage(error));
   }
 }
 
-type Listener = (request: IncomingMessage, response: ServerResponse) => void;
+type HttpRequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** The same port on every address. */
-async function listen(at: ListenAt, listener: Listener): Promise<readonly Server[]> {
-  for (let tries = 1; ; tries++) {
+async function listen(
+  at: ServeListenAddress,
+  listener: HttpRequestHandler,
+): Promise<readonly Server[]> {
+  for (let attempt = 1; ; attempt++) {
     const servers: Server[] = [];
     try {
       for (const host of at.hosts) {
-        const port = servers.length === 0 ? at.port : portOf(servers);
+        const port = servers.length === 0 ? at.port : boundPort(servers);
         const server = await listenOn(host, port, listener);
         if (server !== undefined) servers.push(server);
       }
@@ -140,14 +149,14 @@ async function listen(at: ListenAt, listener: Listener): Promise<readonly Server
       throw new ChaosError('cannot-run-here', `this machine has no address ${at.hosts.join(', ')}`);
     } catch (error) {
       for (const server of servers) server.close();
-      const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-      if (isTaken && at.port === 0 && tries < MOST_TRIES) continue;
-      throw isTaken ? taken(at, error) : error;
+      const isInUse = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+      if (isInUse && at.port === 0 && attempt < MAX_PORT_ATTEMPTS) continue;
+      throw isInUse ? portInUseError(at, error) : error;
     }
   }
 }
 
-function taken({ port }: ListenAt, cause: unknown): ChaosError {
+function portInUseError({ port }: ServeListenAddress, cause: unknown): ChaosError {
   return new ChaosError('cannot-run-here', `port ${String(port)} is already in use`, {
     hint: 'chaos serve may be running in another terminal. Use --port 8643, or --port 0 for any free port',
     cause,
@@ -155,15 +164,19 @@ function taken({ port }: ListenAt, cause: unknown): ChaosError {
 }
 
 /** @returns undefined: the machine has no such address (::1 where IPv6 is switched off) */
-function listenOn(host: string, port: number, listener: Listener): Promise<Server | undefined> {
+function listenOn(
+  host: string,
+  port: number,
+  listener: HttpRequestHandler,
+): Promise<Server | undefined> {
   const server = createServer({ maxHeaderSize: 16_384 }, listener);
-  server.timeout = SILENCE_MS;
+  server.timeout = IDLE_TIMEOUT_MS;
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRNOTAVAIL' || error.code === 'EAFNOSUPPORT') resolve(undefined);
-      else if (error.code === 'EACCES') reject(forbidden(port, error));
+      else if (error.code === 'EACCES') reject(portForbiddenError(port, error));
       else if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN')
-        reject(noAddress(host, error));
+        reject(unknownHostError(host, error));
       else reject(error);
     });
     server.listen({ host, port, ipv6Only: host === '::1' }, () => {
@@ -172,7 +185,7 @@ function listenOn(host: string, port: number, listener: Listener): Promise<Serve
   });
 }
 
-function forbidden(port: number, cause: unknown): ChaosError {
+function portForbiddenError(port: number, cause: unknown): ChaosError {
   return new ChaosError(
     'cannot-run-here',
     `you are not permitted to listen on port ${String(port)}`,
@@ -183,13 +196,13 @@ function forbidden(port: number, cause: unknown): ChaosError {
   );
 }
 
-function noAddress(host: string, cause: unknown): ChaosError {
+function unknownHostError(host: string, cause: unknown): ChaosError {
   return new ChaosError('usage', `--listen: ${host} is not an address of this machine`, {
     hint: 'run ip address to list the addresses, or use 0.0.0.0 for all of them',
     cause,
   });
 }
 
-function portOf(servers: readonly Server[]): number {
+function boundPort(servers: readonly Server[]): number {
   return (servers[0]?.address() as AddressInfo).port;
 }

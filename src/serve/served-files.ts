@@ -1,5 +1,5 @@
 /** The files that a page of ours links to. */
-export const REPORT_FILES = { page: 'report.html', index: 'index.html' } as const;
+export const SERVED_PAGE_FILES = { page: 'report.html', index: 'index.html' } as const;
 
 const TEXT = 'text/plain; charset=utf-8';
 
@@ -16,6 +16,6 @@ const SERVED: readonly (readonly [name: RegExp, type: string])[] = [
 ];
 
 /** The media type of a file that is served; undefined: it is not. */
-export function typeOf(name: string): string | undefined {
+export function servedContentType(name: string): string | undefined {
   return SERVED.find(([pattern]) => pattern.test(name))?.[1];
 }

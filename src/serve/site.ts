@@ -2,55 +2,59 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRunDirectory } from '../runner/bound/bound-entries.ts';
-import { FreshDocument } from './fresh-document.ts';
-import { openBelow } from './open-below.ts';
-import type { Reader } from './reader.ts';
+import { ServedPageCache } from './fresh-document.ts';
+import { openFileWithin } from './open-below.ts';
+import type { RenderWorker } from './reader.ts';
 import { sendNotice, sendRedirect } from './reply.ts';
-import { pathOf, type Target } from './run-url.ts';
-import { sendDocument, sendEnded } from './send-document.ts';
-import { sendFile } from './send-file.ts';
-import { REPORT_FILES, typeOf } from './served-files.ts';
+import { toUrlPath, type RequestTarget } from './run-url.ts';
+import { sendServedPage, sendRunEnded } from './send-document.ts';
+import { sendRunFile } from './send-file.ts';
+import { SERVED_PAGE_FILES, servedContentType } from './served-files.ts';
 
 /** Pages of runs that are kept for the next who asks. */
-const MOST_PAGES = 16;
+const MAX_CACHED_PAGES = 16;
 
 /** What there is to see in a directory of runs. */
-export class Site {
-  readonly #top: string;
-  readonly #reader: Reader;
-  readonly #index: FreshDocument;
-  readonly #runs = new Map<string, FreshDocument>();
+export class RunSite {
+  readonly #root: string;
+  readonly #worker: RenderWorker;
+  readonly #index: ServedPageCache;
+  readonly #runs = new Map<string, ServedPageCache>();
 
-  constructor(top: string, reader: Reader) {
-    this.#top = top;
-    this.#reader = reader;
-    this.#index = new FreshDocument((version) => reader.ask({ run: null, version }));
+  constructor(root: string, worker: RenderWorker) {
+    this.#root = root;
+    this.#worker = worker;
+    this.#index = new ServedPageCache((version) => worker.render({ run: null, version }));
   }
 
   /** Reads the runs, so that who comes first need not wait for it. */
-  prepare(): void {
+  warmUp(): void {
     // what is wrong is told to whoever asks
     this.#index.get().catch(() => undefined);
   }
 
-  async answer(request: IncomingMessage, response: ServerResponse, target: Target): Promise<void> {
+  async handle(
+    request: IncomingMessage,
+    response: ServerResponse,
+    target: RequestTarget,
+  ): Promise<void> {
     const { directory, file } = target;
-    const named = file === '' ? directory : [...directory, file];
-    const isIndex = directory.length === 0 && (file === '' || file === REPORT_FILES.index);
-    if (isIndex && !isRunDirectory(this.#top)) {
-      sendDocument(request, response, {
+    const segments = file === '' ? directory : [...directory, file];
+    const isIndex = directory.length === 0 && (file === '' || file === SERVED_PAGE_FILES.index);
+    if (isIndex && !isRunDirectory(this.#root)) {
+      sendServedPage(request, response, {
         ...target,
         document: await this.#index.get(),
       });
-    } else if (typeOf(file) === undefined && this.#isRun(named)) {
-      sendRedirect(response, pathOf([...named, REPORT_FILES.page]));
+    } else if (servedContentType(file) === undefined && this.#isRun(segments)) {
+      sendRedirect(response, toUrlPath([...segments, SERVED_PAGE_FILES.page]));
     } else if (target.query === 'live' && this.#hasReport(directory)) {
-      sendEnded(request, response);
+      sendRunEnded(request, response);
     } else if (!(await this.#sendFile(request, response, target))) {
-      if (file === REPORT_FILES.page && this.#isRun(directory)) {
-        sendDocument(request, response, {
+      if (file === SERVED_PAGE_FILES.page && this.#isRun(directory)) {
+        sendServedPage(request, response, {
           ...target,
-          document: await this.#page(directory).get(),
+          document: await this.#getPageCache(directory).get(),
         });
       } else {
         const text = 'Page not found';
@@ -65,42 +69,44 @@ export class Site {
 
   /** What lies in a run directory's own directories are logs of its nodes and files of its lab, whatever their names are. */
   #isInRun(directory: readonly string[]): boolean {
-    return directory.some((_, i) => isRunDirectory(join(this.#top, ...directory.slice(0, i))));
+    return directory.some((_, i) => isRunDirectory(join(this.#root, ...directory.slice(0, i))));
   }
 
   #isRun(directory: readonly string[]): boolean {
-    return !this.#isInRun(directory) && isRunDirectory(join(this.#top, ...directory));
+    return !this.#isInRun(directory) && isRunDirectory(join(this.#root, ...directory));
   }
 
   #hasReport(directory: readonly string[]): boolean {
-    return existsSync(join(this.#top, ...directory, REPORT_FILES.page));
+    return existsSync(join(this.#root, ...directory, SERVED_PAGE_FILES.page));
   }
 
   async #sendFile(
     request: IncomingMessage,
     response: ServerResponse,
-    { directory, file }: Target,
+    { directory, file }: RequestTarget,
   ): Promise<boolean> {
-    const type = typeOf(file);
+    const type = servedContentType(file);
     if (type === undefined || this.#isInRun(directory)) return false;
-    const opened = await openBelow(this.#top, [...directory, file]);
+    const opened = await openFileWithin(this.#root, [...directory, file]);
     if (opened === undefined) return false;
     try {
-      await sendFile(request, response, { file: opened, type });
+      await sendRunFile(request, response, { file: opened, type });
     } finally {
       await opened.close();
     }
     return true;
   }
 
-  #page(directory: readonly string[]): FreshDocument {
+  #getPageCache(directory: readonly string[]): ServedPageCache {
     const run = directory.join('/');
     const page =
-      this.#runs.get(run) ?? new FreshDocument((version) => this.#reader.ask({ run, version }));
+      this.#runs.get(run) ??
+      new ServedPageCache((version) => this.#worker.render({ run, version }));
     this.#runs.delete(run);
     this.#runs.set(run, page);
-    const [longestAgo] = this.#runs.keys();
-    if (this.#runs.size > MOST_PAGES && longestAgo !== undefined) this.#runs.delete(longestAgo);
+    const [leastRecent] = this.#runs.keys();
+    if (this.#runs.size > MAX_CACHED_PAGES && leastRecent !== undefined)
+      this.#runs.delete(leastRecent);
     return page;
   }
 }

@@ -1,11 +1,11 @@
 import type { TopologyBind, TopologyNode } from '../lab/topology.ts';
 import { images } from './registry.ts';
-import type { BoundFiles, Image, ImageStart } from './service.ts';
+import type { BoundFiles, ImageDefinition, ImageStartPlan } from './service.ts';
 
 /** A daemon that is started on any node which has its package, where the lab binds its configuration. */
 interface AddedDaemon {
   /** what starts it is what starts it in this image of ours */
-  readonly image: Image;
+  readonly image: ImageDefinition;
   /** any of them will do */
   readonly packages: readonly string[];
   /** its configuration, where Debian has it first */
@@ -18,42 +18,48 @@ const { bird, frr, haproxy, keepalived, nginx } = images;
 
 /** Databases and clusters are none: an image of theirs may have other packages beside it. */
 const DAEMONS: readonly AddedDaemon[] = [
-  daemonOf(frr, { packages: ['frr'], files: ['/etc/frr/daemons'] }),
-  daemonOf(bird, {
+  defineDaemon(frr, { packages: ['frr'], files: ['/etc/frr/daemons'] }),
+  defineDaemon(bird, {
     packages: ['bird2'],
     files: ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'],
   }),
-  daemonOf(nginx, {
+  defineDaemon(nginx, {
     packages: ['nginx-light', 'nginx', 'nginx-core', 'nginx-full', 'nginx-extras'],
     files: ['/etc/nginx/nginx.conf'],
     directory: '/etc/nginx/conf.d',
   }),
-  daemonOf(haproxy, {
+  defineDaemon(haproxy, {
     packages: ['haproxy'],
     files: ['/etc/haproxy/haproxy.cfg', '/usr/local/etc/haproxy/haproxy.cfg'],
   }),
-  daemonOf(keepalived, {
+  defineDaemon(keepalived, {
     packages: ['keepalived'],
     files: ['/etc/keepalived/keepalived.conf'],
   }),
 ];
 
-function daemonOf(image: Image | undefined, daemon: Omit<AddedDaemon, 'image'>): AddedDaemon {
+function defineDaemon(
+  image: ImageDefinition | undefined,
+  daemon: Omit<AddedDaemon, 'image'>,
+): AddedDaemon {
   if (image === undefined) throw new RangeError(`no image starts ${daemon.packages.join()}`);
   return { image, ...daemon };
 }
 
 /** What a node runs: its image, and the daemons of its added packages. undefined: `mappedImage` is none of ours. */
-export function imageOfNode({
+export function getNodeImageDefinition({
   mappedImage,
   packages,
-}: Pick<TopologyNode, 'mappedImage' | 'packages'>): Image | undefined {
+}: Pick<TopologyNode, 'mappedImage' | 'packages'>): ImageDefinition | undefined {
   const image = images[mappedImage];
-  return image && imageWith(image, packages);
+  return image && withAddedDaemons(image, packages);
 }
 
 /** An image of ours with other Debian packages beside its own. */
-export function imageWith(image: Image, packages: readonly string[] = []): Image {
+export function withAddedDaemons(
+  image: ImageDefinition,
+  packages: readonly string[] = [],
+): ImageDefinition {
   const added = addedDaemons(image, packages);
   if (added.length === 0) return image;
   const others = added.map((daemon) => daemon.image);
@@ -62,8 +68,12 @@ export function imageWith(image: Image, packages: readonly string[] = []): Image
     ...image,
     level: 'pid',
     takes: {
-      memoryMb: sum([image, ...others].map(({ takes }) => takes?.memoryMb ?? SMALL.memoryMb)),
-      processes: sum([image, ...others].map(({ takes }) => takes?.processes ?? SMALL.processes)),
+      memoryMb: sum(
+        [image, ...others].map(({ takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb),
+      ),
+      processes: sum(
+        [image, ...others].map(({ takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes),
+      ),
     },
     programs: [image, ...others].flatMap((each) => each.programs),
     privateDirectories: [...new Map(directories.map((each) => [each.path, each])).values()],
@@ -72,29 +82,29 @@ export function imageWith(image: Image, packages: readonly string[] = []): Image
       string
     >,
     start: (node, links, files) => {
-      const own = image.start(node, links, files);
-      const more = added
+      const imageStart = image.start(node, links, files);
+      const daemonStarts = added
         .filter((daemon) => isConfigured(daemon, node.binds, files))
         .map((daemon) => daemon.image.start(node, links, files))
-        .filter((start) => !isStartedBy(own, start));
-      return together([own, ...more]);
+        .filter((start) => !isStartedBy(imageStart, start));
+      return mergeStartPlans([imageStart, ...daemonStarts]);
     },
   };
 }
 
 /** An image may start such a daemon itself. */
-function isStartedBy(own: ImageStart, other: ImageStart): boolean {
-  const names = own.services.map(({ name }) => name);
+function isStartedBy(imageStart: ImageStartPlan, other: ImageStartPlan): boolean {
+  const names = imageStart.services.map(({ name }) => name);
   return other.services.some(({ name }) => names.includes(name));
 }
 
-const SMALL = { memoryMb: 8, processes: 3 };
+const DEFAULT_FOOTPRINT = { memoryMb: 8, processes: 3 };
 
 function sum(numbers: readonly number[]): number {
   return numbers.reduce((a, b) => a + b, 0);
 }
 
-function addedDaemons(image: Image, packages: readonly string[]): readonly AddedDaemon[] {
+function addedDaemons(image: ImageDefinition, packages: readonly string[]): readonly AddedDaemon[] {
   return DAEMONS.filter(
     (daemon) => daemon.image !== image && daemon.packages.some((name) => packages.includes(name)),
   );
@@ -107,11 +117,11 @@ function isConfigured(
 ): boolean {
   return (
     paths.some((path) => files(path) !== undefined) ||
-    (directory !== undefined && binds.some(({ target }) => isIn(directory, target)))
+    (directory !== undefined && binds.some(({ target }) => isWithin(directory, target)))
   );
 }
 
-function isIn(directory: string, path: string): boolean {
+function isWithin(directory: string, path: string): boolean {
   return path.replace(/\/$/, '') === directory || path.startsWith(`${directory}/`);
 }
 
@@ -123,16 +133,16 @@ export interface IdleDaemon {
 }
 
 /** Daemons of added packages that are not started, because the lab binds no configuration of theirs. */
-export function idleDaemons(
-  image: Image,
+export function findIdleDaemons(
+  image: ImageDefinition,
   packages: readonly string[],
   binds: readonly TopologyBind[],
 ): readonly IdleDaemon[] {
   return addedDaemons(image, packages)
     .filter(({ files, directory }) => {
-      const places = directory === undefined ? files : [...files, directory];
+      const paths = directory === undefined ? files : [...files, directory];
       return !binds.some(({ target }) =>
-        places.some((path) => isIn(target.replace(/\/$/, ''), path) || isIn(path, target)),
+        paths.some((path) => isWithin(target.replace(/\/$/, ''), path) || isWithin(path, target)),
       );
     })
     .map(({ image: { name }, files }) => ({ name, file: files[0] ?? '' }));
@@ -146,14 +156,14 @@ export interface MissingDaemon {
   readonly package: string;
 }
 
-export function missingDaemons(
-  image: Image,
+export function findMissingDaemons(
+  image: ImageDefinition,
   packages: readonly string[],
   binds: readonly TopologyBind[],
 ): readonly MissingDaemon[] {
-  const there = [...image.packages, ...packages];
+  const installed = [...image.packages, ...packages];
   return DAEMONS.flatMap((daemon) => {
-    if (daemon.packages.some((name) => there.includes(name))) return [];
+    if (daemon.packages.some((name) => installed.includes(name))) return [];
     const bound = binds.find(({ target }) => isConfigurationOf(daemon, target));
     const [name = ''] = daemon.packages;
     return bound ? [{ name: daemon.image.name, target: bound.target, package: name }] : [];
@@ -164,11 +174,11 @@ export function missingDaemons(
 function isConfigurationOf({ image, files, directory }: AddedDaemon, target: string): boolean {
   const path = target.replace(/\/$/, '');
   if (files.includes(path) || path === `/etc/${image.name}`) return true;
-  return directory !== undefined && isIn(directory, path);
+  return directory !== undefined && isWithin(directory, path);
 }
 
 /** What the first one writes is there in the end. */
-function together(starts: readonly ImageStart[]): ImageStart {
+function mergeStartPlans(starts: readonly ImageStartPlan[]): ImageStartPlan {
   return {
     files: Object.assign({}, ...starts.toReversed().map(({ files }) => files)) as Record<
       string,

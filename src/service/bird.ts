@@ -1,12 +1,12 @@
-import type { BoundFiles, Image, ImageStart } from './service.ts';
+import type { BoundFiles, ImageDefinition, ImageStartPlan } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 const SOCKET = '/run/bird/bird.ctl';
 /** Debian's, and that of a bird built from source: which, the bound files say. */
-const CONFIGURATIONS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'];
+const CONFIG_PATHS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'];
 
 /** A router: BIRD 2. */
-export const bird: Image = {
+export const bird: ImageDefinition = {
   name: 'bird',
   about: 'a BIRD 2 router, configured by a bind to /etc/bird/bird.conf',
   standsFor: ['pierky/bird', 'bird2', 'bird-router'],
@@ -19,15 +19,15 @@ export const bird: Image = {
   start: (_node, _links, files) => startBird(files),
 };
 
-function startBird(files: BoundFiles): ImageStart {
-  const configuration = CONFIGURATIONS.find((path) => files(path) !== undefined);
-  const given = configuration === undefined ? [] : ['-c', configuration];
+function startBird(files: BoundFiles): ImageStartPlan {
+  const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
+  const configArgs = configuration === undefined ? [] : ['-c', configuration];
   return {
     ...{ files: {}, setUp: [], configure: [] },
     services: [
       {
         name: 'bird',
-        argv: ['/usr/sbin/bird', '-f', '-u', 'bird', '-g', 'bird', '-s', SOCKET, ...given],
+        argv: ['/usr/sbin/bird', '-f', '-u', 'bird', '-g', 'bird', '-s', SOCKET, ...configArgs],
         readyPath: SOCKET,
       },
     ],

@@ -1,13 +1,13 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
-import type { EnvironmentComplaint, Image, ImageStart } from './service.ts';
+import type { EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
-const BATCH = '/run/bridge.ip';
+const BATCH_FILE = '/run/bridge.ip';
 
 /**
  * A switch: one kernel bridge, `br0`, over all interfaces of the node that are ends of links. STP is the kernel's own
  * 802.1D-1998; it is off unless the lab asks for it, as it is on every Linux bridge.
  */
-export const bridge: Image = {
+export const bridge: ImageDefinition = {
   name: 'bridge',
   about: "a switch: a Linux bridge (br0) across all of the node's links, with optional STP",
   standsFor: [],
@@ -31,7 +31,7 @@ export const bridge: Image = {
     'net.ipv6.conf.all.disable_ipv6': '1',
     'net.ipv6.conf.default.disable_ipv6': '1',
   },
-  refuse: refuseEnvironment,
+  refuse: validateEnvironment,
   start: startBridge,
 };
 
@@ -45,82 +45,89 @@ const RANGES: Readonly<Record<string, readonly [number, number]>> = {
   PORT_COST: [1, 65535],
   PORT_PRIORITY: [0, 63],
 };
-const WHOLE = ['BRIDGE_PRIORITY', 'PORT_COST', 'PORT_PRIORITY'];
+const INTEGER_VARIABLES = ['BRIDGE_PRIORITY', 'PORT_COST', 'PORT_PRIORITY'];
 
-function refuseEnvironment(
+function validateEnvironment(
   node: TopologyNode,
   links: readonly TopologyLink[],
-): readonly EnvironmentComplaint[] {
-  const ports = portsOf(node, links).map((port) => port.interface);
-  const complaints = Object.entries(node.env).flatMap(([variable, value]) => {
+): readonly EnvironmentProblem[] {
+  const ports = listBridgePorts(node, links).map((port) => port.interface);
+  const problems = Object.entries(node.env).flatMap(([variable, value]) => {
     if (variable === 'STP') {
       const message = `invalid value '${value}' for STP`;
       return ['on', 'off'].includes(value) ? [] : [{ variable, message, expected: 'on or off' }];
     }
-    const [, ofPort, port] = /^(PORT_COST|PORT_PRIORITY)_(.+)$/.exec(variable) ?? [];
+    const [, portVariable, port] = /^(PORT_COST|PORT_PRIORITY)_(.+)$/.exec(variable) ?? [];
     if (port !== undefined && !ports.includes(port)) {
       const message = `'${variable}': switch '${node.name}' has no link on interface '${port}'`;
       return [{ variable, message, expected: `one of ${ports.join(', ')}` }];
     }
-    const range = RANGES[ofPort ?? variable];
+    const range = RANGES[portVariable ?? variable];
     if (range === undefined) return [];
-    const whole = WHOLE.includes(ofPort ?? variable);
-    return inRange(value, range, whole)
+    const isInteger = INTEGER_VARIABLES.includes(portVariable ?? variable);
+    return inRange(value, range, isInteger)
       ? []
       : [
           {
             variable,
             message: `invalid value '${value}' for ${variable}`,
-            expected: expectation(range, whole),
+            expected: describeRange(range, isInteger),
           },
         ];
   });
-  return complaints.length > 0 ? complaints : refuseTimers(node.env);
+  return problems.length > 0 ? problems : validateTimers(node.env);
 }
 
 /** IEEE 802.1D-1998 8.10.2: else a root is forgotten between two of its hellos. The kernel takes it all the same. */
-function refuseTimers(env: Readonly<Record<string, string>>): readonly EnvironmentComplaint[] {
-  const { MAX_AGE: maxAge, HELLO_TIME: hello = String(DEFAULTS.hello) } = env;
-  const least = leastMaxAge(Number(hello));
-  if (env['STP'] !== 'on' || maxAge === undefined || Number(maxAge) >= least) return [];
+function validateTimers(env: Readonly<Record<string, string>>): readonly EnvironmentProblem[] {
+  const { MAX_AGE: maxAge, HELLO_TIME: hello = String(DEFAULT_TIMERS.hello) } = env;
+  const minimum = minMaxAge(Number(hello));
+  if (env['STP'] !== 'on' || maxAge === undefined || Number(maxAge) >= minimum) return [];
   const message = `MAX_AGE ${maxAge} is too short for a HELLO_TIME of ${hello}`;
-  const expected = `at least 2 x (HELLO_TIME + 1), which is ${String(least)}`;
+  const expected = `at least 2 x (HELLO_TIME + 1), which is ${String(minimum)}`;
   return [{ variable: 'MAX_AGE', message, expected }];
 }
 
 /** seconds, IEEE 802.1D-1998 table 8-3 */
-const DEFAULTS = { hello: 2, maxAge: 20 } as const;
+const DEFAULT_TIMERS = { hello: 2, maxAge: 20 } as const;
 
-function leastMaxAge(hello: number): number {
+function minMaxAge(hello: number): number {
   return 2 * (hello + 1);
 }
 
-function inRange(value: string, [min, max]: readonly [number, number], whole: boolean): boolean {
-  const pattern = whole ? /^\d+$/ : /^\d+(?:\.\d{1,2})?$/;
+function inRange(
+  value: string,
+  [min, max]: readonly [number, number],
+  isInteger: boolean,
+): boolean {
+  const pattern = isInteger ? /^\d+$/ : /^\d+(?:\.\d{1,2})?$/;
   return pattern.test(value) && Number(value) >= min && Number(value) <= max;
 }
 
-function expectation([min, max]: readonly [number, number], whole: boolean): string {
-  return `${whole ? 'a whole number' : 'a number of seconds'} from ${min} to ${max}`;
+function describeRange([min, max]: readonly [number, number], isInteger: boolean): string {
+  return `${isInteger ? 'a whole number' : 'a number of seconds'} from ${min} to ${max}`;
 }
 
-interface Port {
+interface SwitchPort {
   readonly interface: string;
   readonly mac: string;
 }
 
-function startBridge(node: TopologyNode, links: readonly TopologyLink[]): ImageStart {
-  const ports = portsOf(node, links);
+function startBridge(node: TopologyNode, links: readonly TopologyLink[]): ImageStartPlan {
+  const ports = listBridgePorts(node, links);
   return {
-    files: { [BATCH]: `${batch(node.env, ports).join('\n')}\n` },
+    files: { [BATCH_FILE]: `${buildBatchCommands(node.env, ports).join('\n')}\n` },
     // one process for everything: each costs 10-40 ms in the embedded kernel
-    setUp: [['ip', '-batch', BATCH]],
+    setUp: [['ip', '-batch', BATCH_FILE]],
     services: [],
     configure: [],
   };
 }
 
-export function portsOf(node: TopologyNode, links: readonly TopologyLink[]): readonly Port[] {
+export function listBridgePorts(
+  node: TopologyNode,
+  links: readonly TopologyLink[],
+): readonly SwitchPort[] {
   return links
     .flatMap((link) => [link.a, link.b])
     .filter((end) => end.node === node.name)
@@ -128,10 +135,14 @@ export function portsOf(node: TopologyNode, links: readonly TopologyLink[]): rea
 }
 
 /** Lines of ip-link(8) `bridge` and `bridge_slave`; times there are in hundredths of a second. */
-function batch(env: Readonly<Record<string, string>>, ports: readonly Port[]): readonly string[] {
+function buildBatchCommands(
+  env: Readonly<Record<string, string>>,
+  ports: readonly SwitchPort[],
+): readonly string[] {
   const stp = env['STP'] === 'on';
-  const hello = env['HELLO_TIME'] ?? String(DEFAULTS.hello);
-  const maxAge = env['MAX_AGE'] ?? String(Math.max(DEFAULTS.maxAge, leastMaxAge(Number(hello))));
+  const hello = env['HELLO_TIME'] ?? String(DEFAULT_TIMERS.hello);
+  const maxAge =
+    env['MAX_AGE'] ?? String(Math.max(DEFAULT_TIMERS.maxAge, minMaxAge(Number(hello))));
   return [
     // mcast_snooping off: a switch that prunes multicast by what it overheard would hide adverts from the lab
     `link add name br0 address ${bridgeAddress(ports)} type bridge mcast_snooping 0` +
@@ -155,7 +166,7 @@ function batch(env: Readonly<Record<string, string>>, ports: readonly Port[]): r
  * The lowest address of its ports, which is what the kernel would take, but given explicitly: an address that is not
  * "set by user" changes with the ports, and with it the bridge id and the root.
  */
-export function bridgeAddress(ports: readonly Port[]): string {
+export function bridgeAddress(ports: readonly SwitchPort[]): string {
   return ports.map((port) => port.mac).sort()[0] ?? 'aa:c1:ab:00:00:01';
 }
 

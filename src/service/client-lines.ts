@@ -2,9 +2,9 @@ import type { TopologyNode } from '../lab/topology.ts';
 import type { BoundFiles, ServiceSpec } from './service.ts';
 
 /** A single `&`, which is not part of `&&`, `2>&1` or `&>`. */
-const BACKGROUND = /(?<![&<>|])&(?![&>])/;
+const BACKGROUND_OPERATOR = /(?<![&<>|])&(?![&>])/;
 /** These programs never run their arguments, which may be a user or file that is named like a client. */
-const NO_CLIENTS = /^(?:ip|chown|chgrp|chmod|cp|mv|install|mkdir|ln|rm)$/;
+const NON_CLIENT_PROGRAMS = /^(?:ip|chown|chgrp|chmod|cp|mv|install|mkdir|ln|rm)$/;
 
 /**
  * Finds the first `exec` line that calls a client program of a server, directly or in a bound script. The server must be up by
@@ -18,9 +18,9 @@ export function beforeFirstClient(
 ): Pick<ServiceSpec, 'beforeExecLine'> {
   const index = exec.findIndex((argv) => {
     const line = argv.join(' ');
-    const isBackground = argv.includes('-c') && isShell(argv) && BACKGROUND.test(line);
-    if (isBackground || NO_CLIENTS.test(argv[0] ?? '')) return false;
-    const scripts = wordsOf(line).map((word) => files(word) ?? files(`/${word}`) ?? '');
+    const isBackground = argv.includes('-c') && isShell(argv) && BACKGROUND_OPERATOR.test(line);
+    if (isBackground || NON_CLIENT_PROGRAMS.test(argv[0] ?? '')) return false;
+    const scripts = splitWords(line).map((word) => files(word) ?? files(`/${word}`) ?? '');
     return [line, ...scripts].some((text) => callsClient(text, clients));
   });
   return index === -1 ? {} : { beforeExecLine: index };
@@ -33,11 +33,11 @@ function isShell([program = '']: readonly string[]): boolean {
 function callsClient(script: string, clients: RegExp): boolean {
   return script
     .split(/[\n;&|]+/)
-    .map(wordsOf)
-    .filter(([first = '']) => !first.startsWith('#') && !NO_CLIENTS.test(first))
+    .map(splitWords)
+    .filter(([first = '']) => !first.startsWith('#') && !NON_CLIENT_PROGRAMS.test(first))
     .some((words) => words.some((word) => clients.test(word.replace(/^\/.*bin\//, ''))));
 }
 
-function wordsOf(text: string): readonly string[] {
+function splitWords(text: string): readonly string[] {
   return text.split(/[\s;&|()<>'"`]+/).filter((word) => word !== '');
 }

@@ -1,14 +1,14 @@
-import { FENCE_AGENT, fenceAgent } from './fence-agent.ts';
-import type { BoundFiles, Image, ImageStart, ServiceSpec } from './service.ts';
+import { FENCE_AGENT_PATH, fenceAgentScript } from './fence-agent.ts';
+import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
-const COROSYNC = '/etc/corosync/corosync.conf';
-const RESOURCES = '/etc/pacemaker/cib.xml';
-const CIB = '/var/lib/pacemaker/cib/cib.xml';
+const CONFIG_PATH = '/etc/corosync/corosync.conf';
+const RESOURCES_PATH = '/etc/pacemaker/cib.xml';
+const CIB_PATH = '/var/lib/pacemaker/cib/cib.xml';
 
 /** A member of a cluster. */
-export const corosync: Image = {
+export const corosync: ImageDefinition = {
   name: 'corosync',
-  about: `a corosync cluster member, configured by a bind to ${COROSYNC}; also runs pacemaker if ${RESOURCES} is bound`,
+  about: `a corosync cluster member, configured by a bind to ${CONFIG_PATH}; also runs pacemaker if ${RESOURCES_PATH} is bound`,
   standsFor: [],
   level: 'pid',
   takes: { memoryMb: 30, processes: 5 },
@@ -23,15 +23,15 @@ export const corosync: Image = {
   start: (_node, _links, files) => startMember(files),
 };
 
-function startMember(files: BoundFiles): ImageStart {
-  const configuration = files(COROSYNC) ?? '';
-  const resources = files(RESOURCES);
+function startMember(files: BoundFiles): ImageStartPlan {
+  const configuration = files(CONFIG_PATH) ?? '';
+  const resources = files(RESOURCES_PATH);
   return {
-    files: { [FENCE_AGENT]: fenceAgent },
+    files: { [FENCE_AGENT_PATH]: fenceAgentScript },
     setUp:
       resources === undefined
         ? []
-        : [['install', '-o', 'hacluster', '-g', 'haclient', '-m', '600', RESOURCES, CIB]],
+        : [['install', '-o', 'hacluster', '-g', 'haclient', '-m', '600', RESOURCES_PATH, CIB_PATH]],
     services: [
       corosyncService,
       ...(/^\s*device\s*\{/m.test(configuration) ? [qdeviceService] : []),
@@ -53,11 +53,11 @@ const corosyncService: ServiceSpec = {
 };
 
 /** corosync has its pid file before it can be asked, and the device ends where it can't: this waits for the socket. */
-const AFTER_COROSYNC = 'until grep -q @cmap /proc/net/unix; do sleep 0.1; done; exec "$0" "$@"';
+const WAIT_FOR_COROSYNC = 'until grep -q @cmap /proc/net/unix; do sleep 0.1; done; exec "$0" "$@"';
 
 const qdeviceService: ServiceSpec = {
   name: 'qdevice',
-  argv: ['/bin/sh', '-c', AFTER_COROSYNC, '/usr/sbin/corosync-qdevice', '-f'],
+  argv: ['/bin/sh', '-c', WAIT_FOR_COROSYNC, '/usr/sbin/corosync-qdevice', '-f'],
   readyPath: '/run/corosync-qdevice/corosync-qdevice.pid',
   afterExec: true,
 };

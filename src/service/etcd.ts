@@ -1,13 +1,13 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { beforeFirstClient } from './client-lines.ts';
-import type { BoundFiles, EnvironmentComplaint, Image, ImageStart } from './service.ts';
+import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
 const PEER_PORT = 2380;
 const CLIENT_PORT = 2379;
-const CLUSTER = 'ETCD_INITIAL_CLUSTER';
+const CLUSTER_VARIABLE = 'ETCD_INITIAL_CLUSTER';
 
 /** A member of an etcd cluster. Every option of etcd's is an environment variable of its own: ETCD_HEARTBEAT_INTERVAL, ... */
-export const etcd: Image = {
+export const etcdImage: ImageDefinition = {
   name: 'etcd',
   about: 'an etcd cluster member, named after the node',
   standsFor: ['coreos/etcd', 'etcd-development/etcd', 'bitnami/etcd'],
@@ -19,23 +19,23 @@ export const etcd: Image = {
   programs: ['/usr/bin/etcd', '/usr/bin/etcdctl'],
   privateDirectories: [{ path: '/var/lib/etcd', mode: 0o700, outlivesPower: true }],
   environment: {
-    [CLUSTER]:
+    [CLUSTER_VARIABLE]:
       'the cluster members, such as n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 (default: only this node)',
     'ETCD_<option>':
       'any etcd option, such as ETCD_HEARTBEAT_INTERVAL or ETCD_ELECTION_TIMEOUT (both in ms)',
   },
   sysctls: {},
-  refuse: refuseCluster,
+  refuse: validateCluster,
   start: (node, _links, files) => startEtcd(node, files),
 };
 
-interface Member {
+interface EtcdImageMember {
   readonly name: string;
   readonly url: string;
 }
 
-function membersOf({ env }: TopologyNode): readonly Member[] {
-  return (env[CLUSTER] ?? '')
+function parseMembers({ env }: TopologyNode): readonly EtcdImageMember[] {
+  return (env[CLUSTER_VARIABLE] ?? '')
     .split(',')
     .filter((entry) => entry.trim() !== '')
     .map((entry) => {
@@ -44,22 +44,24 @@ function membersOf({ env }: TopologyNode): readonly Member[] {
     });
 }
 
-function nameOf({ env, name }: TopologyNode): string {
+function memberName({ env, name }: TopologyNode): string {
   return env['ETCD_NAME'] ?? name;
 }
 
-function refuseCluster(node: TopologyNode): readonly EnvironmentComplaint[] {
-  if (node.env[CLUSTER] === undefined) return [];
-  const members = membersOf(node);
-  const wrong = members.find(({ url }) => !isPeerUrl(url));
-  if (wrong !== undefined) {
-    const message = `'${wrong.name}${wrong.url === '' ? '' : `=${wrong.url}`}' is not a valid cluster member`;
-    return [{ variable: CLUSTER, message, expected: 'name=http://address:2380' }];
+function validateCluster(node: TopologyNode): readonly EnvironmentProblem[] {
+  if (node.env[CLUSTER_VARIABLE] === undefined) return [];
+  const members = parseMembers(node);
+  const invalid = members.find(({ url }) => !isPeerUrl(url));
+  if (invalid !== undefined) {
+    const message = `'${invalid.name}${invalid.url === '' ? '' : `=${invalid.url}`}' is not a valid cluster member`;
+    return [{ variable: CLUSTER_VARIABLE, message, expected: 'name=http://address:2380' }];
   }
-  const own = nameOf(node);
-  if (members.some(({ name }) => name === own)) return [];
-  const message = `${CLUSTER} has no member '${own}'`;
-  return [{ variable: CLUSTER, message, expected: members.map(({ name }) => name).join(', ') }];
+  const nodeMemberName = memberName(node);
+  if (members.some(({ name }) => name === nodeMemberName)) return [];
+  const message = `${CLUSTER_VARIABLE} has no member '${nodeMemberName}'`;
+  return [
+    { variable: CLUSTER_VARIABLE, message, expected: members.map(({ name }) => name).join(', ') },
+  ];
 }
 
 function isPeerUrl(text: string): boolean {
@@ -67,17 +69,17 @@ function isPeerUrl(text: string): boolean {
 }
 
 /** etcd takes what the environment says; these are for what it does not say. */
-function startEtcd(node: TopologyNode, files: BoundFiles): ImageStart {
-  const own = membersOf(node).find(({ name }) => name === nameOf(node));
-  const host = own === undefined ? 'localhost' : new URL(own.url).hostname;
+function startEtcd(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+  const member = parseMembers(node).find(({ name }) => name === memberName(node));
+  const host = member === undefined ? 'localhost' : new URL(member.url).hostname;
   const env: Readonly<Record<string, string>> = {
     ETCD_NAME: node.name,
     ETCD_DATA_DIR: '/var/lib/etcd/data',
     ETCD_LISTEN_CLIENT_URLS: `http://0.0.0.0:${CLIENT_PORT}`,
     ETCD_ADVERTISE_CLIENT_URLS: `http://${host}:${CLIENT_PORT}`,
-    ...(own !== undefined && {
+    ...(member !== undefined && {
       ETCD_LISTEN_PEER_URLS: `http://0.0.0.0:${PEER_PORT}`,
-      ETCD_INITIAL_ADVERTISE_PEER_URLS: own.url,
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: member.url,
     }),
   };
   const missing = Object.entries(env).filter(([name]) => node.env[name] === undefined);
@@ -93,7 +95,7 @@ function startEtcd(node: TopologyNode, files: BoundFiles): ImageStart {
         complaints: { stamp: /^.*?(?=unrecognized env)/, messages: [[/./, 'other-lab']] },
         readyPath: null,
         // it answers there when the cluster has a leader, which one member alone may wait for in vain
-        readyPort: portOf(node.env['ETCD_LISTEN_CLIENT_URLS']) ?? CLIENT_PORT,
+        readyPort: parsePort(node.env['ETCD_LISTEN_CLIENT_URLS']) ?? CLIENT_PORT,
         // its peers are asked for from the start, and its own address is theirs
         afterExec: true,
         ...beforeFirstClient(node, files, /^etcdctl$/),
@@ -103,7 +105,7 @@ function startEtcd(node: TopologyNode, files: BoundFiles): ImageStart {
   };
 }
 
-function portOf(urls: string | undefined): number | undefined {
+function parsePort(urls: string | undefined): number | undefined {
   const port = /:(\d+)\/?$/.exec(urls?.split(',')[0] ?? '')?.[1];
   return port === undefined ? undefined : Number(port);
 }

@@ -2,13 +2,13 @@
 export const POWER_SOCKET = 'chaos-power';
 
 /** Where pacemaker looks for agents: `stonith:fence_lab`. */
-export const FENCE_AGENT = '/usr/sbin/fence_lab';
+export const FENCE_AGENT_PATH = '/usr/sbin/fence_lab';
 
 /**
  * An agent of the fence-agents API: parameters are lines on standard input, exit code 0 is success, and the status of a
  * machine that is off is 2. It turns nodes of the lab off and on.
  */
-export const fenceAgent: string = `#!/bin/sh
+export const fenceAgentScript: string = `#!/bin/sh
 action=reboot plug= nodename=
 while getopts o:n: option; do
   case $option in o) action=$OPTARG ;; n) plug=$OPTARG ;; *) exit 1 ;; esac

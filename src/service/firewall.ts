@@ -1,20 +1,20 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { frrDirectories, frrNotices, frrPrograms, frrStart } from './frr-parts.ts';
+import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-parts.ts';
 import {
-  KEEPALIVED_CONFIGURATION,
+  KEEPALIVED_CONFIG_PATH,
   keepalivedFiles,
   keepalivedPrograms,
   keepalivedService,
 } from './keepalived-parts.ts';
-import { CONFIGURATION as FRR, DAEMONS_FILE } from './frr-speaks.ts';
-import type { BoundFiles, Image, ImageStart, ServiceSpec } from './service.ts';
+import { FRR_CONFIG_PATH as FRR, FRR_DAEMONS_PATH } from './frr-speaks.ts';
+import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
-const RULES = '/etc/nftables.conf';
-const CONNTRACKD = '/etc/conntrackd/conntrackd.conf';
+const RULES_PATH = '/etc/nftables.conf';
+const CONNTRACKD_CONFIG_PATH = '/etc/conntrackd/conntrackd.conf';
 
 /** A firewall is several daemons in one node; which, the bound files say. */
-export const firewall: Image = {
+export const firewall: ImageDefinition = {
   name: 'firewall',
   about:
     'a firewall that runs each of nftables, conntrackd, FRRouting and keepalived whose configuration is bound',
@@ -48,23 +48,23 @@ export const firewall: Image = {
  */
 const conntrackdService: ServiceSpec = {
   name: 'conntrackd',
-  argv: ['/usr/sbin/conntrackd', '-C', CONNTRACKD],
+  argv: ['/usr/sbin/conntrackd', '-C', CONNTRACKD_CONFIG_PATH],
   complaints: { stamp: /^.*?\b(?=warning|error)/i, messages: [[/./, 'notice']] },
   readyPath: null,
   afterExec: true,
 };
 
-function startFirewall(node: TopologyNode, _links: unknown, files: BoundFiles): ImageStart {
+function startFirewall(node: TopologyNode, _links: unknown, files: BoundFiles): ImageStartPlan {
   const has = (path: string): boolean => files(path) !== undefined;
-  const routing = has(DAEMONS_FILE) || has(FRR) ? frrStart(node, files) : undefined;
+  const routing = has(FRR_DAEMONS_PATH) || has(FRR) ? planFrrStart(node, files) : undefined;
   return {
     files: { ...routing?.files, ...keepalivedFiles(node) },
     // rules first: nothing is forwarded before the policy is in force
-    setUp: has(RULES) ? [['nft', '-f', RULES]] : [],
+    setUp: has(RULES_PATH) ? [['nft', '-f', RULES_PATH]] : [],
     services: [
       ...(routing?.services ?? []),
-      ...(has(CONNTRACKD) ? [conntrackdService] : []),
-      ...(has(KEEPALIVED_CONFIGURATION) ? [keepalivedService(files)] : []),
+      ...(has(CONNTRACKD_CONFIG_PATH) ? [conntrackdService] : []),
+      ...(has(KEEPALIVED_CONFIG_PATH) ? [keepalivedService(files)] : []),
     ],
     configure: routing?.configure ?? [],
     ...(routing?.configureSays && { configureSays: routing.configureSays }),

@@ -1,7 +1,12 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import type { Complaints } from './complaints.ts';
-import { CONFIGURATION, DAEMONS_FILE, daemonsSpokenOf, startsDaemonsItself } from './frr-speaks.ts';
-import type { BoundFiles, ImageStart, PrivateDirectory, ServiceSpec } from './service.ts';
+import type { WarningPatterns } from './complaints.ts';
+import {
+  FRR_CONFIG_PATH,
+  FRR_DAEMONS_PATH,
+  findRequiredDaemons,
+  startsDaemonsManually,
+} from './frr-speaks.ts';
+import type { BoundFiles, ImageStartPlan, PrivateDirectory, ServiceSpec } from './service.ts';
 
 /** Daemons in the order in which frrcommon.sh starts them. */
 const DAEMONS = [
@@ -32,13 +37,13 @@ const DAEMONS = [
 const ALWAYS_ON: readonly string[] = ['zebra', 'mgmtd', 'staticd'];
 
 /** What frrcommon.sh takes for "no"; `bgpd=true` and `bgpd=1` turn it on like `bgpd=yes`. */
-const OFF: readonly string[] = ['', 'no', '0'];
+const OFF_VALUES: readonly string[] = ['', 'no', '0'];
 
 /**
  * What daemons of FRR write where the kernel has no part that they need: neighbours are there all the same, and nothing is
  * forwarded.
  */
-const complaints: Complaints = {
+const daemonWarnings: WarningPatterns = {
   stamp: /^[\d/]+ [\d:.]+ \w+: (?:\[[^\]]*\])*\s*/,
   messages: [
     [/Could not (?:enable mroute|create mroute socket)|PIM-SM will not work/, 'other-lab'],
@@ -50,14 +55,14 @@ const complaints: Complaints = {
 };
 
 /** Said each time by a kernel without MPLS: it counts where the configuration uses that. */
-const withMpls: Complaints = {
-  ...complaints,
-  messages: [[/Disabling MPLS support/, 'other-lab'], ...complaints.messages],
+const mplsWarnings: WarningPatterns = {
+  ...daemonWarnings,
+  messages: [[/Disabling MPLS support/, 'other-lab'], ...daemonWarnings.messages],
 };
 const USES_MPLS = /^\s*(?:mpls\b|.*\blabel \d|segment-routing (?:on|global-block|prefix))/m;
 
 /** What vtysh says of a line that this version does not know. What is for logs and people changes no packet. */
-const configureSays: Complaints = {
+const vtyshWarnings: WarningPatterns = {
   stamp: /^/,
   messages: [
     [
@@ -86,14 +91,14 @@ export const frrPrograms: readonly string[] = ['/usr/lib/frr/zebra', '/usr/bin/v
  * it stands for "ready"; zebra's comes after zserv.api, without which the others would retry after 10 s only.
  * @throws RangeError for a daemon that is turned on and unknown
  */
-export function frrStart(node: TopologyNode, files: BoundFiles): ImageStart {
-  const config = files(CONFIGURATION);
-  const turnedOn = daemonsTurnedOn(node, files);
-  const settings = readDaemonsFile(files(DAEMONS_FILE) ?? turnedOn);
-  const services = DAEMONS.filter((daemon) => isWanted(daemon, settings, config ?? '')).map(
+export function planFrrStart(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+  const config = files(FRR_CONFIG_PATH);
+  const defaultDaemonsFile = generateDaemonsFile(node, files);
+  const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
+  const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, config ?? '')).map(
     (daemon) => ({
       ...frrDaemon(daemon, settings),
-      complaints: USES_MPLS.test(config ?? '') ? withMpls : complaints,
+      complaints: USES_MPLS.test(config ?? '') ? mplsWarnings : daemonWarnings,
       ...(daemon === 'mgmtd'
         ? { ifPresent: true as const }
         : daemon !== 'zebra' && { lostWithout: 'its configuration has no effect' }),
@@ -105,42 +110,44 @@ export function frrStart(node: TopologyNode, files: BoundFiles): ImageStart {
     files: {
       '/etc/frr/vtysh.conf': 'service integrated-vtysh-config\n',
       // as the image has it: labs edit it (sed -i s/bgpd=no/bgpd=yes/) and start again (frrinit.sh restart)
-      [DAEMONS_FILE]: turnedOn,
+      [FRR_DAEMONS_PATH]: defaultDaemonsFile,
     },
     setUp: [],
     services,
     configure: config === undefined ? [] : [['vtysh', '-b']],
-    configureSays,
+    configureSays: vtyshWarnings,
   };
 }
 
 /** Gives a restarted daemon the saved configuration, as watchfrr does. `write memory` may have created that file during the run. */
 function reloadCommand(daemon: string, isBound: boolean): readonly string[] {
   const argv = ['vtysh', '-b', '-d', daemon];
-  return isBound ? argv : ['sh', '-c', `[ ! -e ${CONFIGURATION} ] || exec ${argv.join(' ')}`];
+  return isBound ? argv : ['sh', '-c', `[ ! -e ${FRR_CONFIG_PATH} ] || exec ${argv.join(' ')}`];
 }
 
 /** A file of daemons for a node that binds none. */
-function daemonsTurnedOn(node: TopologyNode, files: BoundFiles): string {
-  const wanted = startsDaemonsItself(node) ? [] : daemonsSpokenOf(files);
+function generateDaemonsFile(node: TopologyNode, files: BoundFiles): string {
+  const enabled = startsDaemonsManually(node) ? [] : findRequiredDaemons(files);
   return DAEMONS.filter((daemon) => !ALWAYS_ON.includes(daemon))
-    .map((daemon) => `${daemon}=${wanted.includes(daemon) ? 'yes' : 'no'}\n`)
+    .map((daemon) => `${daemon}=${enabled.includes(daemon) ? 'yes' : 'no'}\n`)
     .join('');
 }
 
 /** What is said before anything runs of daemons that the configuration is for and the file of daemons does not turn on. */
 export function frrNotices(node: TopologyNode, files: BoundFiles): readonly string[] {
-  if (startsDaemonsItself(node)) return [];
-  const daemons = files(DAEMONS_FILE);
-  const settings = readDaemonsFile(daemons ?? '');
-  const off = daemonsSpokenOf(files).filter((daemon) => OFF.includes(settings.get(daemon) ?? ''));
-  if (off.length === 0) return [];
-  const lines = off.map((daemon) => `${daemon}=yes`).join(', ');
-  const what = `the FRR configuration needs ${off.join(', ')}`;
+  if (startsDaemonsManually(node)) return [];
+  const daemons = files(FRR_DAEMONS_PATH);
+  const settings = parseDaemonsFile(daemons ?? '');
+  const disabled = findRequiredDaemons(files).filter((daemon) =>
+    OFF_VALUES.includes(settings.get(daemon) ?? ''),
+  );
+  if (disabled.length === 0) return [];
+  const lines = disabled.map((daemon) => `${daemon}=yes`).join(', ');
+  const prefix = `the FRR configuration needs ${disabled.join(', ')}`;
   return [
     daemons === undefined
-      ? `${what}, which chaos started although no ${DAEMONS_FILE} is bound; outside chaos, that file must contain ${lines}`
-      : `${what}, which ${DAEMONS_FILE} does not enable, so that part has no effect; set ${lines} in that file`,
+      ? `${prefix}, which chaos started although no ${FRR_DAEMONS_PATH} is bound; outside chaos, that file must contain ${lines}`
+      : `${prefix}, which ${FRR_DAEMONS_PATH} does not enable, so that part has no effect; set ${lines} in that file`,
   ];
 }
 
@@ -149,9 +156,13 @@ export function frrNotices(node: TopologyNode, files: BoundFiles): readonly stri
  * frr.conf are its business, and vtysh passes over them in silence where it does not run. staticd only where the configuration has static routes: frrcommon.sh starts it always, but a process
  * that does nothing costs up to half a second of wall time in the embedded kernel.
  */
-function isWanted(daemon: string, settings: ReadonlyMap<string, string>, config: string): boolean {
+function shouldStart(
+  daemon: string,
+  settings: ReadonlyMap<string, string>,
+  config: string,
+): boolean {
   if (daemon === 'zebra' || daemon === 'mgmtd') return true;
-  if (!OFF.includes(settings.get(daemon) ?? '')) return true;
+  if (!OFF_VALUES.includes(settings.get(daemon) ?? '')) return true;
   return daemon === 'staticd' && /^\s*ip(?:v6)? route\s/m.test(config);
 }
 
@@ -159,24 +170,28 @@ function frrDaemon(daemon: string, settings: ReadonlyMap<string, string>): Servi
   const options =
     settings.get(`${daemon}_options`) ?? `-A ${daemon.endsWith('6d') ? '::1' : '127.0.0.1'}`;
   const profile = settings.get('frr_profile') ?? '';
-  const all = [settings.get('frr_global_options') ?? '', profile && `-F ${profile}`, options];
+  const optionStrings = [
+    settings.get('frr_global_options') ?? '',
+    profile && `-F ${profile}`,
+    options,
+  ];
   // -d is what the init script adds; here the daemon stays in the foreground and logs to its own log
-  const given = all
+  const args = optionStrings
     .join(' ')
     .split(/\s+/)
     .filter((word) => !['', '-d', '--daemon'].includes(word));
   return {
     name: daemon,
-    argv: [`/usr/lib/frr/${daemon}`, ...given, '--log', 'stdout', '--log-level', 'info'],
+    argv: [`/usr/lib/frr/${daemon}`, ...args, '--log', 'stdout', '--log-level', 'info'],
     readyPath: `/run/frr/${daemon}.vty`,
   };
 }
 
 /** The assignments of /etc/frr/daemons, a shell fragment: quotes are taken off, comments are left out. */
-function readDaemonsFile(text: string): ReadonlyMap<string, string> {
+function parseDaemonsFile(text: string): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
-  const word = /(?<=^|\s)#.*|(?<![^\s;])(\w+)=(?:"([^"]*)"|'([^']*)'|([^\s;]*))/gm;
-  for (const { 1: name, 2: double, 3: single, 4: plain } of text.matchAll(word)) {
+  const assignment = /(?<=^|\s)#.*|(?<![^\s;])(\w+)=(?:"([^"]*)"|'([^']*)'|([^\s;]*))/gm;
+  for (const { 1: name, 2: double, 3: single, 4: plain } of text.matchAll(assignment)) {
     if (name !== undefined) settings.set(name, double ?? single ?? plain ?? '');
   }
   return settings;

@@ -1,9 +1,9 @@
-import { frrDirectories, frrNotices, frrPrograms, frrStart } from './frr-parts.ts';
-import type { Image } from './service.ts';
+import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-parts.ts';
+import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 /** A router: FRRouting with the daemons that the bound /etc/frr/daemons turns on. */
-export const frr: Image = {
+export const frr: ImageDefinition = {
   name: 'frr',
   about:
     'an FRRouting router; runs the daemons enabled in a bound /etc/frr/daemons, or otherwise the daemons that frr.conf needs',
@@ -26,5 +26,5 @@ export const frr: Image = {
   environment: {},
   sysctls: routerSysctls,
   notices: frrNotices,
-  start: (node, _links, files) => frrStart(node, files),
+  start: (node, _links, files) => planFrrStart(node, files),
 };

@@ -1,11 +1,11 @@
-import type { BoundFiles, Image, ImageStart, ServiceSpec } from './service.ts';
+import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
 /** Those of the public image and of Debian: which, the bound files say. */
-const CONFIGURATIONS = ['/usr/local/etc/haproxy/haproxy.cfg', '/etc/haproxy/haproxy.cfg'];
+const CONFIG_PATHS = ['/usr/local/etc/haproxy/haproxy.cfg', '/etc/haproxy/haproxy.cfg'];
 const PID_FILE = '/run/haproxy.pid';
 
 /** A load balancer. */
-export const haproxy: Image = {
+export const haproxy: ImageDefinition = {
   name: 'haproxy',
   about:
     'an HAProxy load balancer, configured by a bind to haproxy.cfg in /usr/local/etc/haproxy or /etc/haproxy',
@@ -21,8 +21,8 @@ export const haproxy: Image = {
 };
 
 /** Without a configuration there is nothing to balance, and no haproxy, as in its public image. */
-function startHaproxy(files: BoundFiles): ImageStart {
-  const configuration = CONFIGURATIONS.find((path) => files(path) !== undefined);
+function startHaproxy(files: BoundFiles): ImageStartPlan {
+  const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
   const service: ServiceSpec = {
     name: 'haproxy',
     // a master, which `kill -USR2` makes read the configuration again, in the foreground

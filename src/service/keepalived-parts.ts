@@ -1,20 +1,20 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import type { Complaints } from './complaints.ts';
+import type { WarningPatterns } from './complaints.ts';
 import type { BoundFiles, ServiceSpec } from './service.ts';
 
 export const keepalivedPrograms: readonly string[] = ['/usr/sbin/keepalived'];
 
-export const KEEPALIVED_CONFIGURATION = '/etc/keepalived/keepalived.conf';
+export const KEEPALIVED_CONFIG_PATH = '/etc/keepalived/keepalived.conf';
 
 /** The name of the file that `keepalived.conf` includes to get at the node's `env`. */
-const DEFINITIONS = '/etc/keepalived/node.conf';
+const DEFINITIONS_PATH = '/etc/keepalived/node.conf';
 
 /**
  * Scripts, users, interfaces and keywords may be there in another image or another version: without one that it has not,
  * keepalived goes on without the check, or keeps the instance out of elections. What else it tells of a line (a number out of
  * range) it tells everywhere.
  */
-const complaints: Complaints = {
+const logWarnings: WarningPatterns = {
   stamp: /^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: /,
   messages: [
     // auth_pass has 8 characters for everybody, and who runs scripts as root is told so each time
@@ -33,15 +33,15 @@ const complaints: Complaints = {
  * Each child writes its pid file once it runs; keepalived.pid is there before. A load balancer without VRRP has no VRRP child.
  */
 export function keepalivedService(files: BoundFiles): ServiceSpec {
-  const config = files(KEEPALIVED_CONFIGURATION) ?? '';
-  const onlyBalances =
+  const config = files(KEEPALIVED_CONFIG_PATH) ?? '';
+  const isBalancerOnly =
     /^[ \t]*virtual_server\s/m.test(config) && !/^[ \t]*vrrp_instance\s/m.test(config);
   return {
     name: 'keepalived',
-    argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', KEEPALIVED_CONFIGURATION],
-    readyPath: onlyBalances ? '/run/checkers.pid' : '/run/vrrp.pid',
+    argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', KEEPALIVED_CONFIG_PATH],
+    readyPath: isBalancerOnly ? '/run/checkers.pid' : '/run/vrrp.pid',
     afterExec: true,
-    complaints,
+    complaints: logWarnings,
   };
 }
 
@@ -55,5 +55,5 @@ export function keepalivedFiles(node: TopologyNode): Readonly<Record<string, str
     .filter(([name, value]) => /^[A-Za-z_]\w*$/.test(name) && !value.includes('\n'))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `$${name}=${value}\n`);
-  return { [DEFINITIONS]: lines.join('') };
+  return { [DEFINITIONS_PATH]: lines.join('') };
 }

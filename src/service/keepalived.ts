@@ -1,9 +1,9 @@
 import { keepalivedFiles, keepalivedPrograms, keepalivedService } from './keepalived-parts.ts';
-import type { Image } from './service.ts';
+import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 /** A VRRP router. */
-export const keepalived: Image = {
+export const keepalived: ImageDefinition = {
   name: 'keepalived',
   about: 'a keepalived VRRP router, configured by a bind to /etc/keepalived/keepalived.conf',
   standsFor: ['osixia/keepalived'],

@@ -1,7 +1,7 @@
-import type { Image } from './service.ts';
+import type { ImageDefinition } from './service.ts';
 
 /** A plain host: what its `exec` lines make of it. */
-export const linux: Image = {
+export const linux: ImageDefinition = {
   name: 'linux',
   about: 'a plain Linux host without services',
   standsFor: [],

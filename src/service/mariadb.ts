@@ -2,21 +2,21 @@ import type { TopologyNode } from '../lab/topology.ts';
 import { beforeFirstClient } from './client-lines.ts';
 import type {
   BoundFiles,
-  EnvironmentComplaint,
-  Image,
-  ImageStart,
+  EnvironmentProblem,
+  ImageDefinition,
+  ImageStartPlan,
   ServiceSpec,
 } from './service.ts';
-import { listIn } from './variable-list.ts';
+import { splitVariableList } from './variable-list.ts';
 
-const SCRIPT = '/usr/local/lib/mariadb-node';
-const CONFIGURATION = '/etc/mysql/node.cnf';
+const SCRIPT_PATH = '/usr/local/lib/mariadb-node';
+const CONFIG_PATH = '/etc/mysql/node.cnf';
 const SQL_PORT = 3306;
 const GROUP_PORT = 4567;
 const CLIENTS = /^(?:mariadb|mysql)(?:-?(?:admin|check|dump|import|show|slap))?$/;
 
 /** A MariaDB server, alone or a member of a Galera cluster, or that cluster's arbitrator. */
-export const mariadb: Image = {
+export const mariadbImage: ImageDefinition = {
   name: 'mariadb',
   about: 'a standalone MariaDB server, a Galera cluster member or a Galera arbitrator',
   standsFor: ['mysql', 'bitnami/mariadb', 'bitnami/mariadb-galera'],
@@ -41,17 +41,17 @@ export const mariadb: Image = {
       'restart the server this many seconds after it aborts (systemd uses 5; default: no restart)',
   },
   sysctls: {},
-  refuse: refuseEnvironment,
+  refuse: validateEnvironment,
   start: (node, _links, files) => startMariadb(node, files),
 };
 
-function membersOf({ GALERA_MEMBERS: text }: TopologyNode['env']): readonly string[] {
-  return listIn(text, ',');
+function parseMembers({ GALERA_MEMBERS: text }: TopologyNode['env']): readonly string[] {
+  return splitVariableList(text, ',');
 }
 
-function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint[] {
-  const members = membersOf(env);
-  const { GALERA_ADDRESS: own, GALERA_ARBITRATOR: arbitrator = 'off' } = env;
+function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem[] {
+  const members = parseMembers(env);
+  const { GALERA_ADDRESS: address, GALERA_ARBITRATOR: arbitrator = 'off' } = env;
   const { MARIADB_RESTART: restart = '' } = env;
   if (!/^\d*$/.test(restart)) {
     const message = `invalid value '${restart}' for MARIADB_RESTART`;
@@ -66,9 +66,9 @@ function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint
     const message = 'an arbitrator needs a cluster to join';
     return [{ variable: 'GALERA_ARBITRATOR', message, expected: 'GALERA_MEMBERS to be set' }];
   }
-  if (members.length === 0 || (own !== undefined && members.includes(own))) return [];
+  if (members.length === 0 || (address !== undefined && members.includes(address))) return [];
   const message =
-    own === undefined ? 'GALERA_ADDRESS is not set' : `'${own}' is not in GALERA_MEMBERS`;
+    address === undefined ? 'GALERA_ADDRESS is not set' : `'${address}' is not in GALERA_MEMBERS`;
   return [{ variable: 'GALERA_ADDRESS', message, expected: `one of ${members.join(', ')}` }];
 }
 
@@ -79,10 +79,10 @@ function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint
  * A crashed Galera member has no position in grastate.dat. Like Debian's service, the script reads the position from InnoDB
  * first. Without it, members with different data would form a cluster and transfer nothing.
  */
-const START = `#!/bin/sh
+const START_SCRIPT = `#!/bin/sh
 set -eu
 data=/var/lib/mysql
-set -- --defaults-file=${CONFIGURATION}
+set -- --defaults-file=${CONFIG_PATH}
 founds=
 if [ ! -d $data/mysql ]; then
   mariadb-install-db "$@" --datadir=$data --auth-root-authentication-method=normal \\
@@ -117,9 +117,9 @@ sleep "$RESTART"
 exec /bin/sh "$0"
 `;
 
-function startMariadb(node: TopologyNode, files: BoundFiles): ImageStart {
+function startMariadb(node: TopologyNode, files: BoundFiles): ImageStartPlan {
   const { name, env } = node;
-  const members = membersOf(env);
+  const members = parseMembers(env);
   if (env['GALERA_ARBITRATOR'] === 'on') {
     const address = `gcomm://${members.map((member) => `${member}:${GROUP_PORT}`).join(',')}`;
     const argv = ['/usr/bin/garbd', '--group', 'lab', '--address', address, '--name', name];
@@ -129,12 +129,12 @@ function startMariadb(node: TopologyNode, files: BoundFiles): ImageStart {
     };
     return { files: {}, setUp: [], services: [service], configure: [] };
   }
-  const isFounder = members.length > 0 && members[0] === env['GALERA_ADDRESS'];
+  const isBootstrapNode = members.length > 0 && members[0] === env['GALERA_ADDRESS'];
   const service: ServiceSpec = {
     name: 'mariadb',
-    argv: ['/bin/sh', SCRIPT],
+    argv: ['/bin/sh', SCRIPT_PATH],
     env: {
-      FOUNDS: isFounder ? '--wsrep-new-cluster' : '',
+      FOUNDS: isBootstrapNode ? '--wsrep-new-cluster' : '',
       ALONE: members.length === 0 ? '1' : '',
       RESTART: env['MARIADB_RESTART'] ?? '',
     },
@@ -153,14 +153,14 @@ function startMariadb(node: TopologyNode, files: BoundFiles): ImageStart {
     ...beforeFirstClient(node, files, CLIENTS),
   };
   return {
-    files: { [SCRIPT]: START, [CONFIGURATION]: configuration(name, env, members) },
+    files: { [SCRIPT_PATH]: START_SCRIPT, [CONFIG_PATH]: renderConfig(name, env, members) },
     setUp: [],
     services: [service],
     configure: [],
   };
 }
 
-function configuration(name: string, env: TopologyNode['env'], members: readonly string[]): string {
+function renderConfig(name: string, env: TopologyNode['env'], members: readonly string[]): string {
   const galera = [
     'wsrep_on=ON',
     'wsrep_provider=/usr/lib/galera/libgalera_smm.so',
@@ -187,7 +187,7 @@ function configuration(name: string, env: TopologyNode['env'], members: readonly
     // the public images read option files from this directory
     '!includedir /etc/mysql/conf.d/',
     '[mysqld]',
-    ...listIn(env['MARIADB_SETTINGS'], ';'),
+    ...splitVariableList(env['MARIADB_SETTINGS'], ';'),
   ];
   return `${lines.join('\n')}\n`;
 }

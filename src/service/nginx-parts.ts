@@ -1,7 +1,7 @@
-import type { BoundFiles, ImageStart } from './service.ts';
+import type { BoundFiles, ImageStartPlan } from './service.ts';
 
 /** Where everybody's nginx has it, whatever is included there. */
-const CONFIGURATION = '/etc/nginx/nginx.conf';
+const CONFIG_PATH = '/etc/nginx/nginx.conf';
 const PID_FILE = '/run/nginx.pid';
 
 export const nginxPrograms: readonly string[] = ['/usr/sbin/nginx'];
@@ -10,16 +10,16 @@ export const nginxPrograms: readonly string[] = ['/usr/sbin/nginx'];
  * nginx in the foreground, with the configuration that the lab binds; without one, with that of the public image: servers
  * of /etc/nginx/conf.d, logs to its output. nginx writes its pid when it listens.
  */
-export function nginxStart(
+export function planNginxStart(
   files: BoundFiles,
-  written: Readonly<Record<string, string>>,
-): ImageStart {
-  const bound = files(CONFIGURATION) ?? '';
+  extraFiles: Readonly<Record<string, string>>,
+): ImageStartPlan {
+  const bound = files(CONFIG_PATH) ?? '';
   const [, pidFile = PID_FILE] = /^\s*pid\s+([^\s;]+)\s*;/m.exec(bound) ?? [];
   const [, user] = /^\s*user\s+([^\s;]+)/m.exec(bound) ?? [];
   return {
-    files: { [CONFIGURATION]: mainConfiguration(), ...written },
-    setUp: user === undefined ? [] : [addUser(user)],
+    files: { [CONFIG_PATH]: renderMainConfig(), ...extraFiles },
+    setUp: user === undefined ? [] : [addUserCommand(user)],
     services: [
       {
         name: 'nginx',
@@ -37,14 +37,14 @@ export function nginxStart(
 }
 
 /** Debian's nginx runs as www-data, that of other people as `nginx`: a user whom the configuration names is there. */
-function addUser(name: string): readonly string[] {
+function addUserCommand(name: string): readonly string[] {
   const entry = `${name}:x:101:101::/nonexistent:/usr/sbin/nologin`;
   const add =
     'grep -q "^$0:" /etc/passwd || { echo "$1" >>/etc/passwd; echo "$0:x:101:" >>/etc/group; }';
   return ['sh', '-c', add, name, entry];
 }
 
-function mainConfiguration(): string {
+function renderMainConfig(): string {
   return `user www-data;
 worker_processes 1;
 pid ${PID_FILE};

@@ -1,11 +1,11 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
-import { bridge, bridgeAddress, portsOf } from './bridge.ts';
-import type { Complaints } from './complaints.ts';
-import type { Image, ImageStart } from './service.ts';
+import { bridge, bridgeAddress, listBridgePorts } from './bridge.ts';
+import type { WarningPatterns } from './complaints.ts';
+import type { ImageDefinition, ImageStartPlan } from './service.ts';
 
-const RUN = '/run/openvswitch';
-const DATABASE = `${RUN}/conf.db`;
-const SOCKET = `${RUN}/db.sock`;
+const RUN_DIRECTORY = '/run/openvswitch';
+const DATABASE = `${RUN_DIRECTORY}/conf.db`;
+const SOCKET = `${RUN_DIRECTORY}/db.sock`;
 const SERVER = '/usr/sbin/ovsdb-server';
 const SWITCH = '/usr/sbin/ovs-vswitchd';
 /** ovs-appctl finds a daemon by its pid file. */
@@ -16,7 +16,7 @@ const DAEMON_OPTIONS = ['--pidfile', '-vsyslog:off', '-vconsole:info'];
  */
 const AWAIT_UPTIME = 'IFS=. read -r up _ </proc/uptime; [ "$up" -ge 10 ] || sleep $((10 - up))';
 
-const COMPLAINTS: Complaints = {
+const LOG_WARNINGS: WarningPatterns = {
   stamp: /^\S+\|(?:WARN|ERR)\|/,
   messages: [
     // a kernel without the module
@@ -29,7 +29,7 @@ const COMPLAINTS: Complaints = {
  * A switch: Open vSwitch on the kernel's datapath. A lab configures it with ovs-vsctl in `exec`; RSTP is on from the start,
  * because a ring would loop until then.
  */
-export const openvswitch: Image = {
+export const openvswitch: ImageDefinition = {
   name: 'openvswitch',
   about: "a switch: an Open vSwitch bridge (br0) across all of the node's links, with RSTP",
   standsFor: [],
@@ -38,14 +38,14 @@ export const openvswitch: Image = {
   packages: ['openvswitch-switch'],
   lockedAlone: true,
   programs: [SERVER, SWITCH, '/usr/bin/ovsdb-tool', '/usr/bin/ovs-vsctl'],
-  privateDirectories: [{ path: RUN, mode: 0o755 }],
+  privateDirectories: [{ path: RUN_DIRECTORY, mode: 0o755 }],
   environment: {},
   sysctls: bridge.sysctls,
   start: startSwitch,
 };
 
-function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageStart {
-  const ports = portsOf(node, links);
+function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageStartPlan {
+  const ports = listBridgePorts(node, links);
   const commands = [
     ['init'],
     ['add-br', 'br0'],
@@ -67,8 +67,8 @@ function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageS
       {
         name: 'ovs-vswitchd',
         argv: [SWITCH, `unix:${SOCKET}`, ...DAEMON_OPTIONS],
-        readyPath: `${RUN}/ovs-vswitchd.pid`,
-        complaints: COMPLAINTS,
+        readyPath: `${RUN_DIRECTORY}/ovs-vswitchd.pid`,
+        complaints: LOG_WARNINGS,
       },
     ],
     configure: [['ovs-vsctl', '--timeout=30', ...commands.flatMap((words) => ['--', ...words])]],

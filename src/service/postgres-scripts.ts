@@ -1,7 +1,7 @@
-const DATA = '/var/lib/postgresql/data';
+const DATA_DIRECTORY = '/var/lib/postgresql/data';
 
 /** What the postmaster says of itself; its eighth line is 'ready' or 'standby' when clients can connect (pidfile.h). */
-export const POSTMASTER_FILE = `${DATA}/postmaster.pid`;
+export const POSTMASTER_FILE = `${DATA_DIRECTORY}/postmaster.pid`;
 
 /**
  * PostgreSQL as a daemon that stays: what needs it to stand still (pg_rewind, a new copy) is done between two runs of the
@@ -15,14 +15,14 @@ asked=/run/postgresql/asked
 result=/run/postgresql/result
 
 make_new() {
-  initdb --pgdata=${DATA} --username=postgres --auth=trust --no-sync --no-locale --encoding=UTF8 \\
+  initdb --pgdata=${DATA_DIRECTORY} --username=postgres --auth=trust --no-sync --no-locale --encoding=UTF8 \\
     --wal-segsize=1 >/dev/null &&
   if [ -n "\${POSTGRES_USER:-}\${POSTGRES_DB:-}" ]; then
     {
       [ "\${POSTGRES_USER:-postgres}" = postgres ] || echo "create role \\"$POSTGRES_USER\\" superuser login;"
       [ "\${POSTGRES_DB:-\${POSTGRES_USER:-postgres}}" = postgres ] ||
         echo "create database \\"\${POSTGRES_DB:-$POSTGRES_USER}\\";"
-    } | postgres --single -D ${DATA} -c config_file=$config postgres >/dev/null
+    } | postgres --single -D ${DATA_DIRECTORY} -c config_file=$config postgres >/dev/null
   fi
 }
 
@@ -30,19 +30,19 @@ source_of() { echo "host=\${1%:*} port=$(port_of "$1") user=postgres application
 port_of() { case $1 in *:*) echo "\${1##*:}" ;; *) echo 5432 ;; esac }
 
 copy() {
-  rm -rf ${DATA}
-  pg_basebackup --pgdata=${DATA} --dbname="$(source_of "$1")" --write-recovery-conf --checkpoint=fast --no-sync &&
+  rm -rf ${DATA_DIRECTORY}
+  pg_basebackup --pgdata=${DATA_DIRECTORY} --dbname="$(source_of "$1")" --write-recovery-conf --checkpoint=fast --no-sync &&
   keep_own_settings
 }
 
 rewind() {
-  pg_rewind --target-pgdata=${DATA} --source-server="$(source_of "$1") dbname=postgres" --write-recovery-conf \\
+  pg_rewind --target-pgdata=${DATA_DIRECTORY} --source-server="$(source_of "$1") dbname=postgres" --write-recovery-conf \\
     --config-file=$config --no-sync &&
   keep_own_settings
 }
 
 # whom its commits wait for is said by each server for itself
-keep_own_settings() { sed -i '/^synchronous_standby_names/d' ${DATA}/postgresql.auto.conf; }
+keep_own_settings() { sed -i '/^synchronous_standby_names/d' ${DATA_DIRECTORY}/postgresql.auto.conf; }
 
 first_start() {
   if [ -z "$FOLLOWS" ]; then make_new; return; fi
@@ -52,9 +52,9 @@ first_start() {
 server= ending=
 trap 'ending=1; [ -z "$server" ] || kill -INT "$server"' TERM INT
 rm -f "$asked" "$result"
-[ -s ${DATA}/PG_VERSION ] || first_start || exit 1
+[ -s ${DATA_DIRECTORY}/PG_VERSION ] || first_start || exit 1
 while :; do
-  postgres -D ${DATA} -c config_file=$config &
+  postgres -D ${DATA_DIRECTORY} -c config_file=$config &
   server=$!
   wait "$server"
   code=$?

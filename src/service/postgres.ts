@@ -1,14 +1,14 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { beforeFirstClient } from './client-lines.ts';
 import { OPERATOR_SCRIPT, POSTMASTER_FILE, SERVER_SCRIPT } from './postgres-scripts.ts';
-import type { BoundFiles, EnvironmentComplaint, Image, ImageStart } from './service.ts';
-import { listIn } from './variable-list.ts';
+import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
+import { splitVariableList } from './variable-list.ts';
 
-const SERVER = '/usr/local/lib/postgres-node';
+const SERVER_SCRIPT_PATH = '/usr/local/lib/postgres-node';
 const CLIENTS = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
 
 /** A PostgreSQL server: a primary, or a standby of another node's. */
-export const postgres: Image = {
+export const postgresImage: ImageDefinition = {
   name: 'postgres',
   about: 'a PostgreSQL primary or standby; use the pg-node command to promote or rebuild it',
   standsFor: ['postgresql', 'bitnami/postgresql'],
@@ -33,7 +33,7 @@ export const postgres: Image = {
     POSTGRES_DB: 'a database to create in addition to postgres',
   },
   sysctls: {},
-  refuse: refuseSettings,
+  refuse: validateSettings,
   start: (node, _links, files) => startPostgres(node, files),
 };
 
@@ -41,43 +41,43 @@ function owner(): { readonly user: string; readonly group: string } {
   return { user: 'postgres', group: 'postgres' };
 }
 
-function refuseSettings({ env }: TopologyNode): readonly EnvironmentComplaint[] {
-  const wrong = settingsOf(env).find((setting) => !/^[a-z_.]+\s*=\s*\S/i.test(setting));
-  const complaints: EnvironmentComplaint[] = [];
-  if (wrong !== undefined) {
-    const message = `'${wrong}' is not a valid setting`;
-    complaints.push({ variable: 'POSTGRES_SETTINGS', message, expected: 'name=value; name=value' });
+function validateSettings({ env }: TopologyNode): readonly EnvironmentProblem[] {
+  const invalid = parseSettings(env).find((setting) => !/^[a-z_.]+\s*=\s*\S/i.test(setting));
+  const problems: EnvironmentProblem[] = [];
+  if (invalid !== undefined) {
+    const message = `'${invalid}' is not a valid setting`;
+    problems.push({ variable: 'POSTGRES_SETTINGS', message, expected: 'name=value; name=value' });
   }
   const { POSTGRES_FOLLOWS: follows } = env;
   if (follows !== undefined && !/^[\w.:-]+$/.test(follows)) {
     const message = `'${follows}' is not a valid address`;
-    complaints.push({
+    problems.push({
       variable: 'POSTGRES_FOLLOWS',
       message,
       expected: '10.0.0.1 or 10.0.0.1:5432',
     });
   }
-  return complaints;
+  return problems;
 }
 
-function settingsOf({ POSTGRES_SETTINGS: text }: TopologyNode['env']): readonly string[] {
-  return listIn(text, ';');
+function parseSettings({ POSTGRES_SETTINGS: text }: TopologyNode['env']): readonly string[] {
+  return splitVariableList(text, ';');
 }
 
-function startPostgres(node: TopologyNode, files: BoundFiles): ImageStart {
+function startPostgres(node: TopologyNode, files: BoundFiles): ImageStartPlan {
   const { name, env } = node;
   return {
     files: {
-      '/etc/postgresql/postgresql.conf': configuration(env),
+      '/etc/postgresql/postgresql.conf': renderConfig(env),
       '/etc/postgresql/pg_hba.conf': TRUST_ALL,
-      [SERVER]: SERVER_SCRIPT,
+      [SERVER_SCRIPT_PATH]: SERVER_SCRIPT,
       '/usr/local/bin/pg-node': OPERATOR_SCRIPT,
     },
     setUp: [],
     services: [
       {
         name: 'postgres',
-        argv: ['/bin/sh', SERVER],
+        argv: ['/bin/sh', SERVER_SCRIPT_PATH],
         env: { NODE: name, FOLLOWS: env['POSTGRES_FOLLOWS'] ?? '' },
         user: 'postgres',
         complaints: {
@@ -105,7 +105,7 @@ local replication all trust
 host replication all all trust
 `;
 
-function configuration(env: TopologyNode['env']): string {
+function renderConfig(env: TopologyNode['env']): string {
   const synchronous = quoteNames(env['POSTGRES_SYNCHRONOUS'] ?? '').replaceAll("'", "''");
   const lines = [
     "data_directory = '/var/lib/postgresql/data'",
@@ -119,7 +119,7 @@ function configuration(env: TopologyNode['env']): string {
     'wal_log_hints = on',
     'wal_keep_size = 256MB',
     `synchronous_standby_names = '${synchronous}'`,
-    ...settingsOf(env),
+    ...parseSettings(env),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -1,5 +1,5 @@
 /** How the public images of one daemon are configured, as far as the built-in image does not follow them. */
-export interface Conventions {
+export interface PublicImageConventions {
   /** Variables that their entrypoints read. The built-in image ignores these unless its `environment` lists them. */
   readonly variables?: RegExp;
   /** Settings that make no difference to the lab, matched against `NAME=value`. */
@@ -11,7 +11,7 @@ export interface Conventions {
 }
 
 /** By built-in image. */
-export const CONVENTIONS: Readonly<Record<string, Conventions>> = {
+export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConventions>> = {
   redis: {
     variables: /^(?:REDIS|SENTINEL)_/,
     harmless: /^REDIS_(?:REPLICATION_MODE=master|PORT_NUMBER=6379|(?:MASTER_)?PASSWORD=)$/,

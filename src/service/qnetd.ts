@@ -1,7 +1,7 @@
-import type { Image } from './service.ts';
+import type { ImageDefinition } from './service.ts';
 
 /** The third vote of clusters of two. */
-export const qnetd: Image = {
+export const qnetd: ImageDefinition = {
   name: 'qnetd',
   about: 'a quorum device server (corosync-qnetd) without TLS',
   standsFor: [],

@@ -19,7 +19,7 @@ export interface RedisCommand {
  * @param texts the node's commands, and the bound files that they name
  * @param bound the node's bound files, by path
  */
-export function redisCommandOf(
+export function analyzeRedisCommand(
   { settings }: TopologyNode,
   texts: readonly string[],
   bound: ReadonlyMap<string, string>,

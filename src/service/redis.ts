@@ -2,22 +2,22 @@ import type { TopologyNode } from '../lab/topology.ts';
 import { beforeFirstClient } from './client-lines.ts';
 import type {
   BoundFiles,
-  EnvironmentComplaint,
-  Image,
-  ImageStart,
+  EnvironmentProblem,
+  ImageDefinition,
+  ImageStartPlan,
   ServiceSpec,
 } from './service.ts';
-import { listIn } from './variable-list.ts';
+import { splitVariableList } from './variable-list.ts';
 
-const SCRIPT = '/usr/local/lib/redis-node';
+const SCRIPT_PATH = '/usr/local/lib/redis-node';
 const SERVER_PORT = 6379;
 const SENTINEL_PORT = 26379;
 const CLIENTS = /^redis-(?:cli|benchmark)$/;
 /** What sentinels call the master that they watch: as in all examples. */
-const MASTER = 'mymaster';
+const MASTER_NAME = 'mymaster';
 
 /** A Redis server, a sentinel, or both. */
-export const redis: Image = {
+export const redisImage: ImageDefinition = {
   name: 'redis',
   about: 'a Redis master or replica, with an optional sentinel',
   standsFor: ['bitnami/redis', 'bitnami/redis-sentinel', 'redis-sentinel'],
@@ -41,24 +41,24 @@ export const redis: Image = {
       'sentinel settings for the monitored master, separated by semicolons: down-after-milliseconds 5000; failover-timeout 60000',
   },
   sysctls: {},
-  refuse: refuseEnvironment,
+  refuse: validateEnvironment,
   start: (node, _links, files) => startRedis(node, files),
 };
 
 const ADDRESS = /^(?:[\w.:-]+|\[[\da-f.:]+\]:\d+)$/i;
 
-function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint[] {
-  const complaints: EnvironmentComplaint[] = [];
+function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem[] {
+  const problems: EnvironmentProblem[] = [];
   for (const variable of ['REDIS_FOLLOWS', 'SENTINEL_WATCHES']) {
     const value = env[variable];
     if (value === undefined || ADDRESS.test(value)) continue;
     const expected = '10.0.0.1 or 10.0.0.1:6379';
-    complaints.push({ variable, message: `'${value}' is not a valid address`, expected });
+    problems.push({ variable, message: `'${value}' is not a valid address`, expected });
   }
   const { SENTINEL_QUORUM: quorum = '2', REDIS_SERVER: server = 'on' } = env;
   if (!/^[1-9]\d*$/.test(quorum)) {
     const message = `invalid value '${quorum}' for SENTINEL_QUORUM`;
-    complaints.push({
+    problems.push({
       variable: 'SENTINEL_QUORUM',
       message,
       expected: 'a whole number of at least 1',
@@ -66,17 +66,17 @@ function refuseEnvironment({ env }: TopologyNode): readonly EnvironmentComplaint
   }
   if (!['on', 'off'].includes(server)) {
     const message = `invalid value '${server}' for REDIS_SERVER`;
-    complaints.push({ variable: 'REDIS_SERVER', message, expected: 'on or off' });
+    problems.push({ variable: 'REDIS_SERVER', message, expected: 'on or off' });
   }
   if (server === 'off' && env['SENTINEL_WATCHES'] === undefined) {
     const message = 'the node would run neither a server nor a sentinel';
-    complaints.push({ variable: 'REDIS_SERVER', message, expected: 'SENTINEL_WATCHES to be set' });
+    problems.push({ variable: 'REDIS_SERVER', message, expected: 'SENTINEL_WATCHES to be set' });
   }
-  return complaints;
+  return problems;
 }
 
 /** The first configuration is written down once; from then on it is the daemon's own. */
-const FIRST_CONFIGURATION = `#!/bin/sh
+const START_SCRIPT = `#!/bin/sh
 # redis-node NAME [--sentinel]: runs with /etc/redis/NAME.conf, or with what it has made of it
 set -eu
 own=/var/lib/redis/$1.conf
@@ -85,31 +85,31 @@ shift
 exec redis-server "$own" "$@"
 `;
 
-function startRedis(node: TopologyNode, files: BoundFiles): ImageStart {
+function startRedis(node: TopologyNode, files: BoundFiles): ImageStartPlan {
   const { env } = node;
   const { REDIS_SERVER: server, SENTINEL_WATCHES: watches } = env;
   const hasServer = server !== 'off';
   return {
     files: {
-      [SCRIPT]: FIRST_CONFIGURATION,
-      ...(hasServer && { '/etc/redis/redis.conf': serverConfiguration(env) }),
+      [SCRIPT_PATH]: START_SCRIPT,
+      ...(hasServer && { '/etc/redis/redis.conf': renderServerConfig(env) }),
       ...(watches !== undefined && {
-        '/etc/redis/sentinel.conf': sentinelConfiguration(env, watches),
+        '/etc/redis/sentinel.conf': renderSentinelConfig(env, watches),
       }),
     },
     setUp: [],
     services: [
-      ...(hasServer ? [serviceOf('redis', [], SERVER_PORT)] : []),
-      ...(watches === undefined ? [] : [serviceOf('sentinel', ['--sentinel'], SENTINEL_PORT)]),
+      ...(hasServer ? [createService('redis', [], SERVER_PORT)] : []),
+      ...(watches === undefined ? [] : [createService('sentinel', ['--sentinel'], SENTINEL_PORT)]),
     ].map((service) => ({ ...service, ...beforeFirstClient(node, files, CLIENTS) })),
     configure: [],
   };
 }
 
-function serviceOf(name: string, options: readonly string[], readyPort: number): ServiceSpec {
+function createService(name: string, options: readonly string[], readyPort: number): ServiceSpec {
   return {
     name,
-    argv: ['/bin/sh', SCRIPT, name, ...options],
+    argv: ['/bin/sh', SCRIPT_PATH, name, ...options],
     user: 'redis',
     complaints: {
       stamp: /^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ # /,
@@ -122,39 +122,39 @@ function serviceOf(name: string, options: readonly string[], readyPort: number):
   };
 }
 
-function serverConfiguration(env: TopologyNode['env']): string {
+function renderServerConfig(env: TopologyNode['env']): string {
   const follows = env['REDIS_FOLLOWS'];
-  return linesOf([
+  return joinLines([
     'bind * -::*',
     `port ${SERVER_PORT}`,
     // a lab has no strangers
     'protected-mode no',
     'dir /var/lib/redis',
-    ...(follows === undefined ? [] : [`replicaof ${hostAndPort(follows)}`]),
-    ...listIn(env['REDIS_SETTINGS'], ';'),
+    ...(follows === undefined ? [] : [`replicaof ${formatHostAndPort(follows)}`]),
+    ...splitVariableList(env['REDIS_SETTINGS'], ';'),
   ]);
 }
 
-function sentinelConfiguration(env: TopologyNode['env'], watches: string): string {
+function renderSentinelConfig(env: TopologyNode['env'], watches: string): string {
   const quorum = env['SENTINEL_QUORUM'] ?? '2';
-  return linesOf([
+  return joinLines([
     `port ${SENTINEL_PORT}`,
     'protected-mode no',
     'dir /var/lib/redis',
-    `sentinel monitor ${MASTER} ${hostAndPort(watches)} ${quorum}`,
-    ...listIn(env['SENTINEL_SETTINGS'], ';').map((setting) => {
+    `sentinel monitor ${MASTER_NAME} ${formatHostAndPort(watches)} ${quorum}`,
+    ...splitVariableList(env['SENTINEL_SETTINGS'], ';').map((setting) => {
       const [name = '', ...values] = setting.split(/\s+/);
-      return `sentinel ${name} ${MASTER} ${values.join(' ')}`;
+      return `sentinel ${name} ${MASTER_NAME} ${values.join(' ')}`;
     }),
   ]);
 }
 
-function linesOf(lines: readonly string[]): string {
+function joinLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
 /** '10.0.0.1:6380' is '10.0.0.1 6380' in both files; IPv6 with a port is '[fd00::1]:6380'. */
-function hostAndPort(address: string): string {
+function formatHostAndPort(address: string): string {
   const [, host = address, port = String(SERVER_PORT)] =
     /^\[(.+)\]:(\d+)$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
   return `${host} ${port}`;

@@ -1,5 +1,5 @@
 /** Of Debian, whose packages our images are made of. */
 export const RELEASES = ['bookworm', 'trixie'] as const;
-export type Release = (typeof RELEASES)[number];
+export type DebianRelease = (typeof RELEASES)[number];
 
-export const DEFAULT_RELEASE: Release = 'bookworm';
+export const DEFAULT_RELEASE: DebianRelease = 'bookworm';

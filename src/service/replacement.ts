@@ -1,6 +1,6 @@
-import type { NotHonoured, TopologyNode } from '../lab/topology.ts';
+import type { IgnoredSetting, TopologyNode } from '../lab/topology.ts';
 import {
-  CONVENTIONS,
+  PUBLIC_IMAGE_CONVENTIONS,
   DATA_DIRECTORIES,
   DEFAULT_DAEMONS,
   ENTRYPOINT_DIRECTORIES,
@@ -11,25 +11,25 @@ import {
   KNOWN_ENTRYPOINTS,
   OFFICIAL_NAMESAKES,
 } from './public-images.ts';
-import { redisCommandOf, type RedisCommand } from './redis-command.ts';
-import { releaseIn, repositoryOf } from './reference.ts';
-import { imageFor, images } from './registry.ts';
-import type { Image } from './service.ts';
-import { listIn } from './variable-list.ts';
+import { analyzeRedisCommand, type RedisCommand } from './redis-command.ts';
+import { parseImageRelease, getRepository } from './reference.ts';
+import { findBuiltInImage, images } from './registry.ts';
+import type { ImageDefinition } from './service.ts';
+import { splitVariableList } from './variable-list.ts';
 
 /** Lists the variables, paths and `cmd` that a built-in image may ignore without making the run inconclusive. */
 const IGNORE_LABEL = 'chaos.ignore';
-const MOST_PATHS = 3;
+const MAX_LISTED_PATHS = 3;
 
 /** A part of a node's definition that its built-in image ignores. */
-export type Ignored = Pick<NotHonoured, 'key' | 'message' | 'otherLab'>;
+export type IgnoredByImage = Pick<IgnoredSetting, 'key' | 'message' | 'otherLab'>;
 
 /** The text of each file that a node binds, by its path in the node. */
 export type BoundTexts = ReadonlyMap<string, string>;
 
-interface Replacement {
+interface ImageReplacement {
   readonly node: TopologyNode;
-  readonly builtIn: Image;
+  readonly builtIn: ImageDefinition;
   /** The public image in the lab file. Undefined if the lab file names a built-in image. */
   readonly replaced: string | undefined;
   /** Any variable may matter to the entrypoint of the replaced image. */
@@ -44,15 +44,18 @@ interface Replacement {
  * the built-in image. Each one makes the run inconclusive unless it is known to be harmless or the node's label accepts it.
  * @param bound called only if the files are needed
  */
-export function ignoredByBuiltIn(node: TopologyNode, bound: () => BoundTexts): readonly Ignored[] {
+export function findIgnoredByBuiltIn(
+  node: TopologyNode,
+  bound: () => BoundTexts,
+): readonly IgnoredByImage[] {
   const builtIn = images[node.mappedImage];
   if (builtIn === undefined || node.foreign !== undefined) return [];
-  const replaced = publicImageOf(node);
+  const replaced = getPublicImage(node);
   const command = node.settings?.command;
   const replacement = {
     ...{ node, builtIn, replaced, bound },
     isEntrypointUnknown:
-      replaced !== undefined && !KNOWN_ENTRYPOINTS.includes(repositoryOf(replaced)),
+      replaced !== undefined && !KNOWN_ENTRYPOINTS.includes(getRepository(replaced)),
     hasOwnCommand: command !== undefined && !isDefaultCommand(builtIn.name, command),
   };
   return [ignoredVariables, ignoredFiles, ignoredDaemon, redisDifferences].flatMap((find) =>
@@ -61,46 +64,48 @@ export function ignoredByBuiltIn(node: TopologyNode, bound: () => BoundTexts): r
 }
 
 /** The notice for a `cmd` or `entrypoint` whose program is not in the built-in image. The image's daemons start instead. */
-export function missingCommand(node: TopologyNode): Ignored {
+export function missingCommandNotice(node: TopologyNode): IgnoredByImage {
   const command = node.settings?.command ?? [];
   const message = `${command[0] ?? ''} was not found: the built-in image "${node.mappedImage}" ignores the command and starts as usual`;
   if (isDefaultCommand(node.mappedImage, command) || isAccepted(node, 'cmd')) {
     return { key: 'cmd', message };
   }
-  const advice = `Start cmd with a program that the image has, or ${alternatives(node, ['cmd'])}`;
+  const advice = `Start cmd with a program that the image has, or ${describeAlternatives(node, ['cmd'])}`;
   return { key: 'cmd', message: `${message}. ${advice}`, otherLab: true };
 }
 
-function publicImageOf({ image, writtenImage = image }: TopologyNode): string | undefined {
-  if (writtenImage === '' || releaseIn(writtenImage) !== undefined) return undefined;
+function getPublicImage({ image, writtenImage = image }: TopologyNode): string | undefined {
+  if (writtenImage === '' || parseImageRelease(writtenImage) !== undefined) return undefined;
   const isBuiltIn =
-    imageFor(writtenImage)?.exact === true &&
-    !OFFICIAL_NAMESAKES.includes(repositoryOf(writtenImage));
+    findBuiltInImage(writtenImage)?.exact === true &&
+    !OFFICIAL_NAMESAKES.includes(getRepository(writtenImage));
   return isBuiltIn ? undefined : writtenImage;
 }
 
-function ignoredVariables(replacement: Replacement): readonly Ignored[] {
+function ignoredVariables(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, builtIn } = replacement;
   const isHarmless = (name: string): boolean =>
-    [HARMLESS_SETTINGS, CONVENTIONS[builtIn.name]?.harmless].some(
+    [HARMLESS_SETTINGS, PUBLIC_IMAGE_CONVENTIONS[builtIn.name]?.harmless].some(
       (settings) => settings?.test(`${name}=${node.env[name] ?? ''}`) === true,
     );
   const names = Object.keys(node.env).filter((name) => isVariableIgnored(name, replacement));
   const harmless = names.filter(isHarmless);
   const others = names.filter((name) => !isHarmless(name));
-  const own = Object.keys(builtIn.environment).filter((name) => name !== '<any>');
+  const supported = Object.keys(builtIn.environment).filter((name) => name !== '<any>');
   const advice =
-    own.length === 0 ? 'Bind a configuration file' : `Use its own variables (${own.join(', ')})`;
-  const message = `${subjectOf(replacement)} does not need ${harmless.join(', ')}`;
+    supported.length === 0
+      ? 'Bind a configuration file'
+      : `Use its own variables (${supported.join(', ')})`;
+  const message = `${describeReplacement(replacement)} does not need ${harmless.join(', ')}`;
   return [
-    ...notices(replacement, 'env', others, advice),
+    ...createNotices(replacement, 'env', others, advice),
     ...(harmless.length === 0 ? [] : [{ key: 'env', message }]),
   ];
 }
 
-function isVariableIgnored(name: string, replacement: Replacement): boolean {
+function isVariableIgnored(name: string, replacement: ImageReplacement): boolean {
   const { builtIn, replaced, isEntrypointUnknown, hasOwnCommand } = replacement;
-  const { variables, native } = CONVENTIONS[builtIn.name] ?? {};
+  const { variables, native } = PUBLIC_IMAGE_CONVENTIONS[builtIn.name] ?? {};
   if (Object.hasOwn(builtIn.environment, name)) return false;
   if (GENERAL_VARIABLES.test(name) || native?.test(name) === true) return false;
   const isForEntrypoint = variables?.test(name) === true;
@@ -108,12 +113,12 @@ function isVariableIgnored(name: string, replacement: Replacement): boolean {
   const takesAnyVariable = Object.hasOwn(builtIn.environment, '<any>');
   // the public entrypoint would configure the daemon with it, even if a script of the lab reads it too
   if (isForEntrypoint && replaced !== undefined && !hasOwnCommand && !takesAnyVariable) return true;
-  return !textsOf(replacement).some((text) => text.split(/\W+/).includes(name));
+  return !collectAllTexts(replacement).some((text) => text.split(/\W+/).includes(name));
 }
 
-function ignoredFiles(replacement: Replacement): readonly Ignored[] {
+function ignoredFiles(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, builtIn, replaced, isEntrypointUnknown, hasOwnCommand, bound } = replacement;
-  const conventions = CONVENTIONS[builtIn.name];
+  const conventions = PUBLIC_IMAGE_CONVENTIONS[builtIn.name];
   if (node.binds.length === 0 || (conventions === undefined && !isEntrypointUnknown)) return [];
   const directory = ignoredDataDirectory(replacement);
   const isIgnoredData = (path: string): boolean =>
@@ -129,13 +134,13 @@ function ignoredFiles(replacement: Replacement): readonly Ignored[] {
     directory !== undefined && paths.some(isIgnoredData)
       ? `Set ${directory} as the directory in the daemon's configuration or cmd`
       : 'Use the files from exec or cmd';
-  return notices(replacement, 'binds', paths, advice);
+  return createNotices(replacement, 'binds', paths, advice);
 }
 
 /** The data directory of the public image, unless a command or a file outside the directory refers to it. */
-function ignoredDataDirectory(replacement: Replacement): string | undefined {
+function ignoredDataDirectory(replacement: ImageReplacement): string | undefined {
   const { node, builtIn, replaced, hasOwnCommand, bound } = replacement;
-  const directory = DATA_DIRECTORIES.get(repositoryOf(replaced ?? ''));
+  const directory = DATA_DIRECTORIES.get(getRepository(replaced ?? ''));
   if (directory === undefined) return undefined;
   const isRedis = builtIn.name === 'redis';
   // Without a cmd, `CONVENTIONS` has the files that Redis reads there.
@@ -144,38 +149,38 @@ function ignoredDataDirectory(replacement: Replacement): string | undefined {
     path.startsWith(`${directory}/`) ? [] : [text],
   );
   const reference = new RegExp(`(?<![\\w./])${directory}/?(?![\\w./-])`);
-  const texts = isRedis ? startTextsOf(replacement) : [...commandsOf(node), ...files];
+  const texts = isRedis ? collectStartupTexts(replacement) : [...listCommands(node), ...files];
   return texts.some((text) => reference.test(text)) ? undefined : directory;
 }
 
-function redisCommand(replacement: Replacement): RedisCommand | undefined {
+function redisCommand(replacement: ImageReplacement): RedisCommand | undefined {
   const { node, builtIn, bound } = replacement;
   if (builtIn.name !== 'redis' || node.settings?.command === undefined) return undefined;
-  return redisCommandOf(node, startTextsOf(replacement), bound());
+  return analyzeRedisCommand(node, collectStartupTexts(replacement), bound());
 }
 
 /** Finds the settings that a Redis server loses when the node's `cmd` starts it. */
-function redisDifferences(replacement: Replacement): readonly Ignored[] {
+function redisDifferences(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, builtIn, replaced } = replacement;
   const command = redisCommand(replacement);
   if (command === undefined) return [];
-  const words = startTextsOf(replacement).flatMap((text) => text.split(/\W+/));
+  const words = collectStartupTexts(replacement).flatMap((text) => text.split(/\W+/));
   const lost = Object.keys(node.env).filter(
     (name) =>
       !command.readsVariables && Object.hasOwn(builtIn.environment, name) && !words.includes(name),
   );
-  const variables = notices(replacement, 'env', lost, 'Move the settings to cmd');
+  const variables = createNotices(replacement, 'env', lost, 'Move the settings to cmd');
   // Docker's official image is compiled with protected mode off.
-  if (!command.isProtected || repositoryOf(replaced ?? '') !== 'redis') return variables;
-  const message = `${subjectOf(replacement)} runs cmd in protected mode, so Redis rejects remote clients`;
+  if (!command.isProtected || getRepository(replaced ?? '') !== 'redis') return variables;
+  const message = `${describeReplacement(replacement)} runs cmd in protected mode, so Redis rejects remote clients`;
   if (isAccepted(node, 'cmd')) return [...variables, { key: 'cmd', message }];
-  const advice = `Add --protected-mode no to redis-server, or ${alternatives(node, ['cmd'])}`;
+  const advice = `Add --protected-mode no to redis-server, or ${describeAlternatives(node, ['cmd'])}`;
   return [...variables, { key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
 }
 
 /** A command of the node, or another file that a command names, mentions the file or a wildcard in its directory. */
-function isFileUsed(path: string, { node, bound }: Replacement): boolean {
-  const commands = commandsOf(node);
+function isFileUsed(path: string, { node, bound }: ImageReplacement): boolean {
+  const commands = listCommands(node);
   const scripts = [...bound()].flatMap(([other, text]) =>
     other !== path && commands.some((command) => command.includes(other)) ? [text] : [],
   );
@@ -183,34 +188,35 @@ function isFileUsed(path: string, { node, bound }: Replacement): boolean {
   return [...commands, ...scripts].some((text) => text.includes(path) || text.includes(wildcard));
 }
 
-function ignoredDaemon(replacement: Replacement): readonly Ignored[] {
+function ignoredDaemon(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, replaced, hasOwnCommand } = replacement;
   if (replaced === undefined || hasOwnCommand) return [];
-  const daemon = DEFAULT_DAEMONS.find((each) => each.images.test(repositoryOf(replaced)));
+  const daemon = DEFAULT_DAEMONS.find((each) => each.images.test(getRepository(replaced)));
   if (daemon === undefined) return [];
   const { name, variable } = daemon;
   if (variable !== undefined && node.env[variable] !== undefined) return [];
-  const message = `${subjectOf(replacement)} does not start ${name}`;
+  const message = `${describeReplacement(replacement)} does not start ${name}`;
   if (isAccepted(node, 'cmd')) return [{ key: 'cmd', message }];
-  const advice = `Set ${variable ?? 'cmd'}, or ${alternatives(node, ['cmd'])}`;
+  const advice = `Set ${variable ?? 'cmd'}, or ${describeAlternatives(node, ['cmd'])}`;
   return [{ key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
 }
 
 /** Only names go into a message: the value of a variable may be a secret. */
-function notices(
-  replacement: Replacement,
+function createNotices(
+  replacement: ImageReplacement,
   key: 'env' | 'binds',
   ignored: readonly string[],
   advice: string,
-): readonly Ignored[] {
+): readonly IgnoredByImage[] {
   const accepted = ignored.filter((name) => isAccepted(replacement.node, name));
   const harmful = ignored.filter((name) => !accepted.includes(name));
-  const most = key === 'binds' ? MOST_PATHS : Infinity;
+  const maxNames = key === 'binds' ? MAX_LISTED_PATHS : Infinity;
   const ignores = (names: readonly string[]): string => {
-    const more = names.length > most ? ` and ${String(names.length - most)} more files` : '';
-    return `${subjectOf(replacement)} ignores ${names.slice(0, most).join(', ')}${more}`;
+    const more =
+      names.length > maxNames ? ` and ${String(names.length - maxNames)} more files` : '';
+    return `${describeReplacement(replacement)} ignores ${names.slice(0, maxNames).join(', ')}${more}`;
   };
-  const others = alternatives(replacement.node, harmful.slice(0, most));
+  const others = describeAlternatives(replacement.node, harmful.slice(0, maxNames));
   const message = `${ignores(harmful)}. ${advice}, or ${others}`;
   return [
     ...(harmful.length === 0 ? [] : [{ key, message, otherLab: true as const }]),
@@ -218,14 +224,14 @@ function notices(
   ];
 }
 
-function subjectOf({ builtIn, replaced }: Replacement): string {
+function describeReplacement({ builtIn, replaced }: ImageReplacement): string {
   const replaces =
     replaced === undefined || replaced === builtIn.name ? '' : ` replaces ${replaced} and`;
   return `the built-in image "${builtIn.name}"${replaces}`;
 }
 
-function alternatives(node: TopologyNode, names: readonly string[]): string {
-  const replaced = publicImageOf(node);
+function describeAlternatives(node: TopologyNode, names: readonly string[]): string {
+  const replaced = getPublicImage(node);
   const canPull = replaced === node.image && node.labels['chaos.image'] === undefined;
   const pull = canPull ? `run the public image (chaos images pull ${replaced}), or ` : '';
   return `${pull}accept the difference with the label ${IGNORE_LABEL}: "${names.join(', ')}"`;
@@ -233,26 +239,26 @@ function alternatives(node: TopologyNode, names: readonly string[]): string {
 
 /** A directory in the label accepts every file below it. */
 function isAccepted({ labels }: TopologyNode, name: string): boolean {
-  return listIn(labels[IGNORE_LABEL], ',').some(
+  return splitVariableList(labels[IGNORE_LABEL], ',').some(
     (entry) => name === entry || name.startsWith(entry.replace(/\/?$/, '/')),
   );
 }
 
-function commandsOf({ exec, settings }: TopologyNode): readonly string[] {
+function listCommands({ exec, settings }: TopologyNode): readonly string[] {
   const commands = [...exec, settings?.command ?? [], settings?.healthcheck?.argv ?? []];
   return commands.map((argv) => argv.join(' '));
 }
 
 /** The node's commands, the bound files that they name, and the files that those name, such as a script's configuration. */
-function startTextsOf({ node, bound }: Replacement): readonly string[] {
+function collectStartupTexts({ node, bound }: ImageReplacement): readonly string[] {
   const namedBy = (texts: readonly string[]): readonly string[] =>
     [...bound()].flatMap(([path, text]) =>
       texts.some((each) => each.includes(path)) ? [text] : [],
     );
-  const commands = commandsOf(node);
+  const commands = listCommands(node);
   return [...commands, ...namedBy([...commands, ...namedBy(commands)])];
 }
 
-function textsOf({ node, bound }: Replacement): readonly string[] {
-  return [...commandsOf(node), ...bound().values()];
+function collectAllTexts({ node, bound }: ImageReplacement): readonly string[] {
+  return [...listCommands(node), ...bound().values()];
 }

@@ -1,12 +1,12 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
 import type { NodeLevel } from '../lab/lab.ts';
-import type { Complaints } from './complaints.ts';
+import type { WarningPatterns } from './complaints.ts';
 
 /**
  * An image of ours: what `image:` in a lab file stands for. Its file tree is made of `packages`, and what `start` says is
  * started in it, under every driver.
  */
-export interface Image {
+export interface ImageDefinition {
   readonly name: string;
   readonly about: string;
   /** public images that map onto this one, by repository name without registry and tag: 'frrouting/frr' */
@@ -14,7 +14,7 @@ export interface Image {
   /** the level that a node of this image needs */
   readonly level: NodeLevel;
   /** a node of it with its daemons at work, as measured; default: one small daemon */
-  readonly takes?: NodeTakes;
+  readonly takes?: NodeFootprint;
   /** Debian packages of its file tree, on top of the base that all images share (src/image/recipes.ts) */
   readonly packages: readonly string[];
   /** the one whose version is that of the image; default: the only one */
@@ -35,19 +35,19 @@ export interface Image {
   /** its daemons may turn other nodes off and on (fence-agent.ts) */
   readonly fences?: true;
   /** what is wrong with the environment of a node of this image: by variable, for the lab file's reader */
-  refuse?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentComplaint[];
+  refuse?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[];
   /** what of the bound files will do nothing, or something else than elsewhere: said before anything runs */
   notices?(node: TopologyNode, files: BoundFiles): readonly string[];
   /** what is done before the services start and what is started; pure */
-  start(node: TopologyNode, links: readonly TopologyLink[], files: BoundFiles): ImageStart;
+  start(node: TopologyNode, links: readonly TopologyLink[], files: BoundFiles): ImageStartPlan;
 }
 
-export interface NodeTakes {
+export interface NodeFootprint {
   readonly memoryMb: number;
   readonly processes: number;
 }
 
-export interface EnvironmentComplaint {
+export interface EnvironmentProblem {
   readonly variable: string;
   readonly message: string;
   readonly expected?: string;
@@ -68,7 +68,7 @@ export interface PrivateDirectory {
 /** The text of a file that the node binds, by its path in the node; undefined where nothing is bound there. */
 export type BoundFiles = (path: string) => string | undefined;
 
-export interface ImageStart {
+export interface ImageStartPlan {
   /** files written before anything runs (path in the node -> text) */
   readonly files: Readonly<Record<string, string>>;
   /** commands run once, in order, before the services; the node's interfaces exist by then */
@@ -78,7 +78,7 @@ export interface ImageStart {
   /** commands run once, in order, when all services are ready (e.g. vtysh -b); one that fails is a notice */
   readonly configure: readonly (readonly string[])[];
   /** what those commands print where they fail */
-  readonly configureSays?: Complaints;
+  readonly configureSays?: WarningPatterns;
 }
 
 export interface ServiceSpec {
@@ -103,7 +103,7 @@ export interface ServiceSpec {
   /** what is lost where the node's image has no such program: the others are started without it */
   readonly lostWithout?: string;
   /** what its log says of its configuration */
-  readonly complaints?: Complaints;
+  readonly complaints?: WarningPatterns;
   /** run when this one alone was started again (`configure` of the image is for all of them) */
   readonly reconfigure?: readonly string[];
   /**

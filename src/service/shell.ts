@@ -1,7 +1,7 @@
-import { parseReference, repositoryOf } from './reference.ts';
+import { parseImageReference, getRepository } from './reference.ts';
 
 /** Repositories of images that are made on Alpine, or of busybox, without saying so in their names. */
-const ON_ALPINE: readonly string[] = [
+const BUSYBOX_REPOSITORIES: readonly string[] = [
   ...['busybox', 'netshoot', 'network-multitool'],
   ...['frrouting/frr', 'osixia/keepalived', 'curlimages/curl'],
 ];
@@ -12,7 +12,10 @@ const ON_ALPINE: readonly string[] = [
  */
 export function hasBusyboxShell(reference: string): boolean {
   if (reference === '') return false;
-  const name = repositoryOf(reference);
-  if (/alpine/.test(`${name}:${parseReference(reference).tag}`)) return true;
-  return ON_ALPINE.includes(name) || ON_ALPINE.includes(name.split('/').at(-1) ?? '');
+  const name = getRepository(reference);
+  if (/alpine/.test(`${name}:${parseImageReference(reference).tag}`)) return true;
+  return (
+    BUSYBOX_REPOSITORIES.includes(name) ||
+    BUSYBOX_REPOSITORIES.includes(name.split('/').at(-1) ?? '')
+  );
 }

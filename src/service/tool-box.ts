@@ -1,9 +1,9 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { nginxPrograms, nginxStart } from './nginx-parts.ts';
-import type { BoundFiles, EnvironmentComplaint, Image, ImageStart } from './service.ts';
+import { nginxPrograms, planNginxStart } from './nginx-parts.ts';
+import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
 /** A host with many programs. */
-export const tools: Image = {
+export const toolsImage: ImageDefinition = {
   name: 'tools',
   about: 'a plain Linux host with common network tools',
   standsFor: [
@@ -78,8 +78,8 @@ const KEY = '/certs/server.key';
 const CERTIFICATE = '/certs/server.crt';
 
 /** The same host with the web server of the images that are called so. */
-export const multitool: Image = {
-  ...tools,
+export const multitool: ImageDefinition = {
+  ...toolsImage,
   name: 'multitool',
   about: 'the tools image plus a web server whose page shows the node name',
   standsFor: [
@@ -90,17 +90,17 @@ export const multitool: Image = {
     'hellt/network-multitool',
   ],
   level: 'pid',
-  packages: [...tools.packages, 'nginx-light'],
+  packages: [...toolsImage.packages, 'nginx-light'],
   programs: nginxPrograms,
   environment: {
     HTTP_PORT: `the HTTP port of the web server (default ${PORTS.HTTP_PORT})`,
     HTTPS_PORT: `the HTTPS port, with a self-signed certificate (default ${PORTS.HTTPS_PORT})`,
   },
-  refuse: refusePorts,
+  refuse: validatePorts,
   start: (node, _links, files) => startMultitool(node, files),
 };
 
-function refusePorts({ env }: TopologyNode): readonly EnvironmentComplaint[] {
+function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
   return Object.keys(PORTS).flatMap((variable) => {
     const value = env[variable];
     if (
@@ -118,9 +118,9 @@ function refusePorts({ env }: TopologyNode): readonly EnvironmentComplaint[] {
   });
 }
 
-function startMultitool({ name, env, settings }: TopologyNode, files: BoundFiles): ImageStart {
+function startMultitool({ name, env, settings }: TopologyNode, files: BoundFiles): ImageStartPlan {
   const { HTTP_PORT: http, HTTPS_PORT: https } = { ...PORTS, ...env };
-  const start = nginxStart(files, {
+  const start = planNginxStart(files, {
     '/etc/nginx/conf.d/default.conf': `server {
   listen ${http};
   listen [::]:${http};

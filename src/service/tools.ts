@@ -1,7 +1,7 @@
 import { images } from './registry.ts';
 
 /** Programs that labs call in `exec`, by the Debian package that has them, where the names differ. */
-const PACKAGES: Readonly<Record<string, string>> = {
+const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
   arping: 'iputils-arping',
   ab: 'apache2-utils',
   birdc: 'bird2',
@@ -66,25 +66,27 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 
 /** What they would install, a node's image has to have: nodes have no network that leads out. */
-const MANAGERS = ['apk', 'apt', 'apt-get', 'dnf', 'yum', 'pacman', 'microdnf'];
+const PACKAGE_MANAGERS = ['apk', 'apt', 'apt-get', 'dnf', 'yum', 'pacman', 'microdnf'];
 
 /** Debian's archive (main) has none of these. */
-const ELSEWHERE = ['mcjoin', 'netperf'];
-const PULLED = 'pull an image that includes it: chaos images pull REFERENCE';
+const NOT_IN_DEBIAN = ['mcjoin', 'netperf'];
+const PULL_ADVICE = 'pull an image that includes it: chaos images pull REFERENCE';
 
 /** In the lab file. */
-function added(name: string): string {
+function addPackageAdvice(name: string): string {
   return `add the package to the node with config: {vars: {chaos: {packages: [${name}]}}}`;
 }
 
 /** What to do about a program of an `exec` line that is not in the node's image. */
-export function adviceFor(program: string): string | undefined {
-  if (MANAGERS.includes(program))
-    return `nodes cannot install packages at run time; ${added('NAME')}`;
-  const wanted = Object.hasOwn(PACKAGES, program) ? PACKAGES[program] : undefined;
-  if (wanted === undefined) return undefined;
-  const image = Object.values(images).find(({ packages }) => packages.includes(wanted));
-  if (ELSEWHERE.includes(wanted)) return PULLED;
-  if (image === undefined) return added(wanted);
-  return `use the image ${image.name}, which includes it (--image OLD=${image.name}), or ${added(wanted)}`;
+export function adviseOnMissingProgram(program: string): string | undefined {
+  if (PACKAGE_MANAGERS.includes(program))
+    return `nodes cannot install packages at run time; ${addPackageAdvice('NAME')}`;
+  const packageName = Object.hasOwn(PACKAGE_BY_PROGRAM, program)
+    ? PACKAGE_BY_PROGRAM[program]
+    : undefined;
+  if (packageName === undefined) return undefined;
+  const image = Object.values(images).find(({ packages }) => packages.includes(packageName));
+  if (NOT_IN_DEBIAN.includes(packageName)) return PULL_ADVICE;
+  if (image === undefined) return addPackageAdvice(packageName);
+  return `use the image ${image.name}, which includes it (--image OLD=${image.name}), or ${addPackageAdvice(packageName)}`;
 }

@@ -1,5 +1,5 @@
 /** What a variable lists, without blanks around and empty ones between: settings by ';', addresses by ','. */
-export function listIn(text: string | undefined, separator: string): readonly string[] {
+export function splitVariableList(text: string | undefined, separator: string): readonly string[] {
   return (text ?? '')
     .split(separator)
     .map((entry) => entry.trim())

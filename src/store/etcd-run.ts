@@ -1,13 +1,13 @@
 import { Agent, request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { z } from 'zod';
-import type { StoreAdapter, StoreSession } from './store.ts';
+import type { DatabaseAdapter, DatabaseSession } from './store.ts';
 
 /**
  * Codes of gRPC by which etcd says that it has not even tried. Others come for proposals that may still be applied, such as
  * UNAVAILABLE (14), or have been: a write that fills the quota is stored, and told RESOURCE_EXHAUSTED (8).
  */
-const REFUSALS: Readonly<Record<number, string>> = {
+const NOT_APPLIED_CODES: Readonly<Record<number, string>> = {
   3: 'INVALID_ARGUMENT',
   5: 'NOT_FOUND',
   7: 'PERMISSION_DENIED',
@@ -26,35 +26,35 @@ export class EtcdError extends Error {
 }
 
 /** Of rpc.proto as the gateway writes it: bytes are base64, 64-bit numbers are text, and what is empty is left out. */
-const revision = z.string().regex(/^\d+$/).transform(Number);
-const putAnswer = z.object({ header: z.object({ revision }) });
-const rangeAnswer = z.object({
+const revisionSchema = z.string().regex(/^\d+$/).transform(Number);
+const putResponseSchema = z.object({ header: z.object({ revision: revisionSchema }) });
+const rangeResponseSchema = z.object({
   kvs: z
     .array(
       z.object({
         key: z.string(),
         value: z.string().default(''),
         version: z.string(),
-        mod_revision: revision,
+        mod_revision: revisionSchema,
       }),
     )
     .default([]),
 });
-const errorAnswer = z.object({ code: z.int(), message: z.string().default('') });
+const errorResponseSchema = z.object({ code: z.int(), message: z.string().default('') });
 
-export const etcd: StoreAdapter = {
+export const etcdAdapter: DatabaseAdapter = {
   open: (socket, ledger) => Promise.resolve(new EtcdSession(socket, ledger)),
-  answerOf(error) {
+  classifyError(error) {
     if (!(error instanceof EtcdError)) return undefined;
-    const refusal = REFUSALS[error.code];
-    return refusal === undefined
+    const codeName = NOT_APPLIED_CODES[error.code];
+    return codeName === undefined
       ? { told: 'unknown', problem: `gRPC ${String(error.code)}` }
-      : { told: 'failed', problem: refusal };
+      : { told: 'failed', problem: codeName };
   },
 };
 
 /** A record is a key; written again it is a key of version 2. */
-class EtcdSession implements StoreSession {
+class EtcdSession implements DatabaseSession {
   readonly #agent: Agent = new Agent({ keepAlive: true, maxSockets: 1 });
   readonly #prefix: string;
   #lastRevision = 0;
@@ -69,17 +69,17 @@ class EtcdSession implements StoreSession {
   }
 
   async write(register: string, value: string): Promise<void> {
-    const answer = await this.#put(`${this.#prefix}/registers/${register}`, value);
+    const response = await this.#put(`${this.#prefix}/registers/${register}`, value);
     // The store's revision after a put is the `mod_revision` of the key.
-    this.#lastRevision = putAnswer.parse(answer).header.revision;
+    this.#lastRevision = putResponseSchema.parse(response).header.revision;
   }
 
   async read(register: string): Promise<string | null> {
-    const key = base64(`${this.#prefix}/registers/${register}`);
-    const { kvs } = rangeAnswer.parse(await this.#post('range', { key }));
+    const key = toBase64(`${this.#prefix}/registers/${register}`);
+    const { kvs } = rangeResponseSchema.parse(await this.#post('range', { key }));
     const [found] = kvs;
     this.#lastRevision = found?.mod_revision ?? 0;
-    return found === undefined ? null : textOf(found.value);
+    return found === undefined ? null : fromBase64(found.value);
   }
 
   lastRevision(): number {
@@ -87,13 +87,13 @@ class EtcdSession implements StoreSession {
   }
 
   /** `serializable`: what this member has itself, without asking the others. */
-  async records(): ReturnType<StoreSession['records']> {
+  async records(): ReturnType<DatabaseSession['records']> {
     const prefix = `${this.#prefix}/records/`;
-    const { kvs } = rangeAnswer.parse(
+    const { kvs } = rangeResponseSchema.parse(
       await this.#post('range', {
-        key: base64(prefix),
+        key: toBase64(prefix),
         // the key after all that begin with the prefix: '0' comes after '/'
-        range_end: base64(`${this.#prefix}/records0`),
+        range_end: toBase64(`${this.#prefix}/records0`),
         serializable: true,
         keys_only: true,
         sort_order: 'ASCEND',
@@ -101,15 +101,15 @@ class EtcdSession implements StoreSession {
       }),
     );
     return kvs.flatMap(({ key, version }) => {
-      const [client = '', record] = textOf(key).slice(prefix.length).split('/');
+      const [client = '', record] = fromBase64(key).slice(prefix.length).split('/');
       return Array.from({ length: Number(version) }, () => ({ client, record: Number(record) }));
     });
   }
 
-  async forget(): Promise<void> {
+  async removeData(): Promise<void> {
     // all keys that begin with the prefix and a slash: '0' comes after it
     const [key, end] = [`${this.#prefix}/`, `${this.#prefix}0`];
-    await this.#post('deleterange', { key: base64(key), range_end: base64(end) });
+    await this.#post('deleterange', { key: toBase64(key), range_end: toBase64(end) });
   }
 
   close(): void {
@@ -117,13 +117,13 @@ class EtcdSession implements StoreSession {
   }
 
   #put(key: string, value: string): Promise<unknown> {
-    return this.#post('put', { key: base64(key), value: base64(value) });
+    return this.#post('put', { key: toBase64(key), value: toBase64(value) });
   }
 
   #post(method: string, body: object): Promise<unknown> {
     const text = JSON.stringify(body);
     return new Promise((resolve, reject) => {
-      const asked = request({
+      const httpRequest = request({
         agent: this.#agent,
         method: 'POST',
         path: `/v3/kv/${method}`,
@@ -133,27 +133,27 @@ class EtcdSession implements StoreSession {
           'content-length': Buffer.byteLength(text),
         },
       });
-      asked.once('error', reject);
-      asked.once('response', (response) => {
-        answerIn(response).then(resolve, reject);
+      httpRequest.once('error', reject);
+      httpRequest.once('response', (response) => {
+        readResponse(response).then(resolve, reject);
       });
-      asked.end(text);
+      httpRequest.end(text);
     });
   }
 }
 
-async function answerIn(response: IncomingMessage): Promise<unknown> {
-  const parts: Buffer[] = [];
-  for await (const part of response as AsyncIterable<Buffer>) parts.push(part);
-  const text = Buffer.concat(parts).toString('utf8');
+async function readResponse(response: IncomingMessage): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk);
+  const text = Buffer.concat(chunks).toString('utf8');
   if (response.statusCode === 200) return JSON.parse(text) as unknown;
-  const said = errorAnswer.safeParse(parsed(text));
+  const errorBody = errorResponseSchema.safeParse(tryParseJson(text));
   // no code of etcd's: something between has answered
-  if (!said.success) throw new Error(`HTTP ${String(response.statusCode)}`);
-  throw new EtcdError(said.data.code, said.data.message);
+  if (!errorBody.success) throw new Error(`HTTP ${String(response.statusCode)}`);
+  throw new EtcdError(errorBody.data.code, errorBody.data.message);
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
@@ -161,10 +161,10 @@ function parsed(text: string): unknown {
   }
 }
 
-function base64(text: string): string {
+function toBase64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
 
-function textOf(encoded: string): string {
+function fromBase64(encoded: string): string {
   return Buffer.from(encoded, 'base64').toString('utf8');
 }

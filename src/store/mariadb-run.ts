@@ -1,13 +1,17 @@
 import type { Socket } from 'node:net';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
-import type { StoreAdapter, StoredRecord, StoreSession } from './store.ts';
+import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './store.ts';
 
 /** After these the statement may be committed all the same; every other error ended it. */
-const OPEN = ['ER_SERVER_SHUTDOWN', 'ER_QUERY_INTERRUPTED', 'ER_ERROR_DURING_COMMIT'];
-const NOTHING_THERE = ['ER_BAD_DB_ERROR', 'ER_NO_SUCH_TABLE'];
+const MAYBE_COMMITTED_CODES = [
+  'ER_SERVER_SHUTDOWN',
+  'ER_QUERY_INTERRUPTED',
+  'ER_ERROR_DURING_COMMIT',
+];
+const MISSING_TABLE_CODES = ['ER_BAD_DB_ERROR', 'ER_NO_SUCH_TABLE'];
 
 /** A row needs a primary key: Galera copies rows by it. */
-const TABLES = [
+const CREATE_TABLES = [
   'create database if not exists chaos',
   `create table if not exists chaos.records
     (place bigint auto_increment primary key, ledger varchar(190), client varchar(190), record int)`,
@@ -15,22 +19,22 @@ const TABLES = [
     (ledger varchar(190), name varchar(190), value text, primary key (ledger, name))`,
 ];
 
-export const mariadb: StoreAdapter = {
+export const mariadbAdapter: DatabaseAdapter = {
   async open(socket: Socket, ledger) {
     const connection = await createConnection({ stream: socket, user: 'root' });
     // whoever waits for an answer is told as well
     connection.on('error', () => undefined);
     return new MariadbSession(connection, ledger);
   },
-  answerOf(error) {
+  classifyError(error) {
     const { code, sqlState } = error as { readonly code?: string; readonly sqlState?: string };
     // only the server's own errors have a state
     if (code === undefined || sqlState === undefined) return undefined;
-    return { told: OPEN.includes(code) ? 'unknown' : 'failed', problem: code };
+    return { told: MAYBE_COMMITTED_CODES.includes(code) ? 'unknown' : 'failed', problem: code };
   },
 };
 
-class MariadbSession implements StoreSession {
+class MariadbSession implements DatabaseSession {
   readonly #connection: Connection;
   readonly #ledger: string;
 
@@ -40,37 +44,37 @@ class MariadbSession implements StoreSession {
   }
 
   async append({ client, record }: StoredRecord): Promise<void> {
-    const text = 'insert into chaos.records (ledger, client, record) values (?, ?, ?)';
-    await this.#change(text, [client, record]);
+    const sql = 'insert into chaos.records (ledger, client, record) values (?, ?, ?)';
+    await this.#executeWrite(sql, [client, record]);
   }
 
   async write(register: string, value: string): Promise<void> {
-    const text = 'replace into chaos.registers (ledger, name, value) values (?, ?, ?)';
-    await this.#change(text, [register, value]);
+    const sql = 'replace into chaos.registers (ledger, name, value) values (?, ?, ?)';
+    await this.#executeWrite(sql, [register, value]);
   }
 
   async read(register: string): Promise<string | null> {
-    const text = 'select value from chaos.registers where ledger = ? and name = ?';
-    const [row] = await this.#rows(text, [register]);
+    const sql = 'select value from chaos.registers where ledger = ? and name = ?';
+    const [row] = await this.#queryRows(sql, [register]);
     return row === undefined ? null : String(row['value']);
   }
 
   async records(): Promise<readonly StoredRecord[]> {
-    const text = 'select client, record from chaos.records where ledger = ? order by place';
-    const rows = await this.#rows(text, []);
+    const sql = 'select client, record from chaos.records where ledger = ? order by place';
+    const rows = await this.#queryRows(sql, []);
     return rows.map((row) => ({ client: String(row['client']), record: Number(row['record']) }));
   }
 
-  async forget(): Promise<void> {
+  async removeData(): Promise<void> {
     for (const table of ['records', 'registers']) {
-      await this.#rows(`delete from chaos.${table} where ledger = ?`, []);
+      await this.#queryRows(`delete from chaos.${table} where ledger = ?`, []);
     }
-    const [left] = await this.#rows(
+    const [remaining] = await this.#queryRows(
       `select (select count(*) from chaos.records where ledger <> ?) +
          (select count(*) from chaos.registers) as others`,
       [],
     );
-    if (left === undefined || Number(left['others']) > 0) return;
+    if (remaining === undefined || Number(remaining['others']) > 0) return;
     await this.#connection.query('drop table if exists chaos.records, chaos.registers');
     const [tables] = await this.#connection.query<RowDataPacket[]>(
       "select 1 from information_schema.tables where table_schema = 'chaos' limit 1",
@@ -83,29 +87,29 @@ class MariadbSession implements StoreSession {
   }
 
   /** The first write of all makes the tables. */
-  async #change(text: string, values: readonly (string | number)[]): Promise<void> {
-    const all = [this.#ledger, ...values];
+  async #executeWrite(sql: string, values: readonly (string | number)[]): Promise<void> {
+    const parameters = [this.#ledger, ...values];
     try {
-      await this.#connection.query(text, all);
+      await this.#connection.query(sql, parameters);
     } catch (error) {
-      if (!isNothingThere(error)) throw error;
-      for (const table of TABLES) await this.#connection.query(table);
-      await this.#connection.query(text, all);
+      if (!isMissingTable(error)) throw error;
+      for (const table of CREATE_TABLES) await this.#connection.query(table);
+      await this.#connection.query(sql, parameters);
     }
   }
 
   /** Where there is no table, nothing was ever written. */
-  async #rows(text: string, values: readonly string[]): Promise<readonly RowDataPacket[]> {
+  async #queryRows(sql: string, values: readonly string[]): Promise<readonly RowDataPacket[]> {
     try {
-      const [rows] = await this.#connection.query<RowDataPacket[]>(text, [this.#ledger, ...values]);
+      const [rows] = await this.#connection.query<RowDataPacket[]>(sql, [this.#ledger, ...values]);
       return rows;
     } catch (error) {
-      if (isNothingThere(error)) return [];
+      if (isMissingTable(error)) return [];
       throw error;
     }
   }
 }
 
-function isNothingThere(error: unknown): boolean {
-  return NOTHING_THERE.includes((error as { readonly code?: string }).code ?? '');
+function isMissingTable(error: unknown): boolean {
+  return MISSING_TABLE_CODES.includes((error as { readonly code?: string }).code ?? '');
 }

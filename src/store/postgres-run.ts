@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net';
 import pg from 'pg';
-import type { StoreAdapter, StoredRecord, StoreSession } from './store.ts';
+import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './store.ts';
 
 /**
  * SQLSTATEs after which the statement may be committed all the same. Every other error ended its transaction. A server that
  * shuts down gives up waiting for its standbys, with what it has committed.
  */
-const OPEN = ['40003', '57P01', '57P02'];
+const MAYBE_COMMITTED_CODES = ['40003', '57P01', '57P02'];
 const CONNECTION_EXCEPTION = /^08/;
 const UNDEFINED_TABLE = '42P01';
 /** somebody else makes the tables at this moment */
-const MADE_MEANWHILE = ['23505', '42P07', '42710'];
+const CONCURRENT_CREATE_CODES = ['23505', '42P07', '42710'];
 
-const TABLES = `
+const CREATE_TABLES = `
   create table if not exists chaos_records
     (place bigserial, ledger text, client text, record int);
   create table if not exists chaos_registers
@@ -26,10 +26,10 @@ const DROP_IF_EMPTY = `
     end if;
   end $$`;
 
-export const postgres: StoreAdapter = {
+export const postgresAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
     const client = new pg.Client({
-      stream: () => connectedAlready(socket),
+      stream: () => stubConnect(socket),
       host: 'postgres',
       user: 'postgres',
       database: 'postgres',
@@ -38,18 +38,18 @@ export const postgres: StoreAdapter = {
     // whoever waits for an answer is told as well
     client.on('error', () => undefined);
     await client.connect();
-    return new PostgresSession(client, ledger);
+    return new PostgresLedgerSession(client, ledger);
   },
-  answerOf(error) {
+  classifyError(error) {
     if (!(error instanceof pg.DatabaseError) || error.code === undefined) return undefined;
     const { code } = error;
-    const isOpen = OPEN.includes(code) || CONNECTION_EXCEPTION.test(code);
-    return { told: isOpen ? 'unknown' : 'failed', problem: `SQLSTATE ${code}` };
+    const mayBeCommitted = MAYBE_COMMITTED_CODES.includes(code) || CONNECTION_EXCEPTION.test(code);
+    return { told: mayBeCommitted ? 'unknown' : 'failed', problem: `SQLSTATE ${code}` };
   },
 };
 
 /** The library connects whatever it is given. */
-function connectedAlready(socket: Socket): Socket {
+function stubConnect(socket: Socket): Socket {
   socket.connect = () => {
     process.nextTick(() => socket.emit('connect'));
     return socket;
@@ -57,7 +57,7 @@ function connectedAlready(socket: Socket): Socket {
   return socket;
 }
 
-class PostgresSession implements StoreSession {
+class PostgresLedgerSession implements DatabaseSession {
   readonly #client: pg.Client;
   readonly #ledger: string;
 
@@ -67,12 +67,12 @@ class PostgresSession implements StoreSession {
   }
 
   async append({ client, record }: StoredRecord): Promise<void> {
-    const text = 'insert into chaos_records (ledger, client, record) values ($1, $2, $3)';
-    await this.#change(text, [client, record]);
+    const sql = 'insert into chaos_records (ledger, client, record) values ($1, $2, $3)';
+    await this.#executeWrite(sql, [client, record]);
   }
 
   async write(register: string, value: string): Promise<void> {
-    await this.#change(
+    await this.#executeWrite(
       `insert into chaos_registers values ($1, $2, $3)
        on conflict (ledger, name) do update set value = excluded.value`,
       [register, value],
@@ -80,25 +80,25 @@ class PostgresSession implements StoreSession {
   }
 
   async read(register: string): Promise<string | null> {
-    const text = 'select value from chaos_registers where ledger = $1 and name = $2';
-    const [row] = await this.#rows<{ readonly value: string }>(text, [register]);
+    const sql = 'select value from chaos_registers where ledger = $1 and name = $2';
+    const [row] = await this.#queryRows<{ readonly value: string }>(sql, [register]);
     return row?.value ?? null;
   }
 
   async records(): Promise<readonly StoredRecord[]> {
-    return this.#rows<StoredRecord>(
+    return this.#queryRows<StoredRecord>(
       'select client, record from chaos_records where ledger = $1 order by place',
       [],
     );
   }
 
-  async forget(): Promise<void> {
-    await this.#rows('delete from chaos_records where ledger = $1', []);
-    await this.#rows('delete from chaos_registers where ledger = $1', []);
+  async removeData(): Promise<void> {
+    await this.#queryRows('delete from chaos_records where ledger = $1', []);
+    await this.#queryRows('delete from chaos_registers where ledger = $1', []);
     try {
       await this.#client.query(DROP_IF_EMPTY);
     } catch (error) {
-      if (codeOf(error) !== UNDEFINED_TABLE) throw error;
+      if (getSqlState(error) !== UNDEFINED_TABLE) throw error;
     }
   }
 
@@ -107,39 +107,39 @@ class PostgresSession implements StoreSession {
   }
 
   /** The first write of all makes the tables. */
-  async #change(text: string, values: readonly unknown[]): Promise<void> {
-    const all = [this.#ledger, ...values];
+  async #executeWrite(sql: string, values: readonly unknown[]): Promise<void> {
+    const parameters = [this.#ledger, ...values];
     try {
-      await this.#client.query(text, all);
+      await this.#client.query(sql, parameters);
     } catch (error) {
-      if (codeOf(error) !== UNDEFINED_TABLE) throw error;
-      await this.#makeTables();
-      await this.#client.query(text, all);
+      if (getSqlState(error) !== UNDEFINED_TABLE) throw error;
+      await this.#createTables();
+      await this.#client.query(sql, parameters);
     }
   }
 
-  async #makeTables(): Promise<void> {
+  async #createTables(): Promise<void> {
     try {
-      await this.#client.query(TABLES);
+      await this.#client.query(CREATE_TABLES);
     } catch (error) {
-      if (!MADE_MEANWHILE.includes(codeOf(error) ?? '')) throw error;
+      if (!CONCURRENT_CREATE_CODES.includes(getSqlState(error) ?? '')) throw error;
     }
   }
 
   /** Where there is no table, nothing was ever written. */
-  async #rows<Row extends pg.QueryResultRow>(
-    text: string,
+  async #queryRows<Row extends pg.QueryResultRow>(
+    sql: string,
     values: readonly unknown[],
   ): Promise<readonly Row[]> {
     try {
-      return (await this.#client.query<Row>(text, [this.#ledger, ...values])).rows;
+      return (await this.#client.query<Row>(sql, [this.#ledger, ...values])).rows;
     } catch (error) {
-      if (codeOf(error) === UNDEFINED_TABLE) return [];
+      if (getSqlState(error) === UNDEFINED_TABLE) return [];
       throw error;
     }
   }
 }
 
-function codeOf(error: unknown): string | undefined {
+function getSqlState(error: unknown): string | undefined {
   return error instanceof pg.DatabaseError ? error.code : undefined;
 }

@@ -1,13 +1,13 @@
 import { AbstractConnector, Redis, ReplyError } from 'ioredis';
-import type { StoreAdapter, StoreSession } from './store.ts';
+import type { DatabaseAdapter, DatabaseSession } from './store.ts';
 
 /** The first word of an error is its code. A server that answers with an error has not done what it was asked, but for these. */
-const OPEN = ['UNBLOCKED'];
+const MAYBE_APPLIED_CODES = ['UNBLOCKED'];
 
-export const redis: StoreAdapter = {
+export const redisAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
     /** A new one would go another way than the client's node. */
-    class Connected extends AbstractConnector {
+    class ExistingSocketConnector extends AbstractConnector {
       constructor() {
         super(0);
       }
@@ -17,7 +17,7 @@ export const redis: StoreAdapter = {
       }
     }
     const client = new Redis({
-      Connector: Connected,
+      Connector: ExistingSocketConnector,
       lazyConnect: true,
       protocol: 2,
       enableReadyCheck: false,
@@ -29,16 +29,16 @@ export const redis: StoreAdapter = {
     // whoever waits for an answer is told as well
     client.on('error', () => undefined);
     await client.connect();
-    return sessionOf(client, `chaos:${ledger}`);
+    return createSession(client, `chaos:${ledger}`);
   },
-  answerOf(error) {
+  classifyError(error) {
     if (!(error instanceof ReplyError)) return undefined;
     const [code = ''] = (error as Error).message.split(' ');
-    return { told: OPEN.includes(code) ? 'unknown' : 'failed', problem: code };
+    return { told: MAYBE_APPLIED_CODES.includes(code) ? 'unknown' : 'failed', problem: code };
   },
 };
 
-function sessionOf(client: Redis, prefix: string): StoreSession {
+function createSession(client: Redis, prefix: string): DatabaseSession {
   return {
     async append({ client: name, record }) {
       await client.rpush(`${prefix}:records`, `${name}/${String(record)}`);
@@ -48,13 +48,13 @@ function sessionOf(client: Redis, prefix: string): StoreSession {
     },
     read: (register) => client.get(`${prefix}:register:${register}`),
     async records() {
-      const all = await client.lrange(`${prefix}:records`, 0, -1);
-      return all.map((text) => {
+      const entries = await client.lrange(`${prefix}:records`, 0, -1);
+      return entries.map((text) => {
         const [name = '', record] = text.split('/');
         return { client: name, record: Number(record) };
       });
     },
-    async forget() {
+    async removeData() {
       const keys = [`${prefix}:records`];
       const registers = client.scanStream({ match: `${prefix}:register:*`, count: 1000 });
       for await (const found of registers as AsyncIterable<string[]>) keys.push(...found);

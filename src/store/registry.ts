@@ -1,7 +1,7 @@
 import * as kinds from './kinds.ts';
-import type { Store } from './store.ts';
+import type { DatabaseKind } from './store.ts';
 
-export type StoreName = keyof typeof kinds;
+export type DatabaseName = keyof typeof kinds;
 
 /** By the name that a scenario uses. */
-export const stores: Readonly<Record<StoreName, Store>> = kinds;
+export const databaseKinds: Readonly<Record<DatabaseName, DatabaseKind>> = kinds;

@@ -1,21 +1,21 @@
 import { readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ifThere } from '../host/absent.ts';
-import { makeOwnDirectory, namesOfOurs } from '../host/ownership.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { makePrivateDirectory, listOwnedEntries } from '../host/ownership.ts';
 import { isAlive } from '../host/processes.ts';
-import type { ProcessMark } from './undo-act.ts';
+import type { ProcessRef } from './undo-act.ts';
 
 /** A run that acts outside a sandbox, while it does, and until all of it is undone. */
-export interface ActingRun {
+export interface ActiveRun {
   /** absolute; undo.ndjson is in it */
   readonly runDirectory: string;
-  readonly runner: ProcessMark;
+  readonly runner: ProcessRef;
   /** leader of the session that the engine and the commands that it starts are in; null: not started yet */
-  readonly engine: ProcessMark | null;
+  readonly engine: ProcessRef | null;
 }
 
 /** One small file per run, in a directory that belongs to this user alone: whoever reads it does what it leads to. */
-export class ActingRuns {
+export class ActiveRunRegistry {
   readonly #directory: string;
 
   constructor(directory: string) {
@@ -23,14 +23,14 @@ export class ActingRuns {
   }
 
   /** Gives the file. */
-  add(run: ActingRun): string {
+  add(run: ActiveRun): string {
     const { pid, startTicks } = run.runner;
     const file = join(this.#directory, `${pid}-${startTicks}-${nextNumber()}`);
     for (;;) {
       // the last run of another process may take the directory with it at any moment
       try {
-        makeOwnDirectory(this.#directory);
-        writeRun(file, run);
+        makePrivateDirectory(this.#directory);
+        writeActiveRun(file, run);
         return file;
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
@@ -38,12 +38,12 @@ export class ActingRuns {
     }
   }
 
-  list(): readonly { readonly file: string; readonly run: ActingRun }[] {
-    return namesOfOurs(this.#directory)
+  list(): readonly { readonly file: string; readonly run: ActiveRun }[] {
+    return listOwnedEntries(this.#directory)
       .filter((name) => !name.endsWith('.part'))
       .map((name) => join(this.#directory, name))
       .flatMap((file) => {
-        const run = readRun(file);
+        const run = readActiveRun(file);
         return run === undefined ? [] : [{ file, run }];
       });
   }
@@ -57,20 +57,20 @@ function nextNumber(): number {
 }
 
 /** Whole or not at all. */
-export function writeRun(file: string, run: ActingRun): void {
-  const part = `${file}.part`;
-  writeFileSync(part, JSON.stringify(run), { mode: 0o600 });
-  renameSync(part, file);
+export function writeActiveRun(file: string, run: ActiveRun): void {
+  const temporaryPath = `${file}.part`;
+  writeFileSync(temporaryPath, JSON.stringify(run), { mode: 0o600 });
+  renameSync(temporaryPath, file);
 }
 
 /** undefined: it is over */
-export function readRun(file: string): ActingRun | undefined {
-  const text = ifThere(undefined, () => readFileSync(file, 'utf8'));
-  return text === undefined ? undefined : (JSON.parse(text) as ActingRun);
+export function readActiveRun(file: string): ActiveRun | undefined {
+  const text = readOrDefault(undefined, () => readFileSync(file, 'utf8'));
+  return text === undefined ? undefined : (JSON.parse(text) as ActiveRun);
 }
 
 /** The last one takes the directory with it. */
-export function forgetRun(file: string): void {
+export function removeActiveRun(file: string): void {
   rmSync(file, { force: true });
   try {
     rmdirSync(dirname(file));
@@ -82,6 +82,6 @@ export function forgetRun(file: string): void {
 }
 
 /** Does anybody still act, or see to it that what was done is undone? */
-export function isActing({ runner, engine }: ActingRun): boolean {
+export function isRunActive({ runner, engine }: ActiveRun): boolean {
   return isAlive(runner) || (engine !== null && isAlive(engine));
 }

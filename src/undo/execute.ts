@@ -1,77 +1,87 @@
-import { removeControlGroup } from '../host/control-groups.ts';
-import { containerAgain, removeContainers, removeDirectories } from './docker.ts';
-import { giveFileAgain, giveSizeAgain, runInNode } from './in-node.ts';
-import { raiseInterface, removeQdisc, removeTable, restoreRoutes } from './network.ts';
+import { removeCgroup } from '../host/control-groups.ts';
+import { restoreContainerState, removeContainers, removeDirectories } from './docker.ts';
+import { restoreFile, restoreTmpfsSize, runUndoCommand } from './in-node.ts';
+import { restoreInterface, removeQdisc, removeTable, restoreRoutes } from './network.ts';
 import { startPrograms } from './programs.ts';
-import { giveLimitAgain, letGoOn, untrace } from './processes.ts';
+import { restoreAddressSpaceLimit, resumeProcesses, detachTracers } from './processes.ts';
 import { removeRecords } from './remove-records.ts';
-import type { NodeMark, UndoAct } from './undo-act.ts';
-import type { EngineUndo, UndoNode, UndoPlace } from './undo-place.ts';
+import type { NodeRef, UndoAction } from './undo-act.ts';
+import type { EngineUndo, UndoNode, UndoContext } from './undo-place.ts';
 
 /**
  * Do what undoes an act. Gives what people are told then; '' where there is nothing to tell.
  * @throws when it cannot be done
  */
-export async function executeUndo(act: UndoAct, place: UndoPlace): Promise<string> {
-  switch (act.do) {
+export async function executeUndo(action: UndoAction, context: UndoContext): Promise<string> {
+  switch (action.do) {
     case 'nothing':
       return '';
     case 'run':
-      return inNode(act.node, place, (node) => runInNode(act, node));
+      return withNode(action.node, context, (node) => runUndoCommand(action, node));
     case 'file':
-      return inNode(act.node, place, (node) => giveFileAgain(act, node, place.engine), true);
+      return withNode(
+        action.node,
+        context,
+        (node) => restoreFile(action, node, context.engine),
+        true,
+      );
     case 'size':
-      return inNode(act.node, place, (node) => giveSizeAgain(act, node, place.engine));
+      return withNode(action.node, context, (node) =>
+        restoreTmpfsSize(action, node, context.engine),
+      );
     case 'interface-up':
-      return inNode(act.node, place, (node) => raiseInterface(act, node));
+      return withNode(action.node, context, (node) => restoreInterface(action, node));
     case 'restore-routes':
-      return inNode(act.node, place, (node) => restoreRoutes(act, node));
+      return withNode(action.node, context, (node) => restoreRoutes(action, node));
     case 'remove-table':
-      return inNode(act.node, place, (node) => removeTable(act, node));
+      return withNode(action.node, context, (node) => removeTable(action, node));
     case 'remove-qdisc':
-      return inNode(act.node, place, (node) => removeQdisc(act, node));
+      return withNode(action.node, context, (node) => removeQdisc(action, node));
     case 'go-on':
-      return letGoOn(act);
+      return resumeProcesses(action);
     case 'untrace':
-      return untrace(act);
+      return detachTracers(action);
     case 'address-space':
-      return giveLimitAgain(act);
+      return restoreAddressSpaceLimit(action);
     case 'start-programs':
-      return inNode(act.node, place, (node) => startPrograms(act, node, place.engine));
+      return withNode(action.node, context, (node) => startPrograms(action, node, context.engine));
     case 'start-service':
-      return engineOf(place, act).startService(act.node, act.service);
+      return requireEngine(context, action).startService(action.node, action.service);
     case 'turn-on':
-      return engineOf(place, act).turnOn(act.node);
+      return requireEngine(context, action).turnOn(action.node);
     case 'container':
-      return containerAgain(act);
+      return restoreContainerState(action);
     case 'remove-containers':
-      return removeContainers(act);
+      return removeContainers(action);
     case 'remove-directories':
-      return removeDirectories(act);
+      return removeDirectories(action);
     case 'remove-control-group':
-      await removeControlGroup(act.name);
-      return `cgroup ${act.name} removed`;
+      await removeCgroup(action.name);
+      return `cgroup ${action.name} removed`;
     case 'remove-records':
-      return removeRecords(act, place);
+      return removeRecords(action, context);
     default:
-      return act satisfies never;
+      return action satisfies never;
   }
 }
 
-async function inNode(
-  mark: NodeMark,
-  place: UndoPlace,
+async function withNode(
+  nodeRef: NodeRef,
+  context: UndoContext,
   body: (node: UndoNode) => string | Promise<string>,
-  isOfFiles = false,
+  restoresFile = false,
 ): Promise<string> {
-  const node = await place.node(mark);
+  const node = await context.node(nodeRef);
   if (node.absent !== true) return body(node);
-  const text = `${mark.name}: ${node.why}`;
-  if (isOfFiles && node.keepsFiles) throw new Error(`${text}, so its file could not be restored`);
+  const text = `${nodeRef.name}: ${node.reason}`;
+  if (restoresFile && node.keepsFiles)
+    throw new Error(`${text}, so its file could not be restored`);
   return text;
 }
 
-function engineOf({ engine }: UndoPlace, act: UndoAct): EngineUndo {
+function requireEngine({ engine }: UndoContext, action: UndoAction): EngineUndo {
   if (engine !== null) return engine;
-  throw new Error(`${act.do}: only the original engine process could undo this, and it has exited`);
+  throw new Error(
+    `${action.do}: only the original engine process could undo this, and it has exited`,
+  );
 }

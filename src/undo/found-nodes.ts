@@ -1,67 +1,72 @@
 import { openSync, readFileSync } from 'node:fs';
-import { collect, spawnInside } from '../host/commands.ts';
+import { collectCommandResult, spawnInNamespaces } from '../host/commands.ts';
 import { closeNamespaces, inNetns, type NamespaceFds } from '../host/namespaces.ts';
-import { isAlive, namespaceOf, readProcess } from '../host/processes.ts';
-import { dockerAt, orGone } from './docker.ts';
-import type { NodeMark, ProcessMark } from './undo-act.ts';
-import type { AbsentNode, UndoNode, UndoPlace } from './undo-place.ts';
+import { isAlive, readNamespaceId, readProcess } from '../host/processes.ts';
+import { createDockerClient, nullIfGone } from './docker.ts';
+import type { NodeRef, ProcessRef } from './undo-act.ts';
+import type { AbsentNode, UndoNode, UndoContext } from './undo-place.ts';
 
-const KINDS = ['mnt', 'uts', 'pid'] as const;
+const NAMESPACE_KINDS = ['mnt', 'uts', 'pid'] as const;
 
 /** Nodes as another process than the engine finds them: by what the journal says of them. */
-export class FoundNodes implements UndoPlace {
+export class ExternalUndoContext implements UndoContext {
   readonly engine = null;
-  readonly #found: FoundNode[] = [];
+  readonly #nodes: ExternalUndoNode[] = [];
 
-  async node(mark: NodeMark): Promise<UndoNode | AbsentNode> {
-    const init = await initOf(mark);
+  async node(nodeRef: NodeRef): Promise<UndoNode | AbsentNode> {
+    const init = await findInitProcess(nodeRef);
     if ('absent' in init) return init;
-    const known = this.#found.find(
-      ({ name, initPid }) => name === mark.name && initPid === init.pid,
+    const cached = this.#nodes.find(
+      ({ name, initPid }) => name === nodeRef.name && initPid === init.pid,
     );
-    if (known !== undefined && isAlive(init)) return known;
+    if (cached !== undefined && isAlive(init)) return cached;
     try {
-      const node = new FoundNode(mark.name, init);
-      this.#found.push(node);
+      const node = new ExternalUndoNode(nodeRef.name, init);
+      this.#nodes.push(node);
       // all of it was opened while the process was this one
-      return isAlive(init) ? node : gone;
+      return isAlive(init) ? node : GONE_NODE;
     } catch (error) {
       if (isAlive(init)) throw error;
-      return gone;
+      return GONE_NODE;
     }
   }
 
   close(): void {
-    for (const node of this.#found) node.close();
+    for (const node of this.#nodes) node.close();
   }
 }
 
-const gone: AbsentNode = { absent: true, why: 'no longer exists', keepsFiles: false };
+const GONE_NODE: AbsentNode = { absent: true, reason: 'no longer exists', keepsFiles: false };
 
 /** Its first process; of a container that was started again meanwhile, the one that it has now. */
-async function initOf({ init, container }: NodeMark): Promise<ProcessMark | AbsentNode> {
+async function findInitProcess({ init, container }: NodeRef): Promise<ProcessRef | AbsentNode> {
   if (init !== null && isAlive(init)) return init;
-  if (container === undefined) return gone;
-  const docker = await dockerAt(container.docker);
-  const info = await orGone(docker.getContainer(container.id).inspect());
-  if (info === null) return gone;
-  const seen = info.State.Running ? readProcess(info.State.Pid) : undefined;
-  return seen ?? { absent: true, why: 'the container is not running', keepsFiles: true };
+  if (container === undefined) return GONE_NODE;
+  const docker = await createDockerClient(container.docker);
+  const info = await nullIfGone(docker.getContainer(container.id).inspect());
+  if (info === null) return GONE_NODE;
+  const currentInit = info.State.Running ? readProcess(info.State.Pid) : undefined;
+  return currentInit ?? { absent: true, reason: 'the container is not running', keepsFiles: true };
 }
 
-class FoundNode implements UndoNode {
+class ExternalUndoNode implements UndoNode {
   readonly name: string;
   readonly initPid: number;
   readonly #fds: NamespaceFds;
   readonly #env: Readonly<Record<string, string>>;
 
-  constructor(name: string, { pid }: ProcessMark) {
+  constructor(name: string, { pid }: ProcessRef) {
     this.name = name;
     this.initPid = pid;
-    this.#env = environmentOf(pid);
+    this.#env = readEnvironment(pid);
     const open = (kind: string): number => openSync(`/proc/${pid}/ns/${kind}`, 'r');
-    const own = KINDS.filter((kind) => namespaceOf(pid, kind) !== namespaceOf('self', kind));
-    this.#fds = { net: open('net'), ...Object.fromEntries(own.map((kind) => [kind, open(kind)])) };
+    const privateKinds = NAMESPACE_KINDS.filter(
+      (kind) => readNamespaceId(pid, kind) !== readNamespaceId('self', kind),
+    );
+    this.#fds = {
+      net: open('net'),
+      ...Object.fromEntries(privateKinds.map((kind) => [kind, open(kind)])),
+    };
   }
 
   inNet<T>(body: () => T): T {
@@ -72,7 +77,7 @@ class FoundNode implements UndoNode {
     argv: readonly string[],
     options: { readonly timeoutMs: number },
   ): ReturnType<UndoNode['exec']> {
-    return collect(spawnInside(this.#fds, this.#env, argv), argv, options);
+    return collectCommandResult(spawnInNamespaces(this.#fds, this.#env, argv), argv, options);
   }
 
   close(): void {
@@ -81,7 +86,7 @@ class FoundNode implements UndoNode {
 }
 
 /** As its first process was started. */
-function environmentOf(pid: number): Readonly<Record<string, string>> {
+function readEnvironment(pid: number): Readonly<Record<string, string>> {
   const pairs = readFileSync(`/proc/${pid}/environ`, 'utf8')
     .split('\0')
     .filter((pair) => pair.includes('='))

@@ -8,7 +8,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { tryLock } from '../host/file-lock.ts';
-import { openOwnFile } from '../host/ownership.ts';
+import { openOwnedFile } from '../host/ownership.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';
 
 /**
@@ -17,27 +17,27 @@ import type { JournalEntry, JournalFile } from './journal.ts';
  * eyes: what undoes an act may be the content of a file.
  * @throws when somebody else has it open
  */
-export function journalFile(path: string): JournalFile {
+export function createJournalFile(path: string): JournalFile {
   // not emptied before it is ours
   const fd = openSync(path, 'a', 0o600);
   lockJournal(fd, path);
   ftruncateSync(fd);
-  return writerOf(fd);
+  return createWriter(fd);
 }
 
 /** One that is there, with what it says, to go on with it. @throws when somebody else has it open, or has written it */
 export function openJournal(path: string): { readonly file: JournalFile; readonly text: string } {
-  const fd = openOwnFile(path, constants.O_RDWR | constants.O_APPEND);
+  const fd = openOwnedFile(path, constants.O_RDWR | constants.O_APPEND);
   lockJournal(fd, path);
   const text = readFileSync(fd, 'utf8');
   // a truncated line stays a line of its own
   if (/[^\n]$/u.test(text)) writeSync(fd, '\n');
-  return { file: writerOf(fd), text };
+  return { file: createWriter(fd), text };
 }
 
 /** What it says now, whoever has it open. @throws when somebody else has written it */
 export function readJournal(path: string): string {
-  const fd = openOwnFile(path, constants.O_RDONLY);
+  const fd = openOwnedFile(path, constants.O_RDONLY);
   try {
     return readFileSync(fd, 'utf8');
   } finally {
@@ -50,10 +50,10 @@ function lockJournal(fd: number, path: string): void {
   if (lock === 'ours') return;
   closeSync(fd);
   if (lock !== 'taken') throw new Error(`flock ${path}: ${lock}`);
-  throw new JournalBusy(`${path} is locked by another process`);
+  throw new JournalBusyError(`${path} is locked by another process`);
 }
 
-function writerOf(fd: number): JournalFile {
+function createWriter(fd: number): JournalFile {
   return {
     write(entry: JournalEntry) {
       writeSync(fd, `${JSON.stringify(entry)}\n`);
@@ -66,4 +66,4 @@ function writerOf(fd: number): JournalFile {
 }
 
 /** Somebody else writes it, or undoes from it. */
-export class JournalBusy extends Error {}
+export class JournalBusyError extends Error {}

@@ -1,23 +1,23 @@
-import { messageOf } from '../errors.ts';
-import type { UndoAct } from './undo-act.ts';
-import { Turns } from './turns.ts';
-import { startsAgain } from './started-again.ts';
-import { NotInTime, withinBudget } from './within-budget.ts';
+import { errorMessage } from '../errors.ts';
+import type { UndoAction } from './undo-act.ts';
+import { KeyedMutex } from './turns.ts';
+import { isRestartAction } from './started-again.ts';
+import { UndoTimeoutError, withUndoTimeout } from './within-budget.ts';
 
 /** Who asked for the end of a run (follow-sandbox.ts) waits 20 s for it, and undoing is to have its share of them. */
-const ACT_ENDS_WITHIN_MS = 10_000;
+const ACTION_WAIT_TIMEOUT_MS = 10_000;
 
 /** One act with what undoes it. The act bears being done again: what is already so stays so. */
 export interface UndoStep {
   /** what undoing it does, for people: 'start keepalived', 'ip rule del pref 1' */
   readonly about: string;
   /** all that undoes it; it is in the journal before the act begins */
-  readonly undo: UndoAct;
-  act(): void | Promise<void>;
+  readonly undo: UndoAction;
+  apply(): void | Promise<void>;
   /** Before it is undone: end what the engine does for it itself (a loop, a socket), which would die with the engine. */
-  letGo?(): void | Promise<void>;
+  release?(): void | Promise<void>;
   /** What people are told once it is undone, instead of what the executor says. It only looks. */
-  tell?(): string | Promise<string>;
+  describeUndo?(): string | Promise<string>;
 }
 
 /** A line of the journal, in order. `planned` is on the disk before the act begins. */
@@ -28,19 +28,19 @@ export interface JournalEntry {
   readonly state: 'planned' | 'done' | 'act-failed' | 'undoing' | 'undone' | 'undo-failed';
   readonly about: string;
   /** of 'planned' */
-  readonly undo?: UndoAct;
+  readonly undo?: UndoAction;
   /** why it failed */
   readonly message?: string;
 }
 
 /** What came of undoing. */
-export interface Undone {
+export interface UndoResult {
   /** what the undo steps showed, in the order in which they ran */
   readonly shown: readonly string[];
   /** 'remove lies: ...': what could not be undone; it stays in the journal and is tried again at the end */
   readonly failures: readonly string[];
   /** 'start keepalived: ...': the same of what was started again, and ended: that is its own doing */
-  readonly notBack: readonly string[];
+  readonly notRecovered: readonly string[];
   /** ... and of what was started again, and was not ready in time: it may be yet */
   readonly notReady: readonly string[];
 }
@@ -51,12 +51,12 @@ export interface UndoScope {
   step(step: UndoStep): Promise<void>;
 }
 
-interface OpenStep {
+interface PendingUndoStep {
   readonly id: number;
   readonly owner: string;
   readonly step: UndoStep;
   /** resolves when its act is over, whatever came of it */
-  acting: Promise<unknown>;
+  applying: Promise<unknown>;
 }
 
 /** Where the lines go (journal-file.ts): appended at once, one JSON object a line. */
@@ -66,7 +66,7 @@ export interface JournalFile {
 }
 
 /** What does it: executeUndo of a place. */
-export type ExecuteUndo = (act: UndoAct) => Promise<string>;
+export type ExecuteUndo = (action: UndoAction) => Promise<string>;
 
 /**
  * What was done and how it is undone, written down before it is done. Undoing goes backwards, and on after failures;
@@ -76,10 +76,10 @@ export class UndoJournal {
   readonly #file: JournalFile;
   readonly #execute: ExecuteUndo;
   readonly #budgetMs: number | undefined;
-  #open: OpenStep[] = [];
+  #pendingSteps: PendingUndoStep[] = [];
   #lastId = 0;
   /** undoing what one owner did: an edge and the end of a run may both want it */
-  readonly #turns = new Turns();
+  readonly #mutex = new KeyedMutex();
 
   constructor(file: JournalFile, execute: ExecuteUndo, stepBudgetMs?: number) {
     this.#file = file;
@@ -91,86 +91,98 @@ export class UndoJournal {
     return {
       step: async (step) => {
         signal.throwIfAborted();
-        const open: OpenStep = { id: ++this.#lastId, owner, step, acting: Promise.resolve() };
+        const pending: PendingUndoStep = {
+          id: ++this.#lastId,
+          owner,
+          step,
+          applying: Promise.resolve(),
+        };
         // an act that fails half-way has done something as well
-        this.#open.push(open);
-        this.#write(open, 'planned');
+        this.#pendingSteps.push(pending);
+        this.#write(pending, 'planned');
         try {
-          const acting = Promise.resolve(step.act());
-          open.acting = acting.catch(() => undefined);
+          const acting = Promise.resolve(step.apply());
+          pending.applying = acting.catch(() => undefined);
           await acting;
         } catch (error) {
-          this.#write(open, 'act-failed', error);
+          this.#write(pending, 'act-failed', error);
           throw error;
         }
-        this.#write(open, 'done');
+        this.#write(pending, 'done');
       },
     };
   }
 
   /** Undo what this owner has done, last first. Again and again is the same as once. */
-  undo(owner: string): Promise<Undone> {
-    return this.#turns.take([owner], () => this.#undo((open) => open.owner === owner));
+  undo(owner: string): Promise<UndoResult> {
+    return this.#mutex.runExclusive([owner], () =>
+      this.#undo((pending) => pending.owner === owner),
+    );
   }
 
   /** Undo everything that is left, but for one owner's. */
-  undoAll(but?: string): Promise<Undone> {
-    const isWanted = ({ owner }: OpenStep): boolean => owner !== but;
-    const owners = new Set(this.#open.filter(isWanted).map(({ owner }) => owner));
-    return this.#turns.take([...owners], () => this.#undo(isWanted));
+  undoAll(exceptOwner?: string): Promise<UndoResult> {
+    const isSelected = ({ owner }: PendingUndoStep): boolean => owner !== exceptOwner;
+    const owners = new Set(this.#pendingSteps.filter(isSelected).map(({ owner }) => owner));
+    return this.#mutex.runExclusive([...owners], () => this.#undo(isSelected));
   }
 
   close(): void {
     this.#file.close();
   }
 
-  async #undo(wanted: (open: OpenStep) => boolean): Promise<Undone> {
+  async #undo(isSelected: (pending: PendingUndoStep) => boolean): Promise<UndoResult> {
     const shown: string[] = [];
     const failures: string[] = [];
     const notBack: string[] = [];
     const notReady: string[] = [];
-    for (const open of this.#open.filter(wanted).reverse()) {
-      await this.#untilActed(open);
+    for (const pending of this.#pendingSteps.filter(isSelected).reverse()) {
+      await this.#waitUntilApplied(pending);
       // whoever finds this and no end of it cannot know how far it came
-      this.#write(open, 'undoing');
+      this.#write(pending, 'undoing');
       try {
-        const said = await withinBudget(() => this.#undoStep(open.step), this.#budgetMs);
-        if (said !== '') shown.push(said);
-        this.#open = this.#open.filter((each) => each !== open);
-        this.#write(open, 'undone');
+        const message = await withUndoTimeout(() => this.#undoStep(pending.step), this.#budgetMs);
+        if (message !== '') shown.push(message);
+        this.#pendingSteps = this.#pendingSteps.filter((each) => each !== pending);
+        this.#write(pending, 'undone');
       } catch (error) {
-        this.#write(open, 'undo-failed', error);
-        const of = startsAgain(open.step.undo) ? notBack : failures;
-        const list = of === notBack && error instanceof NotInTime ? notReady : of;
-        list.push(`${open.step.about}: ${messageOf(error)}`);
+        this.#write(pending, 'undo-failed', error);
+        const category = isRestartAction(pending.step.undo) ? notBack : failures;
+        const list =
+          category === notBack && error instanceof UndoTimeoutError ? notReady : category;
+        list.push(`${pending.step.about}: ${errorMessage(error)}`);
       }
     }
-    return { shown, failures, notBack, notReady };
+    return { shown, failures, notRecovered: notBack, notReady };
   }
 
   /** A run may end in the middle of an act: what that does after it was undone would stay. It has its own time. */
-  async #untilActed({ acting }: OpenStep): Promise<void> {
+  async #waitUntilApplied({ applying: acting }: PendingUndoStep): Promise<void> {
     try {
-      await withinBudget(() => acting, this.#budgetMs ?? ACT_ENDS_WITHIN_MS);
+      await withUndoTimeout(() => acting, this.#budgetMs ?? ACTION_WAIT_TIMEOUT_MS);
     } catch {
       // it is still at it: as much as can be is undone all the same
     }
   }
 
   async #undoStep(step: UndoStep): Promise<string> {
-    await step.letGo?.();
-    const said = await this.#execute(step.undo);
-    return step.tell === undefined ? said : step.tell();
+    await step.release?.();
+    const message = await this.#execute(step.undo);
+    return step.describeUndo === undefined ? message : step.describeUndo();
   }
 
-  #write({ id, owner, step }: OpenStep, state: JournalEntry['state'], error?: unknown): void {
+  #write(
+    { id, owner, step }: PendingUndoStep,
+    state: JournalEntry['state'],
+    error?: unknown,
+  ): void {
     this.#file.write({
       id,
       owner,
       state,
       about: step.about,
       ...(state === 'planned' && { undo: step.undo }),
-      ...(error !== undefined && { message: messageOf(error) }),
+      ...(error !== undefined && { message: errorMessage(error) }),
     });
   }
 }

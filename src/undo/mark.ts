@@ -1,24 +1,24 @@
-import { readProcess, type ProcessSeen } from '../host/processes.ts';
-import type { ContainerMark, NodeMark, ProcessMark } from './undo-act.ts';
+import { readProcess, type ProcessInfo } from '../host/processes.ts';
+import type { ContainerRef, NodeRef, ProcessRef } from './undo-act.ts';
 
 /** By what another process finds it again, and no later one with the same pid. */
-export function processMark({ pid, startTicks, command }: ProcessSeen): ProcessMark {
+export function toProcessRef({ pid, startTicks, command }: ProcessInfo): ProcessRef {
   return { pid, startTicks, command };
 }
 
-interface MarkableNode {
+interface ReferencableNode {
   readonly name: string;
   /** null: it has no process of its own */
   readonly initPid: number | null;
-  readonly container?: ContainerMark;
+  readonly container?: ContainerRef;
 }
 
 /** By what another process finds a node again. */
-export function markOf({ name, initPid, container }: MarkableNode): NodeMark {
+export function toNodeRef({ name, initPid, container }: ReferencableNode): NodeRef {
   const init = initPid === null ? undefined : readProcess(initPid);
   return {
     name,
-    init: init === undefined ? null : processMark(init),
+    init: init === undefined ? null : toProcessRef(init),
     ...(container !== undefined && { container }),
   };
 }

@@ -10,42 +10,42 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { ifThere } from '../host/absent.ts';
-import { argvOf, isAlive, readProcess, sendSignal } from '../host/processes.ts';
-import type { FrozenGroup, ProcessMark, UndoActOf } from './undo-act.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { readArgv, isAlive, readProcess, sendSignal } from '../host/processes.ts';
+import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-act.ts';
 
-const LET_GO_WITHIN_MS = 5000;
-const LOOK_EVERY_MS = 2;
+const DETACH_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 2;
 
 /** What an strace of ours is known by: it delays these calls. */
 export const TRACED_CALLS = 'fsync,fdatasync,sync_file_range,msync,sync,syncfs';
 
 /** 'ospfd (pid 42)' */
-export function processName({ command, pid }: Pick<ProcessMark, 'command' | 'pid'>): string {
+export function formatProcessName({ command, pid }: Pick<ProcessRef, 'command' | 'pid'>): string {
   return `${command} (pid ${pid})`;
 }
 
-export function letGoOn({ processes, group }: UndoActOf<'go-on'>): string {
-  if (group === null) for (const one of processes) sendSignal(one, 'SIGCONT');
-  else dissolve(group);
-  return `${processes.map(processName).join(', ')} resumed`;
+export function resumeProcesses({ processes, group }: UndoActionOf<'go-on'>): string {
+  if (group === null) for (const target of processes) sendSignal(target, 'SIGCONT');
+  else removeFrozenCgroup(group);
+  return `${processes.map(formatProcessName).join(', ')} resumed`;
 }
 
-function dissolve({ directory, homes }: FrozenGroup): void {
+function removeFrozenCgroup({ directory, homes }: FrozenCgroup): void {
   if (!existsSync(directory)) return;
   writeFileSync(join(directory, 'cgroup.freeze'), '0');
   const members = readFileSync(join(directory, 'cgroup.procs'), 'utf8');
-  const homeOf = new Map(homes);
+  const originalCgroups = new Map(homes);
   const [first] = homes;
   for (const pid of members.split('\n').filter((line) => line !== '')) {
-    const home = homeOf.get(Number(pid)) ?? first?.[1];
-    if (home !== undefined) moveToGroup(home, Number(pid));
+    const originalCgroup = originalCgroups.get(Number(pid)) ?? first?.[1];
+    if (originalCgroup !== undefined) moveToCgroup(originalCgroup, Number(pid));
   }
   rmdirSync(directory);
 }
 
 /** A process that has just ended needs no control group. */
-export function moveToGroup(directory: string, pid: number): void {
+export function moveToCgroup(directory: string, pid: number): void {
   const fd = openSync(join(directory, 'cgroup.procs'), 'w');
   try {
     writeSync(fd, pid.toString());
@@ -56,44 +56,50 @@ export function moveToGroup(directory: string, pid: number): void {
   }
 }
 
-export async function untrace({ processes }: UndoActOf<'untrace'>): Promise<string> {
-  for (let waitedMs = 0; ; waitedMs += LOOK_EVERY_MS) {
-    const tracers = [...new Set(processes.filter(isAlive).map(tracerOf))].filter(isOurTracer);
+export async function detachTracers({ processes }: UndoActionOf<'untrace'>): Promise<string> {
+  for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
+    const tracers = [...new Set(processes.filter(isAlive).map(readTracerPid))].filter(
+      isChaosTracer,
+    );
     if (tracers.length === 0) break;
-    if (waitedMs >= LET_GO_WITHIN_MS) throw new Error('strace did not detach');
+    if (waitedMs >= DETACH_TIMEOUT_MS) throw new Error('strace did not detach');
     // it detaches from what it traces
-    if (waitedMs === 0) for (const pid of tracers) endTracer(pid);
-    await wait(LOOK_EVERY_MS);
+    if (waitedMs === 0) for (const pid of tracers) stopTracer(pid);
+    await wait(POLL_INTERVAL_MS);
   }
-  return `${processes.map(processName).join(', ')}: strace detached`;
+  return `${processes.map(formatProcessName).join(', ')}: strace detached`;
 }
 
-function endTracer(pid: number): void {
-  const seen = readProcess(pid);
-  if (seen !== undefined) sendSignal(seen, 'SIGTERM');
+function stopTracer(pid: number): void {
+  const tracer = readProcess(pid);
+  if (tracer !== undefined) sendSignal(tracer, 'SIGTERM');
 }
 
-function isOurTracer(pid: number): boolean {
-  return pid !== 0 && argvOf(pid).some((word) => word.includes(`inject=${TRACED_CALLS}:`));
+function isChaosTracer(pid: number): boolean {
+  return pid !== 0 && readArgv(pid).some((word) => word.includes(`inject=${TRACED_CALLS}:`));
 }
 
 /** proc(5); 0: none */
-export function tracerOf({ pid }: Pick<ProcessMark, 'pid'>): number {
-  const status = ifThere('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
+export function readTracerPid({ pid }: Pick<ProcessRef, 'pid'>): number {
+  const status = readOrDefault('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
   return Number(/^TracerPid:\s*(\d+)$/mu.exec(status)?.[1] ?? 0);
 }
 
-export function giveLimitAgain({ node, process: one, limit }: UndoActOf<'address-space'>): string {
-  if (!isAlive(one)) return `${node}: ${processName(one)} has exited`;
-  setSoftLimit(one, limit);
-  return `${node}: ${processName(one)}: address space limit ${softLimit(one)}`;
+export function restoreAddressSpaceLimit({
+  node,
+  process: target,
+  limit,
+}: UndoActionOf<'address-space'>): string {
+  if (!isAlive(target)) return `${node}: ${formatProcessName(target)} has exited`;
+  setSoftLimit(target, limit);
+  return `${node}: ${formatProcessName(target)}: address space limit ${readSoftLimit(target)}`;
 }
 
 /**
  * The soft limit alone: that can be raised again by whoever lowered it. Without the right to every process
  * (CAP_SYS_RESOURCE), as in a container, its own user may.
  */
-export function setSoftLimit({ pid }: Pick<ProcessMark, 'pid'>, value: string): void {
+export function setSoftLimit({ pid }: Pick<ProcessRef, 'pid'>, value: string): void {
   const argv = ['--pid', pid.toString(), `--as=${value}:`];
   const asRoot = spawnSync('prlimit', argv, { encoding: 'utf8' });
   if (asRoot.status === 0) return;
@@ -107,7 +113,7 @@ export function setSoftLimit({ pid }: Pick<ProcessMark, 'pid'>, value: string): 
 }
 
 /** 'unlimited' or bytes: /proc/<pid>/limits, proc(5) */
-export function softLimit({ pid }: Pick<ProcessMark, 'pid'>): string {
+export function readSoftLimit({ pid }: Pick<ProcessRef, 'pid'>): string {
   const limits = readFileSync(`/proc/${pid}/limits`, 'utf8');
   return /^Max address space\s+(\S+)/mu.exec(limits)?.[1] ?? 'unknown';
 }

@@ -3,49 +3,49 @@ import { basename } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { markKilled } from '../host/kill-tree.ts';
 import {
-  argvOf,
+  readArgv,
   descendants,
   isAlive,
   listProcesses,
-  processesIn,
+  processesInNetns,
   sendSignal,
-  type ProcessSeen,
+  type ProcessInfo,
 } from '../host/processes.ts';
-import { mustRun } from './in-node.ts';
-import { processName } from './processes.ts';
+import { execOrThrow } from './in-node.ts';
+import { formatProcessName } from './processes.ts';
 import type { SavedProgram } from './saved-program.ts';
-import type { ProgramMark, UndoActOf } from './undo-act.ts';
+import type { ProgramRef, UndoActionOf } from './undo-act.ts';
 import type { EngineUndo, UndoNode } from './undo-place.ts';
 
 /** TASK_COMM_LEN without its NUL, proc(5) */
 const COMM_CHARS = 15;
-const STARTS_WITHIN_MS = 5000;
-const WRAPPER_EXITS_WITHIN_MS = 200;
-const LOOK_EVERY_MS = 20;
-const LOOKS_AT_WORK = 50;
+const START_TIMEOUT_MS = 5000;
+const WRAPPER_EXIT_TIMEOUT_MS = 200;
+const POLL_INTERVAL_MS = 20;
+const MAX_BUSY_POLLS = 50;
 
 /**
  * Starts a program in the background, in a session of its own. The arguments are its directory, the paths for stdout and stderr
  * ('' keeps the stream), and its command.
  */
-const START = `cd "$1" || exit
+const START_SCRIPT = `cd "$1" || exit
 [ ! -w "$2" ] || exec >>"$2"
 [ ! -w "$3" ] || exec 2>>"$3"
 shift 3
 setsid "$@" </dev/null &`;
 
 /** Runs a command as the user in $1, $2 and $3. A container may run all commands as that user already. */
-const AS_USER = `uid=$1 gid=$2 groups=$3; shift 3
+const AS_USER_SCRIPT = `uid=$1 gid=$2 groups=$3; shift 3
 [ "$uid" = 0 ] || [ "$(id -u)" != "$uid" ] || exec "$@"
 exec setpriv --reuid "$uid" --regid "$gid" "$groups" -- "$@"`;
 
 /** @throws when one of them does not run afterwards */
 export async function startPrograms(
-  { programs }: UndoActOf<'start-programs'>,
+  { programs }: UndoActionOf<'start-programs'>,
   node: UndoNode,
   engine: EngineUndo | null = null,
 ): Promise<string> {
-  const shown = new Set<string>();
+  const messages = new Set<string>();
   const running: number[] = [];
   const restarted = new Set<string>();
   for (const program of programs as readonly SavedProgram[]) {
@@ -56,25 +56,25 @@ export async function startPrograms(
         restarted.add(service);
         await killSiblings(program);
         const text = await engine.startService(node.name, service);
-        shown.add(text.replace(`${node.name}: `, ''));
+        messages.add(text.replace(`${node.name}: `, ''));
         continue;
       }
     }
-    const found = await runAgain(program, node, engine, running);
+    const found = await ensureRunning(program, node, engine, running);
     running.push(found.pid);
-    shown.add(`${processName(found)} is running again`);
+    messages.add(`${formatProcessName(found)} is running again`);
   }
-  return `${node.name}: ${[...shown].join(', ')}`;
+  return `${node.name}: ${[...messages].join(', ')}`;
 }
 
 /** The service starts its other programs again too, so their old processes would be duplicates. */
 async function killSiblings({ siblings = [] }: SavedProgram): Promise<void> {
   const all = listProcesses();
-  const left = siblings.filter(isAlive).flatMap(({ pid }) => descendants(pid, all));
-  markKilled(left, 'SIGKILL');
-  for (const sibling of left) sendSignal(sibling, 'SIGKILL');
-  const until = performance.now() + STARTS_WITHIN_MS;
-  while (left.some(isAlive) && performance.now() < until) await wait(LOOK_EVERY_MS);
+  const survivors = siblings.filter(isAlive).flatMap(({ pid }) => descendants(pid, all));
+  markKilled(survivors, 'SIGKILL');
+  for (const sibling of survivors) sendSignal(sibling, 'SIGKILL');
+  const deadlineMs = performance.now() + START_TIMEOUT_MS;
+  while (survivors.some(isAlive) && performance.now() < deadlineMs) await wait(POLL_INTERVAL_MS);
 }
 
 /** A wrapper script exits shortly after its program has been killed, which may be after the end of a short fault. */
@@ -82,10 +82,10 @@ async function hasExited(engine: EngineUndo, node: UndoNode, service: string): P
   for (
     let waitedMs = 0;
     engine.servicePid(node.name, service) !== null;
-    waitedMs += LOOK_EVERY_MS
+    waitedMs += POLL_INTERVAL_MS
   ) {
-    if (waitedMs >= WRAPPER_EXITS_WITHIN_MS) return false;
-    await wait(LOOK_EVERY_MS);
+    if (waitedMs >= WRAPPER_EXIT_TIMEOUT_MS) return false;
+    await wait(POLL_INTERVAL_MS);
   }
   return true;
 }
@@ -94,19 +94,22 @@ async function hasExited(engine: EngineUndo, node: UndoNode, service: string): P
  * The command that starts a saved program in the background.
  * @param otherOutput the path for streams that cannot be opened again; '' keeps the streams of the command
  */
-export function startCommand(program: SavedProgram, otherOutput = '/dev/null'): readonly string[] {
+export function buildProgramStartCommand(
+  program: SavedProgram,
+  otherOutput = '/dev/null',
+): readonly string[] {
   const { env, directory, user, output = [] } = program;
   const paths = [output[0] ?? otherOutput, output[1] ?? otherOutput];
-  const argv = ['env', '-i', ...env, ...callOf(program)];
-  const script = program.ignoresHangup === true ? `trap '' HUP\n${START}` : START;
+  const argv = ['env', '-i', ...env, ...getOriginalArgv(program)];
+  const script = program.ignoresHangup === true ? `trap '' HUP\n${START_SCRIPT}` : START_SCRIPT;
   if (user === undefined) return ['sh', '-c', script, 'sh', directory, ...paths, ...argv];
   const groups = user.groups.length === 0 ? '--clear-groups' : `--groups=${user.groups.join(',')}`;
-  const asUser = ['sh', '-c', AS_USER, 'sh', String(user.uid), String(user.gid), groups];
+  const asUser = ['sh', '-c', AS_USER_SCRIPT, 'sh', String(user.uid), String(user.gid), groups];
   return ['sh', '-c', script, 'sh', directory, ...paths, ...asUser, ...argv];
 }
 
 /** The message for a program that cannot be started as it was originally. */
-export function cannotRestartText({ command, unknown = '' }: SavedProgram): string {
+export function formatCannotRestart({ command, unknown = '' }: SavedProgram): string {
   return `cannot restart ${command}: ${unknown}. Run it as the node's cmd, or set restart: false.`;
 }
 
@@ -115,19 +118,19 @@ async function start(
   node: UndoNode,
   engine: EngineUndo | null,
 ): Promise<void> {
-  if (engine?.runWithLog(node.name, startCommand(program, '')) === true) return;
-  await mustRun(node, startCommand(program));
+  if (engine?.runWithLog(node.name, buildProgramStartCommand(program, '')) === true) return;
+  await execOrThrow(node, buildProgramStartCommand(program));
 }
 
 /**
  * execve(2) puts the interpreter of a script before it, which would have its own name if it were called so: a script is
  * called by its path.
  */
-function callOf({ command, argv }: ProgramMark): readonly string[] {
+function getOriginalArgv({ command, argv }: ProgramRef): readonly string[] {
   const isNamed = (word: string): boolean => basename(word).slice(0, COMM_CHARS) === command;
   // there is one word between them at most
-  const at = argv.slice(0, 3).findIndex(isNamed);
-  return at > 0 ? argv.slice(at) : argv;
+  const scriptIndex = argv.slice(0, 3).findIndex(isNamed);
+  return scriptIndex > 0 ? argv.slice(scriptIndex) : argv;
 }
 
 /**
@@ -135,65 +138,76 @@ function callOf({ command, argv }: ProgramMark): readonly string[] {
  * taken, its files are gone) has not started. On a busy machine that takes a while: it has started when it waits for
  * something, or has been at work for long.
  */
-async function runAgain(
+async function ensureRunning(
   program: SavedProgram,
   node: UndoNode,
   engine: EngineUndo | null,
-  taken: readonly number[],
-): Promise<ProcessSeen> {
-  const until = performance.now() + STARTS_WITHIN_MS;
-  let last: ProcessSeen | undefined;
-  let looks = 0;
+  claimedPids: readonly number[],
+): Promise<ProcessInfo> {
+  const deadlineMs = performance.now() + START_TIMEOUT_MS;
+  let last: ProcessInfo | undefined;
+  let stablePolls = 0;
   let isStarted = false;
-  while (performance.now() < until) {
-    const found = runningAs(program, node, taken);
+  while (performance.now() < deadlineMs) {
+    const found = findRunningInstance(program, node, claimedPids);
     // If chaos cannot start it, its supervisor still may.
     if (found === undefined && !isStarted && program.unknown === undefined) {
       isStarted = true;
       await start(program, node, engine);
     }
-    looks = found !== undefined && found.pid === last?.pid ? looks + 1 : 0;
+    stablePolls = found !== undefined && found.pid === last?.pid ? stablePolls + 1 : 0;
     last = found;
-    if (found !== undefined && looks > 0 && (found.state === 'S' || looks > LOOKS_AT_WORK)) {
+    if (
+      found !== undefined &&
+      stablePolls > 0 &&
+      (found.state === 'S' || stablePolls > MAX_BUSY_POLLS)
+    ) {
       return found;
     }
-    await wait(LOOK_EVERY_MS);
+    await wait(POLL_INTERVAL_MS);
   }
-  if (program.unknown !== undefined) throw new Error(`${node.name}: ${cannotRestartText(program)}`);
+  if (program.unknown !== undefined)
+    throw new Error(`${node.name}: ${formatCannotRestart(program)}`);
   throw new Error(`${node.name}: ${program.argv.join(' ')} failed to restart`);
 }
 
-export function isProgramRunning(program: ProgramMark, node: UndoNode): boolean {
-  return runningAs(program, node) !== undefined;
+export function isProgramRunning(program: ProgramRef, node: UndoNode): boolean {
+  return findRunningInstance(program, node) !== undefined;
 }
 
 /** Is there any process of that name (comm, proc(5))? */
-export function runsByName(name: string, node: UndoNode): boolean {
-  return processesOf(node).some(({ command, state }) => command === name && state !== 'Z');
+export function hasProcessNamed(name: string, node: UndoNode): boolean {
+  return listNodeProcesses(node).some(({ command, state }) => command === name && state !== 'Z');
 }
 
 /** @param taken pids that already stand for another program with the same command line */
-function runningAs(
-  program: ProgramMark,
+function findRunningInstance(
+  program: ProgramRef,
   node: UndoNode,
-  taken: readonly number[] = [],
-): ProcessSeen | undefined {
-  return copiesOf(program, node).find(({ pid }) => !taken.includes(pid));
+  claimedPids: readonly number[] = [],
+): ProcessInfo | undefined {
+  return findProgramInstances(program, node).find(({ pid }) => !claimedPids.includes(pid));
 }
 
 /** The running processes with the name and arguments of a program. */
-export function copiesOf({ command, argv }: ProgramMark, node: UndoNode): readonly ProcessSeen[] {
-  const called = argv.join('\0');
-  return processesOf(node).filter(
-    (one) => one.command === command && one.state !== 'Z' && argvOf(one.pid).join('\0') === called,
+export function findProgramInstances(
+  { command, argv }: ProgramRef,
+  node: UndoNode,
+): readonly ProcessInfo[] {
+  const commandLine = argv.join('\0');
+  return listNodeProcesses(node).filter(
+    (candidate) =>
+      candidate.command === command &&
+      candidate.state !== 'Z' &&
+      readArgv(candidate.pid).join('\0') === commandLine,
   );
 }
 
-function processesOf(node: UndoNode): readonly ProcessSeen[] {
+function listNodeProcesses(node: UndoNode): readonly ProcessInfo[] {
   return node.inNet(() => {
     const netns = openSync('/proc/thread-self/ns/net', 'r');
     try {
-      return processesIn(netns);
+      return processesInNetns(netns);
     } finally {
       closeSync(netns);
     }

@@ -1,54 +1,59 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../errors.ts';
-import { socketAddress } from '../host/socket-address.ts';
-import { connected, connectFrom } from '../host/stream-socket.ts';
-import { stores } from '../store/registry.ts';
-import type { StoreAdapter, StoreSession } from '../store/store.ts';
-import type { UndoActOf } from './undo-act.ts';
-import type { UndoNode, UndoPlace } from './undo-place.ts';
+import { errorMessage } from '../errors.ts';
+import { toSocketAddress } from '../host/socket-address.ts';
+import { waitUntilConnected, connectTcpFrom } from '../host/stream-socket.ts';
+import { databaseKinds } from '../store/registry.ts';
+import type { DatabaseAdapter, DatabaseSession } from '../store/store.ts';
+import type { UndoActionOf } from './undo-act.ts';
+import type { UndoNode, UndoContext } from './undo-place.ts';
 
 /** Replicas need a while to hear of it. A step of the journal has 20 s. */
-const WITHIN_MS = 15_000;
-const ANSWERS_WITHIN_MS = 4000;
-const AGAIN_EVERY_MS = 500;
+const TOTAL_TIMEOUT_MS = 15_000;
+const RESPONSE_TIMEOUT_MS = 4000;
+const RETRY_INTERVAL_MS = 500;
 
-type Records = UndoActOf<'remove-records'>;
+type RemoveRecordsRequest = UndoActionOf<'remove-records'>;
 
 /** 'held': it still has some; else why it could not be asked */
-type Found = 'none' | 'held' | { readonly problem: string };
+type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
 
 /**
  * Have every member of a store remove the records of a ledger, until none of them holds any: whoever takes writes does it, and
  * the others copy it.
  * @throws when some are left, or no member could be asked
  */
-export async function removeRecords(act: Records, place: UndoPlace): Promise<string> {
-  const adapter = await stores[act.store].load();
-  const untilMs = performance.now() + WITHIN_MS;
+export async function removeRecords(
+  action: RemoveRecordsRequest,
+  context: UndoContext,
+): Promise<string> {
+  const adapter = await databaseKinds[action.store].load();
+  const deadlineMs = performance.now() + TOTAL_TIMEOUT_MS;
   for (;;) {
-    const found = new Map<string, Found>();
+    const statuses = new Map<string, RecordRemovalStatus>();
     // one after the other: members of a Galera cluster would get in each other's way
-    for (const { node: mark, addresses } of act.members) {
-      const node = await place.node(mark);
-      found.set(
-        mark.name,
+    for (const { node: nodeRef, addresses } of action.members) {
+      const node = await context.node(nodeRef);
+      statuses.set(
+        nodeRef.name,
         node.absent === true
-          ? { problem: node.why }
-          : await removeIn(node, addresses, act, adapter),
+          ? { problem: node.reason }
+          : await removeFromNode(node, addresses, action, adapter),
       );
     }
-    const all = [...found.values()];
+    const all = [...statuses.values()];
     const isGone = all.includes('none') && !all.includes('held');
-    if (isGone) return `${[...found.keys()].join(', ')}: records of ${act.ledger} removed`;
-    if (performance.now() > untilMs)
-      throw new Error(`could not remove the records of ${act.ledger}: ${textOf(found)}`);
-    await sleep(AGAIN_EVERY_MS);
+    if (isGone) return `${[...statuses.keys()].join(', ')}: records of ${action.ledger} removed`;
+    if (performance.now() > deadlineMs)
+      throw new Error(
+        `could not remove the records of ${action.ledger}: ${formatStatuses(statuses)}`,
+      );
+    await sleep(RETRY_INTERVAL_MS);
   }
 }
 
-function textOf(found: ReadonlyMap<string, Found>): string {
-  return [...found]
+function formatStatuses(statuses: ReadonlyMap<string, RecordRemovalStatus>): string {
+  return [...statuses]
     .map(([name, each]) => {
       if (typeof each === 'object') return `${name}: ${each.problem}`;
       return each === 'held' ? `${name} still has them` : `${name} has none`;
@@ -56,37 +61,43 @@ function textOf(found: ReadonlyMap<string, Found>): string {
     .join(', ');
 }
 
-async function removeIn(
+async function removeFromNode(
   node: UndoNode,
   addresses: readonly string[],
-  { ledger, port }: Records,
-  adapter: StoreAdapter,
-): Promise<Found> {
+  { ledger, port }: RemoveRecordsRequest,
+  adapter: DatabaseAdapter,
+): Promise<RecordRemovalStatus> {
   let problem = 'it has no address';
   for (const address of addresses) {
     let socket: Socket | undefined;
-    const giveUp = setTimeout(() => socket?.destroy(new Error('no response')), ANSWERS_WITHIN_MS);
+    const timeout = setTimeout(
+      () => socket?.destroy(new Error('no response')),
+      RESPONSE_TIMEOUT_MS,
+    );
     try {
-      socket = connectFrom(node, { target: socketAddress(address), port });
-      await connected(socket);
+      socket = connectTcpFrom(node, { target: toSocketAddress(address), port });
+      await waitUntilConnected(socket);
       const session = await adapter.open(socket, ledger);
-      return await removeBy(session, adapter);
+      return await removeInSession(session, adapter);
     } catch (error) {
-      problem = adapter.answerOf(error)?.problem ?? messageOf(error);
+      problem = adapter.classifyError(error)?.problem ?? errorMessage(error);
     } finally {
-      clearTimeout(giveUp);
+      clearTimeout(timeout);
       socket?.destroy();
     }
   }
   return { problem };
 }
 
-async function removeBy(session: StoreSession, adapter: StoreAdapter): Promise<Found> {
+async function removeInSession(
+  session: DatabaseSession,
+  adapter: DatabaseAdapter,
+): Promise<RecordRemovalStatus> {
   try {
-    await session.forget();
+    await session.removeData();
   } catch (error) {
     // a replica takes no writes: another member does it
-    if (adapter.answerOf(error) === undefined) throw error;
+    if (adapter.classifyError(error) === undefined) throw error;
   }
   try {
     return (await session.records()).length === 0 ? 'none' : 'held';

@@ -1,28 +1,28 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import { executeUndo } from './execute.ts';
-import { FoundNodes } from './found-nodes.ts';
-import { JournalBusy, openJournal, readJournal } from './journal-file.ts';
+import { ExternalUndoContext } from './found-nodes.ts';
+import { JournalBusyError, openJournal, readJournal } from './journal-file.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';
-import { stepsLeft, type StepLeft } from './open-steps.ts';
-import { StartedAgain } from './started-again.ts';
-import type { UndoAct } from './undo-act.ts';
-import type { UndoPlace } from './undo-place.ts';
-import { STEP_BUDGET_MS, withinBudget } from './within-budget.ts';
+import { parseRemainingSteps, type RemainingUndoStep } from './open-steps.ts';
+import { RestartTracker } from './started-again.ts';
+import type { UndoAction } from './undo-act.ts';
+import type { UndoContext } from './undo-place.ts';
+import { UNDO_STEP_TIMEOUT_MS, withUndoTimeout } from './within-budget.ts';
 
 /** All of it may take so long; what is left then is for `chaos cleanup`. */
-const BUDGET_MS = 5 * 60_000;
-const LOOK_EVERY_MS = 50;
+const TOTAL_TIMEOUT_MS = 5 * 60_000;
+const POLL_INTERVAL_MS = 50;
 
-export interface ReplayOptions {
+export interface JournalReplayOptions {
   readonly stepBudgetMs?: number;
   /** of all steps, and of waiting for somebody else who is at it */
   readonly budgetMs?: number;
 }
 
 /** What came of it, in the order in which it was done. */
-export interface Replayed {
+export interface JournalReplayResult {
   /** what people are told of each step that was undone: 'r1: zebra (pid 42) go on' */
   readonly undone: readonly string[];
   /** 'start zebra: ...': what stays in the journal */
@@ -34,14 +34,22 @@ export interface Replayed {
  * into the same journal, so that it can be said again, by anybody; while somebody else is at it, it waits.
  * @throws JournalBusy when it has waited in vain: the engine lives, for one; when somebody else has written the journal
  */
-export async function replayJournal(path: string, options: ReplayOptions = {}): Promise<Replayed> {
+export async function replayJournal(
+  path: string,
+  options: JournalReplayOptions = {},
+): Promise<JournalReplayResult> {
   if (!existsSync(path)) return { undone: [], failures: [] };
-  const untilMs = performance.now() + (options.budgetMs ?? BUDGET_MS);
-  const { file, text } = await takeJournal(path, untilMs);
-  const nodes = new FoundNodes();
+  const deadlineMs = performance.now() + (options.budgetMs ?? TOTAL_TIMEOUT_MS);
+  const { file, text } = await acquireJournal(path, deadlineMs);
+  const nodes = new ExternalUndoContext();
   try {
-    const replay = new Replay(file, nodes, untilMs, options.stepBudgetMs ?? STEP_BUDGET_MS);
-    for (const step of stepsLeft(text)) await replay.undo(step);
+    const replay = new JournalReplay(
+      file,
+      nodes,
+      deadlineMs,
+      options.stepBudgetMs ?? UNDO_STEP_TIMEOUT_MS,
+    );
+    for (const step of parseRemainingSteps(text)) await replay.undo(step);
     const { undone, failures } = replay;
     return { undone, failures };
   } finally {
@@ -51,64 +59,67 @@ export async function replayJournal(path: string, options: ReplayOptions = {}): 
 }
 
 /** What it would do. */
-export function stepsLeftIn(path: string): readonly StepLeft[] {
-  return existsSync(path) ? stepsLeft(readJournal(path)) : [];
+export function readRemainingSteps(path: string): readonly RemainingUndoStep[] {
+  return existsSync(path) ? parseRemainingSteps(readJournal(path)) : [];
 }
 
-async function takeJournal(path: string, untilMs: number): Promise<ReturnType<typeof openJournal>> {
+async function acquireJournal(
+  path: string,
+  deadlineMs: number,
+): Promise<ReturnType<typeof openJournal>> {
   for (;;) {
     try {
       return openJournal(path);
     } catch (error) {
-      if (!(error instanceof JournalBusy) || performance.now() > untilMs) throw error;
-      await wait(LOOK_EVERY_MS);
+      if (!(error instanceof JournalBusyError) || performance.now() > deadlineMs) throw error;
+      await wait(POLL_INTERVAL_MS);
     }
   }
 }
 
-class Replay {
+class JournalReplay {
   readonly undone: string[] = [];
   readonly failures: string[] = [];
   readonly #file: JournalFile;
-  readonly #place: UndoPlace;
-  readonly #untilMs: number;
+  readonly #context: UndoContext;
+  readonly #deadlineMs: number;
   readonly #stepBudgetMs: number;
 
-  constructor(file: JournalFile, place: UndoPlace, untilMs: number, stepBudgetMs: number) {
+  constructor(file: JournalFile, context: UndoContext, deadlineMs: number, stepBudgetMs: number) {
     this.#file = file;
-    this.#place = place;
-    this.#untilMs = untilMs;
+    this.#context = context;
+    this.#deadlineMs = deadlineMs;
     this.#stepBudgetMs = stepBudgetMs;
   }
 
-  async undo(step: StepLeft): Promise<void> {
-    const budgetMs = Math.min(this.#stepBudgetMs, this.#untilMs - performance.now());
+  async undo(step: RemainingUndoStep): Promise<void> {
+    const budgetMs = Math.min(this.#stepBudgetMs, this.#deadlineMs - performance.now());
     try {
       if (budgetMs <= 0) throw new Error('skipped because the cleanup ran out of time');
       this.#write(step, 'undoing');
-      const said = await withinBudget(() => this.#execute(step.undo), budgetMs);
-      if (said !== '') this.undone.push(said);
+      const message = await withUndoTimeout(() => this.#execute(step.undo), budgetMs);
+      if (message !== '') this.undone.push(message);
       this.#write(step, 'undone');
     } catch (error) {
-      this.#failed(step, messageOf(error));
+      this.#handleFailure(step, errorMessage(error));
     }
   }
 
-  async #execute(act: UndoAct): Promise<string> {
-    const said = await executeUndo(act, this.#place);
-    const startedAgain = new StartedAgain(this.#place);
-    await startedAgain.note(act);
-    const [ended] = await startedAgain.ended();
+  async #execute(action: UndoAction): Promise<string> {
+    const message = await executeUndo(action, this.#context);
+    const restarts = new RestartTracker(this.#context);
+    await restarts.track(action);
+    const [ended] = await restarts.findExited();
     if (ended !== undefined) throw new Error(ended);
-    return said;
+    return message;
   }
 
   /**
    * A command that has nothing to undo may well say so by failing. Where the engine died between the beginning and the
    * end of the act, or of its undoing, and nothing says how the node was before, that is as much as can be known.
    */
-  #failed(step: StepLeft, message: string): void {
-    const { undo, isInForce, about } = step;
+  #handleFailure(step: RemainingUndoStep, message: string): void {
+    const { undo, isActive: isInForce, about } = step;
     if (!isInForce && undo.do === 'run' && undo.look === undefined) {
       this.undone.push(
         `${about}: the engine died during this step, and the undo command reported: ${message}`,
@@ -120,7 +131,11 @@ class Replay {
     this.#write(step, 'undo-failed', message);
   }
 
-  #write({ id, owner, about }: StepLeft, state: JournalEntry['state'], message?: string): void {
+  #write(
+    { id, owner, about }: RemainingUndoStep,
+    state: JournalEntry['state'],
+    message?: string,
+  ): void {
     this.#file.write({ id, owner, state, about, ...(message !== undefined && { message }) });
   }
 }

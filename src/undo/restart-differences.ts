@@ -1,17 +1,17 @@
-import { statField, statusField } from '../host/process-details.ts';
+import { readStatField, readStatusField } from '../host/process-details.ts';
 import { isAlive } from '../host/processes.ts';
-import { copiesOf } from './programs.ts';
+import { findProgramInstances } from './programs.ts';
 import type { SavedProgram } from './saved-program.ts';
 import type { UndoNode } from './undo-place.ts';
 
 const STAT_NICE = 19;
 
 /** Inherited attributes that chaos does not restore, because it cannot tell whether a wrapper or the program itself set them. */
-export function processAttributes(pid: number): Readonly<Record<string, string>> {
+export function readProcessAttributes(pid: number): Readonly<Record<string, string>> {
   return {
-    'capability bounding set': statusField(pid, 'CapBnd').join(''),
-    no_new_privs: statusField(pid, 'NoNewPrivs').join(''),
-    'nice value': statField(pid, STAT_NICE),
+    'capability bounding set': readStatusField(pid, 'CapBnd').join(''),
+    no_new_privs: readStatusField(pid, 'NoNewPrivs').join(''),
+    'nice value': readStatField(pid, STAT_NICE),
   };
 }
 
@@ -19,13 +19,13 @@ export function processAttributes(pid: number): Readonly<Record<string, string>>
  * Describes how a restarted program differs from the killed processes.
  * @param originals the killed processes, which all had the same command line
  */
-export function restartDifference(
+export function describeRestartDifference(
   originals: readonly SavedProgram[],
   node: UndoNode,
 ): string | undefined {
   const [program] = originals;
   if (program?.attributes === undefined) return undefined;
-  const all = copiesOf(program, node);
+  const all = findProgramInstances(program, node);
   // Workers and subshells have the command line of their parent.
   const copies = all.filter(({ parent }) => all.every(({ pid }) => pid !== parent));
   const name = `${node.name}: ${program.command}`;
@@ -33,9 +33,9 @@ export function restartDifference(
     return `${name} runs ${copies.length} times, because both chaos and a supervisor restarted it. Set restart: false to leave the restart to the supervisor.`;
   }
   for (const copy of copies) {
-    const now = Object.entries(processAttributes(copy.pid));
+    const current = Object.entries(readProcessAttributes(copy.pid));
     const changes = originals.map(({ attributes = {} }) =>
-      now
+      current
         .filter(([key, value]) => value !== attributes[key])
         .map(([key, value]) => `${key} ${value} instead of ${attributes[key] ?? 'unknown'}`),
     );

@@ -1,10 +1,20 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
-import { ifThere } from '../host/absent.ts';
-import { pathInRoot } from '../host/path-in-root.ts';
-import { procFile, procLink, statField, statusField } from '../host/process-details.ts';
-import { ancestorsOf, argvOf, processesBeside, type ProcessSeen } from '../host/processes.ts';
-import type { ProgramMark } from './undo-act.ts';
+import { readOrDefault } from '../host/absent.ts';
+import { resolveInRoot } from '../host/path-in-root.ts';
+import {
+  readProcFile,
+  readProcLink,
+  readStatField,
+  readStatusField,
+} from '../host/process-details.ts';
+import {
+  listAncestors,
+  readArgv,
+  processesSharingNetns,
+  type ProcessInfo,
+} from '../host/processes.ts';
+import type { ProgramRef } from './undo-act.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /** Keys of the auxiliary vector, getauxval(3). */
@@ -14,7 +24,7 @@ const AUXV_ENTRY_BYTES = 16;
 const STAT_START_STACK = 28;
 
 /** Everything needed to start a program again. Journals of older versions have only the fields of ProgramMark. */
-export interface SavedProgram extends ProgramMark {
+export interface SavedProgram extends ProgramRef {
   /** absent: the default user of commands in the node */
   readonly user?: ProgramUser;
   /** paths in the node for stdout and stderr; null: chaos captured the stream, or it cannot be opened again */
@@ -22,7 +32,7 @@ export interface SavedProgram extends ProgramMark {
   /** the service whose main process is an ancestor of the program; it is started instead if it has exited too */
   readonly service?: string;
   /** the other processes of that service, which must end before it starts again */
-  readonly siblings?: readonly Pick<ProcessSeen, 'pid' | 'startTicks'>[];
+  readonly siblings?: readonly Pick<ProcessInfo, 'pid' | 'startTicks'>[];
   /** compared with the restarted program at the end of the run */
   readonly attributes?: Readonly<Record<string, string>>;
   readonly ignoresHangup?: boolean;
@@ -40,20 +50,20 @@ interface ProgramUser {
  * Reads from /proc how a running process was started.
  * @param initPid the init of its node; null if the node has no file system of its own
  */
-export function saveProgram(seen: ProcessSeen, initPid: number | null): SavedProgram {
-  const { pid, command } = seen;
+export function saveProgram(processInfo: ProcessInfo, initPid: number | null): SavedProgram {
+  const { pid, command } = processInfo;
   const root = `/proc/${initPid ?? process.pid}/root`;
-  const argv = argvOf(pid);
-  const env = procFile(pid, 'environ')
+  const argv = readArgv(pid);
+  const env = readProcFile(pid, 'environ')
     .split('\0')
     .filter((pair) => /^[^=]+=/u.test(pair));
-  const program = { command, argv, env, directory: startDirectory(pid, argv, env, root) };
-  const user = startUser(pid, initPid ?? process.pid);
-  const unknown = whyUnknown(seen, program, user, root);
+  const program = { command, argv, env, directory: findStartDirectory(pid, argv, env, root) };
+  const user = findStartUser(pid, initPid ?? process.pid);
+  const unknown = explainUnrestartable(processInfo, program, user, root);
   return {
     ...program,
     ...(user !== undefined && { user }),
-    output: [outputPath(seen, 1, root), outputPath(seen, 2, root)],
+    output: [findOutputPath(processInfo, 1, root), findOutputPath(processInfo, 2, root)],
     ...(ignoresHangup(pid) && { ignoresHangup: true }),
     ...(unknown !== undefined && { unknown }),
   };
@@ -61,21 +71,22 @@ export function saveProgram(seen: ProcessSeen, initPid: number | null): SavedPro
 
 /** As after nohup(1). SIGHUP is the lowest bit of the mask. */
 function ignoresHangup(pid: number): boolean {
-  return (BigInt(`0x${statusField(pid, 'SigIgn')[0] ?? '0'}`) & 1n) === 1n;
+  return (BigInt(`0x${readStatusField(pid, 'SigIgn')[0] ?? '0'}`) & 1n) === 1n;
 }
 
 /** A daemon changes its directory after it has started. PWD still has the original, unless a wrapper has left it stale. */
-function startDirectory(
+function findStartDirectory(
   pid: number,
   argv: readonly string[],
   env: readonly string[],
   root: string,
 ): string {
-  const current = procLink(pid, 'cwd');
-  const pwd = variable(env, 'PWD');
-  if (pwd?.startsWith('/') !== true || !isIn(root, pwd)) return current;
+  const current = readProcLink(pid, 'cwd');
+  const pwd = getVariable(env, 'PWD');
+  if (pwd?.startsWith('/') !== true || !existsInRoot(root, pwd)) return current;
   const isOnlyInCurrent = (word: string): boolean =>
-    isIn(root, posix.resolve(current, word)) && !isIn(root, posix.resolve(pwd, word));
+    existsInRoot(root, posix.resolve(current, word)) &&
+    !existsInRoot(root, posix.resolve(pwd, word));
   return argv.some(isOnlyInCurrent) ? current : pwd;
 }
 
@@ -83,17 +94,17 @@ function startDirectory(
  * The user at the time of execve(2), from the auxiliary vector. A daemon that drops its privileges itself must start as root
  * again. Returns undefined if that user is the default for commands in the node.
  */
-function startUser(pid: number, initPid: number): ProgramUser | undefined {
-  const auxv = ifThere(Buffer.alloc(0), () => readFileSync(`/proc/${pid}/auxv`));
+function findStartUser(pid: number, initPid: number): ProgramUser | undefined {
+  const auxv = readOrDefault(Buffer.alloc(0), () => readFileSync(`/proc/${pid}/auxv`));
   const values = new Map<bigint, number>();
-  for (let at = 0; at + AUXV_ENTRY_BYTES <= auxv.length; at += AUXV_ENTRY_BYTES) {
-    values.set(auxv.readBigUInt64LE(at), Number(auxv.readBigUInt64LE(at + 8)));
+  for (let offset = 0; offset + AUXV_ENTRY_BYTES <= auxv.length; offset += AUXV_ENTRY_BYTES) {
+    values.set(auxv.readBigUInt64LE(offset), Number(auxv.readBigUInt64LE(offset + 8)));
   }
-  const currentUid = Number(statusField(pid, 'Uid')[0]);
+  const currentUid = Number(readStatusField(pid, 'Uid')[0]);
   const uid = values.get(AT_UID) ?? currentUid;
-  const gid = values.get(AT_GID) ?? Number(statusField(pid, 'Gid')[0]);
-  const groups = uid === currentUid ? statusField(pid, 'Groups').map(Number) : [];
-  const defaultGroups = [gid, ...statusField(initPid, 'Groups').map(Number)];
+  const gid = values.get(AT_GID) ?? Number(readStatusField(pid, 'Gid')[0]);
+  const groups = uid === currentUid ? readStatusField(pid, 'Groups').map(Number) : [];
+  const defaultGroups = [gid, ...readStatusField(initPid, 'Groups').map(Number)];
   const isDefault =
     uid === process.getuid?.() &&
     gid === process.getgid?.() &&
@@ -102,47 +113,48 @@ function startUser(pid: number, initPid: number): ProgramUser | undefined {
 }
 
 /** A file of the node, or the same descriptor of an ancestor. The second case covers the log of a service or a container. */
-function outputPath(seen: ProcessSeen, fd: number, root: string): string | null {
-  const target = procLink(seen.pid, `fd/${fd}`);
-  if (target.startsWith('/') && isIn(root, target)) return target;
+function findOutputPath(processInfo: ProcessInfo, fd: number, root: string): string | null {
+  const target = readProcLink(processInfo.pid, `fd/${fd}`);
+  if (target.startsWith('/') && existsInRoot(root, target)) return target;
   if (target === '' || target.startsWith('socket:')) return null;
-  const namespace = procLink(seen.pid, 'ns/pid');
-  const holder = ancestorsOf(seen).findLast(
-    ({ pid }) => procLink(pid, 'ns/pid') === namespace && procLink(pid, `fd/${fd}`) === target,
+  const namespace = readProcLink(processInfo.pid, 'ns/pid');
+  const holder = listAncestors(processInfo).findLast(
+    ({ pid }) =>
+      readProcLink(pid, 'ns/pid') === namespace && readProcLink(pid, `fd/${fd}`) === target,
   );
-  const pidInNode = holder && statusField(holder.pid, 'NSpid').at(-1);
+  const pidInNode = holder && readStatusField(holder.pid, 'NSpid').at(-1);
   return pidInNode === undefined ? null : `/proc/${pidInNode}/fd/${fd}`;
 }
 
-function whyUnknown(
-  { pid }: ProcessSeen,
-  program: ProgramMark,
+function explainUnrestartable(
+  { pid }: ProcessInfo,
+  program: ProgramRef,
   user: ProgramUser | undefined,
   root: string,
 ): string | undefined {
   // A shorter title leaves zero bytes behind, which read as empty arguments.
-  const isPadded = program.argv.at(-1) === '' && originalArgc(pid) !== program.argv.length;
-  if (isPadded || !namesExecutable(program, procLink(pid, 'exe'), root)) {
+  const isPadded = program.argv.at(-1) === '' && readOriginalArgc(pid) !== program.argv.length;
+  if (isPadded || !namesExecutable(program, readProcLink(pid, 'exe'), root)) {
     const title = program.argv.join(' ').trim();
     return `its original command is unknown, because it has changed its process title to "${title}"`;
   }
   if (isInPipeline(pid)) return 'it is part of a pipeline';
   if (user === undefined) return undefined;
-  if (/[^0]/u.test(statusField(pid, 'CapAmb')[0] ?? '')) return 'it has ambient capabilities';
+  if (/[^0]/u.test(readStatusField(pid, 'CapAmb')[0] ?? '')) return 'it has ambient capabilities';
   // The setpriv of BusyBox cannot change the user.
   const hasSetpriv = DEFAULT_PATH.split(':')
-    .map((directory) => pathInRoot(root, `${directory}/setpriv`))
+    .map((directory) => resolveInRoot(root, `${directory}/setpriv`))
     .some((path) => path.endsWith('/setpriv') && existsSync(path));
   return hasSetpriv ? undefined : `it ran as user ${user.uid}, and the node has no setpriv`;
 }
 
 /** The kernel puts argc at the start of the stack. Returns undefined if the memory of the process cannot be read. */
-function originalArgc(pid: number): number | undefined {
+function readOriginalArgc(pid: number): number | undefined {
   try {
     const memory = openSync(`/proc/${pid}/mem`, 'r');
     try {
       const argc = Buffer.alloc(4);
-      readSync(memory, argc, 0, argc.length, BigInt(statField(pid, STAT_START_STACK)));
+      readSync(memory, argc, 0, argc.length, BigInt(readStatField(pid, STAT_START_STACK)));
       return argc.readUInt32LE();
     } finally {
       closeSync(memory);
@@ -154,35 +166,35 @@ function originalArgc(pid: number): number | undefined {
 
 /** True if running argv[0] again starts the same executable. */
 function namesExecutable(
-  { argv: [name = ''], env, directory }: ProgramMark,
+  { argv: [name = ''], env, directory }: ProgramRef,
   executable: string,
   root: string,
 ): boolean {
   const directories = name.includes('/')
     ? ['.']
-    : (variable(env, 'PATH') ?? DEFAULT_PATH).split(':');
+    : (getVariable(env, 'PATH') ?? DEFAULT_PATH).split(':');
   return directories
     .map((each) => posix.resolve(directory, each, name))
-    .some((path) => isIn(root, path) && pathInRoot(root, path) === root + executable);
+    .some((path) => existsInRoot(root, path) && resolveInRoot(root, path) === root + executable);
 }
 
 /** True if another process of the node writes its stdin or reads its stdout. */
 function isInPipeline(pid: number): boolean {
-  const [input, output] = [procLink(pid, 'fd/0'), procLink(pid, 'fd/1')];
-  const isAt = (pipe: string, fd: number): boolean =>
+  const [input, output] = [readProcLink(pid, 'fd/0'), readProcLink(pid, 'fd/1')];
+  const hasPipePeer = (pipe: string, fd: number): boolean =>
     pipe.startsWith('pipe:') &&
-    processesBeside(pid).some((other) => procLink(other.pid, `fd/${fd}`) === pipe);
-  return isAt(input, 1) || isAt(output, 0);
+    processesSharingNetns(pid).some((other) => readProcLink(other.pid, `fd/${fd}`) === pipe);
+  return hasPipePeer(input, 1) || hasPipePeer(output, 0);
 }
 
-function variable(env: readonly string[], name: string): string | undefined {
+function getVariable(env: readonly string[], name: string): string | undefined {
   return env.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
 /** Arguments are tried as paths too, so any error means that there is no such file. */
-function isIn(root: string, path: string): boolean {
+function existsInRoot(root: string, path: string): boolean {
   try {
-    return statSync(pathInRoot(root, path), { throwIfNoEntry: false }) !== undefined;
+    return statSync(resolveInRoot(root, path), { throwIfNoEntry: false }) !== undefined;
   } catch {
     return false;
   }

@@ -1,29 +1,29 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { groupBy } from '../group-by.ts';
-import { isProgramRunning, runsByName } from './programs.ts';
-import { restartDifference } from './restart-differences.ts';
+import { isProgramRunning, hasProcessNamed } from './programs.ts';
+import { describeRestartDifference } from './restart-differences.ts';
 import type { SavedProgram } from './saved-program.ts';
-import type { EndedForGood, NodeMark, UndoAct } from './undo-act.ts';
-import type { UndoNode, UndoPlace } from './undo-place.ts';
+import type { TerminatedProgram, NodeRef, UndoAction } from './undo-act.ts';
+import type { UndoNode, UndoContext } from './undo-place.ts';
 
 /** What ends sooner has not been started again. */
-const RUNS_FOR_MS = 1000;
+const SETTLE_TIME_MS = 1000;
 
 /** Does it start something that a fault has ended? Whether that comes up is its own doing. */
-export function startsAgain(act: UndoAct): boolean {
-  if (act.do === 'run') return act.starts !== undefined;
+export function isRestartAction(action: UndoAction): boolean {
+  if (action.do === 'run') return action.starts !== undefined;
   // If chaos does not know how to start a program, the program is not to blame for staying dead.
-  if (act.do === 'start-programs') {
-    return act.programs.every((program: SavedProgram) => program.unknown === undefined);
+  if (action.do === 'start-programs') {
+    return action.programs.every((program: SavedProgram) => program.unknown === undefined);
   }
-  return act.do === 'start-service' || act.do === 'turn-on';
+  return action.do === 'start-service' || action.do === 'turn-on';
 }
 
 /** Something that runs again in a node, because undoing has started it. */
-interface Again {
-  readonly node: NodeMark;
+interface RestartedProgram {
+  readonly node: NodeRef;
   readonly name: string;
-  readonly runs: (node: UndoNode) => boolean;
+  readonly isRunning: (node: UndoNode) => boolean;
   readonly difference?: (node: UndoNode) => string | undefined;
 }
 
@@ -31,102 +31,105 @@ interface Again {
  * What undoing has started again, which may end again at any time: only a second look tells whether it was undone. A
  * daemon that lacks its port or its data lives for a while.
  */
-export class StartedAgain {
-  readonly #place: UndoPlace;
-  readonly #all = new Map<string, Again>();
+export class RestartTracker {
+  readonly #context: UndoContext;
+  readonly #programs = new Map<string, RestartedProgram>();
   #lastMs = -Infinity;
 
-  constructor(place: UndoPlace) {
-    this.#place = place;
+  constructor(context: UndoContext) {
+    this.#context = context;
   }
 
   /** An act that has just undone something. */
-  async note(act: UndoAct): Promise<void> {
-    if (act.do === 'nothing') for (const one of act.ended ?? []) this.#all.delete(keyOf(one));
+  async track(action: UndoAction): Promise<void> {
+    if (action.do === 'nothing')
+      for (const killed of action.ended ?? []) this.#programs.delete(getKey(killed));
     // it has booted: what somebody had started in it by hand is gone
-    if (act.do === 'turn-on') this.#forget(act.node);
-    for (const again of this.#startedBy(act)) {
+    if (action.do === 'turn-on') this.#forget(action.node);
+    for (const restarted of this.#listRestartedBy(action)) {
       // a node without power starts it when it boots
-      if ((await this.#isGone(again)) !== null) this.#all.set(keyOf(again), again);
+      if ((await this.#hasExited(restarted)) !== null)
+        this.#programs.set(getKey(restarted), restarted);
       this.#lastMs = performance.now();
     }
   }
 
   /** Describes the restarted programs that do not run as they did before the kill. Call it before `ended`. */
-  async differences(): Promise<readonly string[]> {
-    const texts: string[] = [];
-    for (const { node: mark, difference } of this.#all.values()) {
+  async findDifferences(): Promise<readonly string[]> {
+    const messages: string[] = [];
+    for (const { node: nodeRef, difference } of this.#programs.values()) {
       if (difference === undefined) continue;
       // A daemon may need a moment to drop its privileges.
-      await this.#untilSettled();
-      const node = await this.#place.node(mark);
+      await this.#waitUntilSettled();
+      const node = await this.#context.node(nodeRef);
       const text = node.absent === true ? undefined : difference(node);
-      if (text !== undefined) texts.push(text);
+      if (text !== undefined) messages.push(text);
     }
-    return [...new Set(texts)];
+    return [...new Set(messages)];
   }
 
   /** 'r1: zebra was started again, and does not run any more', once all of it has had its time. */
-  async ended(): Promise<readonly string[]> {
-    await this.#untilSettled();
-    const gone: string[] = [];
-    for (const again of this.#all.values()) {
-      const { node, name } = again;
-      if ((await this.#isGone(again)) !== true) continue;
-      gone.push(`${node.name}: ${name} was restarted but is no longer running`);
+  async findExited(): Promise<readonly string[]> {
+    await this.#waitUntilSettled();
+    const messages: string[] = [];
+    for (const restarted of this.#programs.values()) {
+      const { node, name } = restarted;
+      if ((await this.#hasExited(restarted)) !== true) continue;
+      messages.push(`${node.name}: ${name} was restarted but is no longer running`);
     }
-    this.#all.clear();
-    return gone;
+    this.#programs.clear();
+    return messages;
   }
 
-  async #untilSettled(): Promise<void> {
-    const leftMs = this.#lastMs + RUNS_FOR_MS - performance.now();
-    if (this.#all.size > 0 && leftMs > 0) await wait(leftMs);
+  async #waitUntilSettled(): Promise<void> {
+    const remainingMs = this.#lastMs + SETTLE_TIME_MS - performance.now();
+    if (this.#programs.size > 0 && remainingMs > 0) await wait(remainingMs);
   }
 
   /** null: its node is gone, or has no power */
-  async #isGone({ node: mark, runs }: Again): Promise<boolean | null> {
-    const node = await this.#place.node(mark);
+  async #hasExited({ node: nodeRef, isRunning: runs }: RestartedProgram): Promise<boolean | null> {
+    const node = await this.#context.node(nodeRef);
     return node.absent === true ? null : !runs(node);
   }
 
   #forget(node: string): void {
-    for (const [key, again] of this.#all) if (again.node.name === node) this.#all.delete(key);
+    for (const [key, restarted] of this.#programs)
+      if (restarted.node.name === node) this.#programs.delete(key);
   }
 
-  #startedBy(act: UndoAct): readonly Again[] {
-    const { engine } = this.#place;
-    const daemon = (name: string, service: string): Again => ({
+  #listRestartedBy(action: UndoAction): readonly RestartedProgram[] {
+    const { engine } = this.#context;
+    const daemon = (name: string, service: string): RestartedProgram => ({
       node: { name, init: null },
       name: service,
-      runs: () => engine?.servicePid(name, service) !== null,
+      isRunning: () => engine?.servicePid(name, service) !== null,
     });
-    switch (act.do) {
+    switch (action.do) {
       case 'start-programs':
-        return act.programs.map((program) => ({
-          node: act.node,
+        return action.programs.map((program) => ({
+          node: action.node,
           name: program.command,
-          runs: (node) => isProgramRunning(program, node),
+          isRunning: (node) => isProgramRunning(program, node),
           difference: (node) =>
-            [...groupBy(act.programs, ({ argv }) => argv.join('\0')).values()]
-              .map((originals) => restartDifference(originals, node))
+            [...groupBy(action.programs, ({ argv }) => argv.join('\0')).values()]
+              .map((originals) => describeRestartDifference(originals, node))
               .find((text) => text !== undefined),
         }));
       case 'run': {
-        const { node, starts } = act;
+        const { node, starts } = action;
         if (starts === undefined) return [];
-        return [{ node, name: starts, runs: (found) => runsByName(starts, found) }];
+        return [{ node, name: starts, isRunning: (undoNode) => hasProcessNamed(starts, undoNode) }];
       }
       case 'start-service':
-        return [daemon(act.node, act.service)];
+        return [daemon(action.node, action.service)];
       case 'turn-on':
-        return (engine?.daemons(act.node) ?? []).map((service) => daemon(act.node, service));
+        return (engine?.daemons(action.node) ?? []).map((service) => daemon(action.node, service));
       default:
         return [];
     }
   }
 }
 
-function keyOf({ node, name }: Again | EndedForGood): string {
+function getKey({ node, name }: RestartedProgram | TerminatedProgram): string {
   return `${typeof node === 'string' ? node : node.name} ${name}`;
 }

@@ -1,46 +1,46 @@
-import type { StoreName } from '../store/registry.ts';
+import type { DatabaseName } from '../store/registry.ts';
 
 /**
  * What undoes an act, as a value: it is in the journal before the act begins, so that the engine, the watchdog and
  * `chaos cleanup` undo by the same executor. Plain JSON. Every one of them bears being done again, and being done where
  * the act itself was never begun.
  */
-export type UndoAct =
-  | Nothing
-  | RunInNode
-  | GoOn
-  | Untrace
-  | LimitAgain
-  | FileAgain
-  | SizeAgain
-  | InterfaceAgain
-  | RestoreRoutes
-  | TableGone
-  | QdiscGone
-  | ServiceAgain
-  | ProgramsAgain
-  | PowerAgain
-  | ContainerAgain
-  | ContainersGone
-  | DirectoriesGone
-  | ControlGroupGone
-  | RecordsGone;
+export type UndoAction =
+  | NoopAction
+  | RunCommandAction
+  | ResumeAction
+  | DetachTracerAction
+  | RestoreLimitAction
+  | RestoreFileAction
+  | RestoreSizeAction
+  | RestoreInterfaceAction
+  | RestoreRoutesAction
+  | RemoveTableAction
+  | RemoveQdiscAction
+  | StartServiceAction
+  | StartProgramsAction
+  | PowerOnAction
+  | RestoreContainerAction
+  | RemoveContainersAction
+  | RemoveDirectoriesAction
+  | RemoveCgroupAction
+  | RemoveRecordsAction;
 
 /** There is nothing to do. */
-interface Nothing {
+interface NoopAction {
   readonly do: 'nothing';
   /** what the act has ended for good: that nobody finds it any more is as it was wanted */
-  readonly ended?: readonly EndedForGood[];
+  readonly ended?: readonly TerminatedProgram[];
 }
 
-export interface EndedForGood {
+export interface TerminatedProgram {
   readonly node: string;
   /** of a daemon of the node, or of a program */
   readonly name: string;
 }
 
 /** A process, and no later one with the same pid: proc(5), field `starttime` of /proc/<pid>/stat. */
-export interface ProcessMark {
+export interface ProcessRef {
   readonly pid: number;
   readonly startTicks: string;
   /** for people */
@@ -48,38 +48,38 @@ export interface ProcessMark {
 }
 
 /** A container of the Docker that answers there: 'unix:///var/run/docker.sock'. */
-export interface ContainerMark {
+export interface ContainerRef {
   readonly id: string;
   readonly docker: string;
 }
 
 /** A node such that another process finds it again, and never another one. */
-export interface NodeMark {
+export interface NodeRef {
   readonly name: string;
   /** its first process; null: it has none, and ends with the engine, which holds its namespaces open */
-  readonly init: ProcessMark | null;
+  readonly init: ProcessRef | null;
   /** it may have been started again since, and then has another first process */
-  readonly container?: ContainerMark;
+  readonly container?: ContainerRef;
 }
 
 /** Run a command in a node. */
-interface RunInNode {
+interface RunCommandAction {
   readonly do: 'run';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   readonly argv: readonly string[];
   /** the exit code that it ends with when all is well */
   readonly rc: number;
   /** what people are told then; default: the command and what it said */
   readonly shown?: string;
   /** A command that changes nothing, and what it said before the act: when it says so again, there is nothing to do. */
-  readonly look?: Look;
+  readonly look?: CommandSnapshot;
   /** what is tried where all is not as it was after that; with `look.of` */
   readonly otherwise?: readonly string[];
   /** a program that is to run afterwards, by its name: comm, proc(5) */
   readonly starts?: string;
 }
 
-export interface Look {
+export interface CommandSnapshot {
   readonly argv: readonly string[];
   /** the order of its lines means nothing */
   readonly said: string;
@@ -90,37 +90,37 @@ export interface Look {
 }
 
 /** Let processes that stand still go on. */
-interface GoOn {
+interface ResumeAction {
   readonly do: 'go-on';
-  readonly processes: readonly ProcessMark[];
+  readonly processes: readonly ProcessRef[];
   /** they were frozen in this control group, which is removed; null: by SIGSTOP */
-  readonly group: FrozenGroup | null;
+  readonly group: FrozenCgroup | null;
 }
 
-export interface FrozenGroup {
+export interface FrozenCgroup {
   readonly directory: string;
   /** where each came from, pid and directory; what they forked meanwhile goes where the first one goes */
   readonly homes: readonly (readonly [pid: number, directory: string])[];
 }
 
 /** End the strace of ours that holds these. */
-interface Untrace {
+interface DetachTracerAction {
   readonly do: 'untrace';
-  readonly processes: readonly ProcessMark[];
+  readonly processes: readonly ProcessRef[];
 }
 
 /** Give a process the soft limit of its address space again: bytes or 'unlimited'. */
-interface LimitAgain {
+interface RestoreLimitAction {
   readonly do: 'address-space';
   readonly node: string;
-  readonly process: ProcessMark;
+  readonly process: ProcessRef;
   readonly limit: string;
 }
 
 /** Give a file of a node its content again, or remove it. */
-interface FileAgain {
+interface RestoreFileAction {
   readonly do: 'file';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   readonly path: string;
   /** null: there was none */
   readonly base64: string | null;
@@ -129,15 +129,15 @@ interface FileAgain {
   /** content for a while before: for a reader that takes no notice when the file is gone */
   readonly meanwhile?: { readonly text: string; readonly ms: number };
   /** a daemon that is told by SIGHUP */
-  readonly reload?: { readonly service: string; readonly process: ProcessMark | null };
+  readonly reload?: { readonly service: string; readonly process: ProcessRef | null };
   /** what people are told; default: what the file is now */
   readonly shown?: string;
 }
 
 /** Give a tmpfs its size again. */
-interface SizeAgain {
+interface RestoreSizeAction {
   readonly do: 'size';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   /** what people know it by */
   readonly path: string;
   /** where it is mounted */
@@ -162,9 +162,9 @@ export interface SavedNetwork {
 }
 
 /** Raise an interface, and restore the configuration that the kernel deleted when it went down. */
-interface InterfaceAgain extends SavedNetwork {
+interface RestoreInterfaceAction extends SavedNetwork {
   readonly do: 'interface-up';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   readonly interface: string;
   readonly index: number;
   /** it was down before: it stays so */
@@ -172,24 +172,24 @@ interface InterfaceAgain extends SavedNetwork {
 }
 
 /** Add deleted kernel routes again. */
-interface RestoreRoutes extends SavedNetwork {
+interface RestoreRoutesAction extends SavedNetwork {
   readonly do: 'restore-routes';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   readonly prefix: string;
 }
 
 /** Remove a table of nftables from a node. */
-interface TableGone {
+interface RemoveTableAction {
   readonly do: 'remove-table';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   /** family and name: 'inet chaos-dns-53053' */
   readonly table: string;
 }
 
 /** Remove a queueing discipline of ours from an interface of a node; one with another handle is not ours. */
-interface QdiscGone {
+interface RemoveQdiscAction {
   readonly do: 'remove-qdisc';
-  readonly node: NodeMark;
+  readonly node: NodeRef;
   readonly interface: string;
   /** as the kernel has it: major number times 0x10000 */
   readonly handle: number;
@@ -200,21 +200,21 @@ interface QdiscGone {
 }
 
 /** Start a daemon of ours in a node. Only the engine can: it knows how, and hears of its end. */
-interface ServiceAgain {
+interface StartServiceAction {
   readonly do: 'start-service';
   readonly node: string;
   readonly service: string;
 }
 
 /** Start programs of a node as they were started, each unless somebody has done so. */
-interface ProgramsAgain {
+interface StartProgramsAction {
   readonly do: 'start-programs';
-  readonly node: NodeMark;
-  readonly programs: readonly ProgramMark[];
+  readonly node: NodeRef;
+  readonly programs: readonly ProgramRef[];
 }
 
 /** A program that ran in a node, and all that it takes to have it again: proc(5). */
-export interface ProgramMark {
+export interface ProgramRef {
   readonly command: string;
   readonly argv: readonly string[];
   /** 'NAME=value' */
@@ -224,47 +224,50 @@ export interface ProgramMark {
 }
 
 /** Turn a node on. Only the engine can: it has parked its links. */
-interface PowerAgain {
+interface PowerOnAction {
   readonly do: 'turn-on';
   readonly node: string;
 }
 
 /** Ask Docker for a container's own state again. */
-interface ContainerAgain {
+interface RestoreContainerAction {
   readonly do: 'container';
   readonly node: string;
-  readonly container: ContainerMark;
+  readonly container: ContainerRef;
   readonly want: 'started' | 'unpaused';
 }
 
 /** Remove every container and network with the label, 'chaos-run=<id>'. */
-interface ContainersGone {
+interface RemoveContainersAction {
   readonly do: 'remove-containers';
   readonly docker: string;
   readonly label: string;
 }
 
 /** Remove directories of a run, with all that is in them. Each bears our name: chaos-... or clab-chaos-... */
-interface DirectoriesGone {
+interface RemoveDirectoriesAction {
   readonly do: 'remove-directories';
   readonly paths: readonly string[];
 }
 
 /** Remove a control group of ours, in every hierarchy, when what was in it has ended. It bears our name: chaos-... */
-interface ControlGroupGone {
+interface RemoveCgroupAction {
   readonly do: 'remove-control-group';
   readonly name: string;
 }
 
 /** Remove what clients of a ledger have written to a database that outlives the run. */
-interface RecordsGone {
+interface RemoveRecordsAction {
   readonly do: 'remove-records';
-  readonly store: StoreName;
+  readonly store: DatabaseName;
   /** what they stand under there */
   readonly ledger: string;
   readonly port: number;
   /** every one holds them, and one or several take writes; `addresses`: where it may listen */
-  readonly members: readonly { readonly node: NodeMark; readonly addresses: readonly string[] }[];
+  readonly members: readonly { readonly node: NodeRef; readonly addresses: readonly string[] }[];
 }
 
-export type UndoActOf<Name extends UndoAct['do']> = Extract<UndoAct, { readonly do: Name }>;
+export type UndoActionOf<Name extends UndoAction['do']> = Extract<
+  UndoAction,
+  { readonly do: Name }
+>;

@@ -1,9 +1,9 @@
 import type { CommandResult, NodeExecOptions } from '../host/commands.ts';
-import type { NodeMark } from './undo-act.ts';
+import type { NodeRef } from './undo-act.ts';
 
 /** Where undoing happens: in the engine, which holds the nodes, or in a process that finds them again. */
-export interface UndoPlace {
-  node(mark: NodeMark): Promise<UndoNode | AbsentNode>;
+export interface UndoContext {
+  node(nodeRef: NodeRef): Promise<UndoNode | AbsentNode>;
   /** null: not in the engine */
   readonly engine: EngineUndo | null;
 }
@@ -12,7 +12,7 @@ export interface UndoPlace {
 export interface AbsentNode {
   readonly absent: true;
   /** for people: 'has no power', 'is gone' */
-  readonly why: string;
+  readonly reason: string;
   /** will it have the same files when it comes back? */
   readonly keepsFiles: boolean;
 }
@@ -42,5 +42,5 @@ export interface EngineUndo {
   /** daemons that run there as long as the node does */
   daemons(node: string): readonly string[];
   /** a tmpfs of the engine's own mount namespace */
-  resize(at: string, bytes: number): void;
+  resize(mountPoint: string, bytes: number): void;
 }

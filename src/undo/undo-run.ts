@@ -1,43 +1,43 @@
 import { closeSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../errors.ts';
+import { errorMessage } from '../errors.ts';
 import { writeAll } from '../host/full-disk.ts';
-import { openOwnFile } from '../host/ownership.ts';
+import { openOwnedFile } from '../host/ownership.ts';
 import type { HostEvent } from '../record/events.ts';
-import { forgetRun, type ActingRun } from './acting-runs.ts';
-import { endSession } from './end-session.ts';
-import { replayJournal, type Replayed } from './replay.ts';
+import { removeActiveRun, type ActiveRun } from './acting-runs.ts';
+import { endEngineSession } from './end-session.ts';
+import { replayJournal, type JournalReplayResult } from './replay.ts';
 
-export const JOURNAL = 'undo.ndjson';
+export const UNDO_JOURNAL_FILE = 'undo.ndjson';
 
 /**
  * A run that acted outside a sandbox and whose engine is dead or to be dead: end what is left of it, undo what its
  * journal says, write down what came of it (host.ndjson), and forget the run when nothing is left. Says nothing where
  * there was nothing to do.
  */
-export async function undoRun(
+export async function cleanUpAbandonedRun(
   file: string,
-  { runDirectory, engine }: ActingRun,
+  { runDirectory, engine }: ActiveRun,
   by: 'watchdog' | 'runner' | 'cleanup',
-): Promise<Replayed> {
-  const { undone, failures } = await undoAll(runDirectory, engine);
-  const unsaid: string[] = [];
+): Promise<JournalReplayResult> {
+  const { undone, failures } = await stopEngineAndReplay(runDirectory, engine);
+  const logErrors: string[] = [];
   // a run directory that is gone has taken its journal with it
   if (undone.length + failures.length > 0 && existsSync(runDirectory)) {
     const event: HostEvent = { wall: Date.now(), type: 'undone', by, what: undone, failures };
     try {
       appendLine(join(runDirectory, 'host.ndjson'), JSON.stringify(event));
     } catch (error) {
-      unsaid.push(messageOf(error));
+      logErrors.push(errorMessage(error));
     }
   }
-  if (failures.length === 0) forgetRun(file);
-  return { undone, failures: [...failures, ...unsaid] };
+  if (failures.length === 0) removeActiveRun(file);
+  return { undone, failures: [...failures, ...logErrors] };
 }
 
 function appendLine(path: string, line: string): void {
   const { O_WRONLY, O_APPEND, O_CREAT } = constants;
-  const fd = openOwnFile(path, O_WRONLY | O_APPEND | O_CREAT);
+  const fd = openOwnedFile(path, O_WRONLY | O_APPEND | O_CREAT);
   try {
     writeAll(fd, `${line}\n`);
   } finally {
@@ -45,11 +45,14 @@ function appendLine(path: string, line: string): void {
   }
 }
 
-async function undoAll(runDirectory: string, engine: ActingRun['engine']): Promise<Replayed> {
+async function stopEngineAndReplay(
+  runDirectory: string,
+  engine: ActiveRun['engine'],
+): Promise<JournalReplayResult> {
   try {
-    if (engine !== null) await endSession(engine);
-    return await replayJournal(join(runDirectory, JOURNAL));
+    if (engine !== null) await endEngineSession(engine);
+    return await replayJournal(join(runDirectory, UNDO_JOURNAL_FILE));
   } catch (error) {
-    return { undone: [], failures: [messageOf(error)] };
+    return { undone: [], failures: [errorMessage(error)] };
   }
 }

@@ -1,5 +1,5 @@
-import { readRun } from './acting-runs.ts';
-import { undoRun } from './undo-run.ts';
+import { readActiveRun } from './acting-runs.ts';
+import { cleanUpAbandonedRun } from './undo-run.ts';
 
 /**
  * The program `watchdog-main.js <file of the run>`: waits until the one who holds its standard input lets go of it, by
@@ -12,16 +12,16 @@ async function main(): Promise<void> {
     process.on(signal, () => undefined);
   // nobody may be left to read
   process.stdout.on('error', () => undefined);
-  const letGo = new Promise<void>((resolve) => {
+  const stdinClosed = new Promise<void>((resolve) => {
     for (const event of ['end', 'close', 'error']) process.stdin.once(event, () => resolve());
     process.stdin.resume();
   });
   process.stdout.write('{"type":"ready"}\n');
-  await letGo;
-  const run = readRun(file);
+  await stdinClosed;
+  const run = readActiveRun(file);
   if (run === undefined) return;
-  const replayed = await undoRun(file, run, 'watchdog');
-  process.stdout.write(`${JSON.stringify({ type: 'undone', ...replayed })}\n`);
+  const result = await cleanUpAbandonedRun(file, run, 'watchdog');
+  process.stdout.write(`${JSON.stringify({ type: 'undone', ...result })}\n`);
 }
 
 await main();

@@ -1,24 +1,24 @@
 /** An undo step that takes longer is given up, so that the ones before it have their turn. */
-export const STEP_BUDGET_MS = 20_000;
+export const UNDO_STEP_TIMEOUT_MS = 20_000;
 
 /** It may end later, which then means nothing. */
-export class NotInTime extends Error {
-  override readonly name = 'NotInTime';
+export class UndoTimeoutError extends Error {
+  override readonly name = 'UndoTimeoutError';
 }
 
 /** @throws NotInTime when it has not ended within the time */
-export async function withinBudget<T>(
+export async function withUndoTimeout<T>(
   body: () => Promise<T>,
-  budgetMs: number = STEP_BUDGET_MS,
+  timeoutMs: number = UNDO_STEP_TIMEOUT_MS,
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
-      reject(new NotInTime(`the undo timed out after ${String(budgetMs / 1000)} s`));
-    }, budgetMs);
+      reject(new UndoTimeoutError(`the undo timed out after ${String(timeoutMs / 1000)} s`));
+    }, timeoutMs);
   });
   try {
-    return await Promise.race([body(), late]);
+    return await Promise.race([body(), timeout]);
   } finally {
     clearTimeout(timer);
   }

@@ -1,17 +1,17 @@
-import { asksForNetem } from './compose.ts';
+import { hasQdiscImpairment } from './compose.ts';
 import { directionKey } from './direction-state.ts';
 import { frameClassKey } from './frame-class-key.ts';
 import { MAX_CLASSES } from './steering.ts';
-import type { Impairment, WireWant } from './want.ts';
+import type { Impairment, DesiredEffect } from './want.ts';
 
-export interface Refusal {
+export interface FaultConflict {
   readonly message: string;
   /** the two faults (`<step>` or `<step>#<index>`) that don't go together */
   readonly faults: readonly [string, string];
 }
 
 /** What a netem can do once, and what to say when two faults want it of the same frames at the same time. */
-const ONE_AT_A_TIME: readonly {
+const EXCLUSIVE_IMPAIRMENTS: readonly {
   readonly asks: (impairment: Impairment) => boolean;
   readonly message: string;
 }[] = [
@@ -31,28 +31,28 @@ const ONE_AT_A_TIME: readonly {
 ];
 
 /** The first pair of wants that can't be in force together, or undefined. For `validate`, before anything starts. */
-export function refuseCombination(wants: readonly WireWant[]): Refusal | undefined {
+export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConflict | undefined {
   const byNetem = new Map<string, { fault: string; impairment: Impairment }[]>();
   const classes = new Map<string, Map<string, string>>();
-  for (const want of wants) {
-    if (want.kind !== 'impair') continue;
-    const direction = directionKey(want);
-    const key = frameClassKey(want.match);
+  for (const effect of effects) {
+    if (effect.kind !== 'impair') continue;
+    const direction = directionKey(effect);
+    const key = frameClassKey(effect.match);
     const sharing = byNetem.get(`${direction} ${key}`) ?? [];
-    sharing.push(want);
+    sharing.push(effect);
     byNetem.set(`${direction} ${key}`, sharing);
     // loss and duplication are rules: they need no band of their own
-    if (key === '' || !asksForNetem(want.impairment)) continue;
-    const own = classes.get(direction) ?? new Map<string, string>();
-    if (!own.has(key)) own.set(key, want.fault);
-    classes.set(direction, own);
+    if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
+    const faultByClass = classes.get(direction) ?? new Map<string, string>();
+    if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);
+    classes.set(direction, faultByClass);
   }
   for (const sharing of byNetem.values()) {
-    const refusal = refuseSharing(sharing);
-    if (refusal !== undefined) return refusal;
+    const conflict = findNetemConflict(sharing);
+    if (conflict !== undefined) return conflict;
   }
-  for (const own of classes.values()) {
-    const faults = [...own.values()];
+  for (const faultByClass of classes.values()) {
+    const faults = [...faultByClass.values()];
     if (faults.length > MAX_CLASSES) {
       return {
         message: `at most ${MAX_CLASSES} traffic classes can be impaired in one direction of a link at a time`,
@@ -63,10 +63,10 @@ export function refuseCombination(wants: readonly WireWant[]): Refusal | undefin
   return undefined;
 }
 
-function refuseSharing(
+function findNetemConflict(
   sharing: readonly { readonly fault: string; readonly impairment: Impairment }[],
-): Refusal | undefined {
-  for (const { asks, message } of ONE_AT_A_TIME) {
+): FaultConflict | undefined {
+  for (const { asks, message } of EXCLUSIVE_IMPAIRMENTS) {
     const [first, second] = sharing.filter(({ impairment }) => asks(impairment));
     if (first !== undefined && second !== undefined) {
       return { message, faults: [first.fault, second.fault] };

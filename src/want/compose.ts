@@ -1,17 +1,17 @@
 import { groupBy } from '../group-by.ts';
 import { directionKey, neutralState, NEUTRAL_NETEM } from './direction-state.ts';
 import type {
-  ClassState,
+  TrafficClassState,
   DirectionState,
   DropRule,
   ImpairRule,
   JoinRule,
   LossModel,
-  Netem,
+  NetemSettings,
   SendRule,
 } from './direction-state.ts';
 import { frameClassKey } from './frame-class-key.ts';
-import type { Impairment, WireWant } from './want.ts';
+import type { Impairment, DesiredEffect } from './want.ts';
 
 /**
  * Composition: what all active faults want together of one direction of one wire. A function of the *set* of wants:
@@ -32,36 +32,38 @@ import type { Impairment, WireWant } from './want.ts';
  */
 
 /** The desired state of every direction that somebody wants something of, by `directionKey`, in order of key. */
-export function compose(wants: readonly WireWant[]): ReadonlyMap<string, DirectionState> {
-  const byDirection = groupBy(wants, directionKey);
+export function composeStates(
+  effects: readonly DesiredEffect[],
+): ReadonlyMap<string, DirectionState> {
+  const byDirection = groupBy(effects, directionKey);
   return new Map(
     [...byDirection]
       .sort(([a], [b]) => compareText(a, b))
-      .map(([key, own]) => [key, remembered(own)]),
+      .map(([key, group]) => [key, composeCached(group)]),
   );
 }
 
-const states = new Map<string, DirectionState>();
-const STATES_KEPT = 4096;
+const stateCache = new Map<string, DirectionState>();
+const MAX_CACHED_STATES = 4096;
 
 /** At an edge most directions stay as they are: theirs is the very same state as before, and costs next to nothing. */
-function remembered(wants: readonly WireWant[]): DirectionState {
-  const key = JSON.stringify(wants);
-  let state = states.get(key);
+function composeCached(effects: readonly DesiredEffect[]): DirectionState {
+  const key = JSON.stringify(effects);
+  let state = stateCache.get(key);
   if (state === undefined) {
-    if (states.size >= STATES_KEPT) states.clear();
-    state = composeDirection(wants);
-    states.set(key, state);
+    if (stateCache.size >= MAX_CACHED_STATES) stateCache.clear();
+    state = composeDirection(effects);
+    stateCache.set(key, state);
   }
   return state;
 }
 
-function composeDirection(wants: readonly WireWant[]): DirectionState {
-  const [first] = wants;
+function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
+  const [first] = effects;
   if (first === undefined)
     throw new Error('cannot compose the state of a link direction from an empty list');
-  const impairs = wants.filter((want) => want.kind === 'impair');
-  const drops: DropRule[] = wants.filter((want) => want.kind === 'drop').map(dropRule);
+  const impairs = effects.filter((effect) => effect.kind === 'impair');
+  const drops: DropRule[] = effects.filter((effect) => effect.kind === 'drop').map(toDropRule);
   const duplicates: DropRule[] = [];
   const netem: ImpairRule[] = [];
   for (const { fault, match, impairment, changes } of impairs) {
@@ -70,85 +72,88 @@ function composeDirection(wants: readonly WireWant[]): DirectionState {
       drops.push({ fault, match, ratio: lossRatio, ...(changes && { changes }) });
     }
     if (duplicateRatio !== undefined) duplicates.push({ fault, match, ratio: duplicateRatio });
-    if (asksForNetem(impairment)) netem.push({ fault, match, impairment: rest });
+    if (hasQdiscImpairment(impairment)) netem.push({ fault, match, impairment: rest });
   }
-  const rules = sorted(netem);
-  const whole = rules.filter((rule) => isEveryFrame(rule)).map((rule) => rule.impairment);
+  const rules = sortRules(netem);
+  const whole = rules.filter((rule) => matchesAllFrames(rule)).map((rule) => rule.impairment);
   return {
     ...neutralState(first.link, first.direction),
-    carrier: faultsOf(wants, 'carrier'),
-    cut: faultsOf(wants, 'cut'),
-    drops: sorted(drops),
-    duplicates: sorted(duplicates),
-    joins: byFault(wants.filter((want) => want.kind === 'join').map(joinRule)),
-    sends: byFault(wants.filter((want) => want.kind === 'send').map(sendRule)),
+    carrier: faultsOfKind(effects, 'carrier'),
+    cut: faultsOfKind(effects, 'cut'),
+    drops: sortRules(drops),
+    duplicates: sortRules(duplicates),
+    joins: sortByFault(effects.filter((effect) => effect.kind === 'join').map(toJoinRule)),
+    sends: sortByFault(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
     impairs: rules,
-    rateBitPerSec: smallest(whole.map((each) => each.rateBitPerSec)),
-    limitPackets: smallest(whole.map((each) => each.limitPackets)),
+    rateBitPerSec: minPositive(whole.map((each) => each.rateBitPerSec)),
+    limitPackets: minPositive(whole.map((each) => each.limitPackets)),
     whole: { ...composeNetem(whole), rateBitPerSec: 0 },
     classes: composeClasses(rules),
   };
 }
 
-function dropRule(want: WireWant & { readonly kind: 'drop' }): DropRule {
-  const { fault, match, ratio, answer } = want;
+function toDropRule(effect: DesiredEffect & { readonly kind: 'drop' }): DropRule {
+  const { fault, match, ratio, answer } = effect;
   return { fault, match, ratio, ...(answer !== undefined && { answer }) };
 }
 
-function joinRule({ fault, to }: WireWant & { readonly kind: 'join' }): JoinRule {
+function toJoinRule({ fault, to }: DesiredEffect & { readonly kind: 'join' }): JoinRule {
   return { fault, to: { link: to.link, direction: to.direction } };
 }
 
-function sendRule(want: WireWant & { readonly kind: 'send' }): SendRule {
-  const { fault, frames, perSecond, countAt, mostAmplified } = want;
+function toSendRule(effect: DesiredEffect & { readonly kind: 'send' }): SendRule {
+  const { fault, frames, perSecond, countAt, mostAmplified } = effect;
   return { fault, frames, perSecond, countAt, mostAmplified };
 }
 
-function byFault<R extends { readonly fault: string }>(rules: readonly R[]): readonly R[] {
+function sortByFault<R extends { readonly fault: string }>(rules: readonly R[]): readonly R[] {
   return rules
-    .map((rule) => ({ rule, key: `${rule.fault}\0${canonical(rule)}` }))
+    .map((rule) => ({ rule, key: `${rule.fault}\0${canonicalJson(rule)}` }))
     .sort((a, b) => compareText(a.key, b.key))
     .map(({ rule }) => rule);
 }
 
-function faultsOf(wants: readonly WireWant[], kind: WireWant['kind']): readonly string[] {
-  return [...new Set(wants.filter((want) => want.kind === kind).map((want) => want.fault))].sort(
-    compareText,
-  );
+function faultsOfKind(
+  effects: readonly DesiredEffect[],
+  kind: DesiredEffect['kind'],
+): readonly string[] {
+  return [
+    ...new Set(effects.filter((effect) => effect.kind === kind).map((effect) => effect.fault)),
+  ].sort(compareText);
 }
 
-export function isEveryFrame(rule: { readonly match: ImpairRule['match'] }): boolean {
+export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }): boolean {
   return frameClassKey(rule.match) === '';
 }
 
 /** Members that are rules of nftables. */
-const RULES: ReadonlySet<string> = new Set([
+const RULE_FIELDS: ReadonlySet<string> = new Set([
   'lossRatio',
   'duplicateRatio',
 ] satisfies (keyof Impairment)[]);
 
 /** It asks for more than rules can do. */
-export function asksForNetem(impairment: Impairment): boolean {
+export function hasQdiscImpairment(impairment: Impairment): boolean {
   return Object.entries(impairment).some(
-    ([name, value]) => value !== undefined && !RULES.has(name),
+    ([name, value]) => value !== undefined && !RULE_FIELDS.has(name),
   );
 }
 
 /** Does netem have to be there? A link's own rate and queue are done without it. */
-export function needsNetem(want: WireWant): boolean {
-  if (want.kind !== 'impair') return false;
-  const { limitPackets: _, rateBitPerSec, ...rest } = want.impairment;
-  return asksForNetem(rest) || (rateBitPerSec !== undefined && !isEveryFrame(want));
+export function needsNetem(effect: DesiredEffect): boolean {
+  if (effect.kind !== 'impair') return false;
+  const { limitPackets: _, rateBitPerSec, ...rest } = effect.impairment;
+  return hasQdiscImpairment(rest) || (rateBitPerSec !== undefined && !matchesAllFrames(effect));
 }
 
-function composeClasses(rules: readonly ImpairRule[]): readonly ClassState[] {
+function composeClasses(rules: readonly ImpairRule[]): readonly TrafficClassState[] {
   const classes = new Map<string, { match: ImpairRule['match']; impairments: Impairment[] }>();
   for (const { match, impairment } of rules) {
     const key = frameClassKey(match);
     if (key === '') continue;
-    const own = classes.get(key) ?? { match, impairments: [] };
-    own.impairments.push(impairment);
-    classes.set(key, own);
+    const entry = classes.get(key) ?? { match, impairments: [] };
+    entry.impairments.push(impairment);
+    classes.set(key, entry);
   }
   return [...classes]
     .sort(([a], [b]) => compareText(a, b))
@@ -156,7 +161,7 @@ function composeClasses(rules: readonly ImpairRule[]): readonly ClassState[] {
 }
 
 /** Several impairments of the same frames as one netem. What can't be one is refused before (refuseCombination). */
-export function composeNetem(impairments: readonly Impairment[]): Netem {
+export function composeNetem(impairments: readonly Impairment[]): NetemSettings {
   const slots = impairments.filter((each) => each.slotMaxNs !== undefined);
   const reorders = impairments.filter((each) => each.reorderRatio !== undefined);
   return {
@@ -170,10 +175,10 @@ export function composeNetem(impairments: readonly Impairment[]): Netem {
       }))
       .sort((a, b) => a.jitterNs - b.jitterNs || compareText(a.distribution, b.distribution)),
     loss: lossModel(impairments),
-    corruptRatio: either(impairments.map((each) => each.corruptRatio)),
+    corruptRatio: combineProbabilities(impairments.map((each) => each.corruptRatio)),
     reorderRatio: reorders[0]?.reorderRatio ?? 0,
     reorderGap: reorders.length === 0 ? 0 : (reorders[0]?.reorderGap ?? 1),
-    rateBitPerSec: smallest(impairments.map((each) => each.rateBitPerSec)),
+    rateBitPerSec: minPositive(impairments.map((each) => each.rateBitPerSec)),
     slotMinNs: slots[0]?.slotMinNs ?? 0,
     slotMaxNs: slots[0]?.slotMaxNs ?? 0,
   };
@@ -192,25 +197,25 @@ function sum(values: readonly (number | undefined)[]): number {
 }
 
 /** 1 - (1-p1)(1-p2)..., in order of size: a product of floating-point numbers depends on the order. */
-function either(ratios: readonly (number | undefined)[]): number {
-  const given = ratios.filter((ratio): ratio is number => ratio !== undefined && ratio > 0);
-  given.sort((a, b) => a - b);
-  if (given.length < 2) return given[0] ?? 0;
-  return 1 - given.reduce((kept, ratio) => kept * (1 - ratio), 1);
+function combineProbabilities(ratios: readonly (number | undefined)[]): number {
+  const positive = ratios.filter((ratio): ratio is number => ratio !== undefined && ratio > 0);
+  positive.sort((a, b) => a - b);
+  if (positive.length < 2) return positive[0] ?? 0;
+  return 1 - positive.reduce((kept, ratio) => kept * (1 - ratio), 1);
 }
 
 /** the smallest that is given; 0 when none is */
-function smallest(values: readonly (number | undefined)[]): number {
-  const given = values.filter((value): value is number => value !== undefined && value > 0);
-  return given.length === 0 ? 0 : Math.min(...given);
+function minPositive(values: readonly (number | undefined)[]): number {
+  const positive = values.filter((value): value is number => value !== undefined && value > 0);
+  return positive.length === 0 ? 0 : Math.min(...positive);
 }
 
 /** One order for any set of rules: by fault, then by class and figures. */
-function sorted<R extends { readonly fault: string; readonly match: ImpairRule['match'] }>(
+function sortRules<R extends { readonly fault: string; readonly match: ImpairRule['match'] }>(
   rules: readonly R[],
 ): readonly R[] {
   const key = (rule: R): string =>
-    `${rule.fault}\0${frameClassKey(rule.match)}\0${canonical(rule)}`;
+    `${rule.fault}\0${frameClassKey(rule.match)}\0${canonicalJson(rule)}`;
   return rules
     .map((rule) => ({ rule, key: key(rule) }))
     .sort((a, b) => compareText(a.key, b.key))
@@ -218,7 +223,7 @@ function sorted<R extends { readonly fault: string; readonly match: ImpairRule['
 }
 
 /** JSON with the keys in order: {a, b} and {b, a} are the same value. */
-function canonical(value: unknown): string {
+function canonicalJson(value: unknown): string {
   return JSON.stringify(value, (_, inner: unknown) =>
     typeof inner === 'object' && inner !== null && !Array.isArray(inner)
       ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => compareText(a, b)))

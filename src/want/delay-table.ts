@@ -47,7 +47,7 @@ function quantile(distribution: DelayDistribution, k: number): number {
 }
 
 /** What netem can hold: ±4 jitters. iproute2's own tables are cut there as well. */
-function clamped(t: number): number {
+function clampTableValue(t: number): number {
   return Math.max(T_MIN, Math.min(T_MAX, Math.round(t)));
 }
 
@@ -59,7 +59,7 @@ function unitTable(distribution: DelayDistribution): Float64Array {
   if (table === undefined) {
     table = Float64Array.from(
       { length: TABLE_LENGTH },
-      (_, k) => clamped(quantile(distribution, k) * TABLE_SCALE) / TABLE_SCALE,
+      (_, k) => clampTableValue(quantile(distribution, k) * TABLE_SCALE) / TABLE_SCALE,
     );
     unitTables.set(distribution, table);
   }
@@ -70,22 +70,22 @@ function unitTable(distribution: DelayDistribution): Float64Array {
  * The sum of independent jitters (a convolution), as one table. Correlation is not offered: netem takes the *low* bits
  * of its correlated number (`rnd % size`), which are as good as independent.
  */
-export function delayTable(parts: readonly JitterPart[]): DelayTable {
+export function buildDelayTable(parts: readonly JitterPart[]): DelayTable {
   const effective = parts.filter((part) => part.jitterNs > 0);
   const [only] = effective;
   if (only === undefined) return { jitterNs: 0, table: new Int16Array(0) };
-  const deviations = effective.length === 1 ? scaled(only) : convolved(effective);
+  const deviations = effective.length === 1 ? scaledTable(only) : convolve(effective);
   // a table reaches 4 jitters; the sum of two cut tails reaches further than 4 of its own
   const widest = Math.max(-(deviations[0] ?? 0) / -T_MIN, (deviations.at(-1) ?? 0) / T_MAX);
   const rootSquare = Math.sqrt(effective.reduce((sum, part) => sum + part.jitterNs ** 2, 0));
   const jitterNs = Math.ceil(Math.max(rootSquare, widest * TABLE_SCALE));
   return {
     jitterNs,
-    table: Int16Array.from(deviations, (ns) => clamped((ns / jitterNs) * TABLE_SCALE)),
+    table: Int16Array.from(deviations, (ns) => clampTableValue((ns / jitterNs) * TABLE_SCALE)),
   };
 }
 
-function scaled(part: JitterPart): Float64Array {
+function scaledTable(part: JitterPart): Float64Array {
   return unitTable(part.distribution).map((t) => t * part.jitterNs);
 }
 
@@ -95,8 +95,8 @@ const CELLS = 16384;
 const STEPS = 1024;
 
 /** Quantiles of the sum, ns. Each part after the first is spread over a grid of 1/16384 of the whole range. */
-function convolved(parts: readonly JitterPart[]): Float64Array {
-  const tables = parts.map(scaled);
+function convolve(parts: readonly JitterPart[]): Float64Array {
+  const tables = parts.map(scaledTable);
   const low = tables.reduce((sum, table) => sum + (table[0] ?? 0), 0);
   const high = tables.reduce((sum, table) => sum + (table.at(-1) ?? 0), 0);
   const cell = (high - low) / (CELLS - 1);
@@ -104,7 +104,8 @@ function convolved(parts: readonly JitterPart[]): Float64Array {
   for (const table of tables) {
     const next = new Float64Array(CELLS);
     for (let s = 0; s < STEPS; s++) {
-      const offset = (at(table, ((s + 0.5) * TABLE_LENGTH) / STEPS - 0.5) - (table[0] ?? 0)) / cell;
+      const offset =
+        (interpolate(table, ((s + 0.5) * TABLE_LENGTH) / STEPS - 0.5) - (table[0] ?? 0)) / cell;
       const whole = Math.floor(offset);
       const part = offset - whole;
       for (let i = 0; i < density.length; i++) {
@@ -116,29 +117,29 @@ function convolved(parts: readonly JitterPart[]): Float64Array {
     }
     density = next;
   }
-  return quantilesOf(density, low, cell);
+  return densityToQuantiles(density, low, cell);
 }
 
-function quantilesOf(density: Float64Array, low: number, cell: number): Float64Array {
+function densityToQuantiles(density: Float64Array, low: number, cell: number): Float64Array {
   const table = new Float64Array(TABLE_LENGTH);
   let below = 0;
   let i = 0;
   for (let k = 0; k < TABLE_LENGTH; k++) {
-    const wanted = (k + 0.5) / TABLE_LENGTH;
-    while (i < density.length - 1 && below + density[i]! < wanted) below += density[i++]!;
-    const share = density[i]! > 0 ? (wanted - below) / density[i]! : 0.5;
+    const probability = (k + 0.5) / TABLE_LENGTH;
+    while (i < density.length - 1 && below + density[i]! < probability) below += density[i++]!;
+    const fraction = density[i]! > 0 ? (probability - below) / density[i]! : 0.5;
     // a cell's weight lies around its point
-    table[k] = low + (i + Math.min(1, share) - 0.5) * cell;
+    table[k] = low + (i + Math.min(1, fraction) - 0.5) * cell;
   }
   return table;
 }
 
 /** The value at a fractional rank. */
-function at(table: Float64Array, rank: number): number {
+function interpolate(table: Float64Array, rank: number): number {
   const low = Math.max(0, Math.min(table.length - 1, Math.floor(rank)));
   const high = Math.min(table.length - 1, low + 1);
-  const share = Math.max(0, Math.min(1, rank - low));
-  return table[low]! * (1 - share) + table[high]! * share;
+  const fraction = Math.max(0, Math.min(1, rank - low));
+  return table[low]! * (1 - fraction) + table[high]! * fraction;
 }
 
 /** Quantile of the standard normal distribution; Wichura 1988, algorithm AS 241 (PPND7: seven digits, 16 bits need five). */
@@ -154,13 +155,17 @@ function inverseNormal(p: number): number {
   const r = Math.sqrt(-Math.log(Math.min(p, 1 - p)));
   const tail =
     r <= 5
-      ? ratioOf(r - 1.6, [1.4234372777, 2.75681539, 1.3067284816, 0.17023821103], [1, 0.7370016425, 0.12021132975]) // prettier-ignore
-      : ratioOf(r - 5, [6.657905115, 3.081226386, 0.42868294337, 0.017337203997], [1, 0.24197894225, 0.012258202635]); // prettier-ignore
+      ? evaluateRational(r - 1.6, [1.4234372777, 2.75681539, 1.3067284816, 0.17023821103], [1, 0.7370016425, 0.12021132975]) // prettier-ignore
+      : evaluateRational(r - 5, [6.657905115, 3.081226386, 0.42868294337, 0.017337203997], [1, 0.24197894225, 0.012258202635]); // prettier-ignore
   return q < 0 ? -tail : tail;
 }
 
-function ratioOf(x: number, above: readonly number[], below: readonly number[]): number {
+function evaluateRational(
+  x: number,
+  numerator: readonly number[],
+  denominator: readonly number[],
+): number {
   const value = (factors: readonly number[]): number =>
     factors.reduceRight((sum, factor) => sum * x + factor, 0);
-  return value(above) / value(below);
+  return value(numerator) / value(denominator);
 }

@@ -1,11 +1,11 @@
 import type { JitterPart } from './delay-table.ts';
 import type {
   Direction,
-  FourState,
+  FourStateLoss,
   FrameClass,
   GilbertElliott,
   Impairment,
-  RefusalAnswer,
+  RejectReply,
   SentFrames,
   WireDirection,
 } from './want.ts';
@@ -18,7 +18,7 @@ export interface DropRule {
   /** the ratio is another one from time to time: what it asks of the frames that it meets is added up */
   readonly changes?: true;
   /** what senders are told of frames that are lost by it */
-  readonly answer?: RefusalAnswer;
+  readonly answer?: RejectReply;
 }
 
 /** What one fault asks of netem, of frames of one class; it has its own counter. */
@@ -31,10 +31,10 @@ export interface ImpairRule {
 export type LossModel =
   | { readonly type: 'none' }
   | ({ readonly type: 'gemodel' } & GilbertElliott)
-  | ({ readonly type: 'four-state' } & FourState);
+  | ({ readonly type: 'four-state' } & FourStateLoss);
 
 /** All that one netem does; 0 means "not". */
-export interface Netem {
+export interface NetemSettings {
   readonly delayNs: number;
   readonly jitters: readonly JitterPart[];
   readonly loss: LossModel;
@@ -73,19 +73,19 @@ export interface DirectionState {
   readonly rateBitPerSec: number;
   readonly limitPackets: number;
   /** for every frame */
-  readonly whole: Netem;
+  readonly whole: NetemSettings;
   /** for frames of a class, on top of `whole`; sorted by key */
-  readonly classes: readonly ClassState[];
+  readonly classes: readonly TrafficClassState[];
 }
 
-export interface ClassState {
+export interface TrafficClassState {
   /** the class as text: equal classes have equal keys */
   readonly key: string;
   readonly match: FrameClass;
   readonly impairments: readonly Impairment[];
 }
 
-export const NEUTRAL_NETEM: Netem = {
+export const NEUTRAL_NETEM: NetemSettings = {
   delayNs: 0,
   jitters: [],
   loss: { type: 'none' },

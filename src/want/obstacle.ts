@@ -12,7 +12,7 @@ export interface Obstacle extends WireDirection {
 }
 
 /** Returns one obstacle, or none if the direction carries every class of frames. */
-export function obstaclesOf(state: DirectionState): readonly Obstacle[] {
+export function findObstacles(state: DirectionState): readonly Obstacle[] {
   const { link, direction, cut, drops, impairs, joins } = state;
   const lost =
     cut.length > 0 ? [{}] : drops.filter(({ ratio }) => ratio === 1).map(({ match }) => match);

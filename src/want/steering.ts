@@ -1,5 +1,5 @@
 import { composeNetem } from './compose.ts';
-import type { ClassState, DirectionState, Netem } from './direction-state.ts';
+import type { TrafficClassState, DirectionState, NetemSettings } from './direction-state.ts';
 import { NEUTRAL_NETEM } from './direction-state.ts';
 
 /**
@@ -12,7 +12,7 @@ export const BANDS_MAJOR = 0xca05;
 export const BAND_MASK = 2 ** MAX_CLASSES - 1;
 
 /** A class and its bit. */
-export interface SteeredClass extends ClassState {
+export interface SteeredClass extends TrafficClassState {
   readonly bit: number;
 }
 
@@ -24,35 +24,36 @@ export type SteeredState = DirectionState & { readonly steered: readonly Steered
  * be overtaken by those that come after a change. One that is no longer impaired stays steered (its netem neutral,
  * with a rate: see netem-options.ts) until `drained` says that nothing waits there, or its bit is needed.
  */
-export function steer(
+export function assignClassBits(
   before: readonly SteeredClass[],
   state: Pick<DirectionState, 'classes'>,
-  drained: (bit: number) => boolean = () => true,
+  isDrained: (bit: number) => boolean = () => true,
 ): readonly SteeredClass[] {
-  const taken = new Map<number, SteeredClass>();
-  const fresh: ClassState[] = [];
-  for (const wanted of state.classes) {
-    const known = before.find((each) => each.key === wanted.key);
-    if (known === undefined) fresh.push(wanted);
-    else taken.set(known.bit, { ...wanted, bit: known.bit });
+  const assigned = new Map<number, SteeredClass>();
+  const newClasses: TrafficClassState[] = [];
+  for (const desired of state.classes) {
+    const existing = before.find((each) => each.key === desired.key);
+    if (existing === undefined) newClasses.push(desired);
+    else assigned.set(existing.bit, { ...desired, bit: existing.bit });
   }
   for (const old of before) {
-    if (!taken.has(old.bit) && !drained(old.bit)) taken.set(old.bit, { ...old, impairments: [] });
+    if (!assigned.has(old.bit) && !isDrained(old.bit))
+      assigned.set(old.bit, { ...old, impairments: [] });
   }
-  for (const wanted of fresh) {
-    const bit = freeBit(taken);
+  for (const desired of newClasses) {
+    const bit = findFreeBit(assigned);
     if (bit === undefined) throw new Error(`more than ${MAX_CLASSES} impaired classes`);
-    taken.set(bit, { ...wanted, bit });
+    assigned.set(bit, { ...desired, bit });
   }
-  return [...taken.values()].sort((a, b) => a.bit - b.bit);
+  return [...assigned.values()].sort((a, b) => a.bit - b.bit);
 }
 
 /** A bit that nobody has, else the lowest that only lingers. */
-function freeBit(taken: ReadonlyMap<number, SteeredClass>): number | undefined {
+function findFreeBit(assigned: ReadonlyMap<number, SteeredClass>): number | undefined {
   const bits = Array.from({ length: MAX_CLASSES }, (_, bit) => bit);
   return (
-    bits.find((bit) => !taken.has(bit)) ??
-    bits.find((bit) => taken.get(bit)?.impairments.length === 0)
+    bits.find((bit) => !assigned.has(bit)) ??
+    bits.find((bit) => assigned.get(bit)?.impairments.length === 0)
   );
 }
 
@@ -60,14 +61,14 @@ function freeBit(taken: ReadonlyMap<number, SteeredClass>): number | undefined {
  * The netem of each band that frames can be steered to: minor number of the class (2..16, `ca05:2`..`ca05:10` in tc's
  * hexadecimal) to netem. Band 1 (all other frames) is never in it.
  */
-export function bandNetems(classes: readonly SteeredClass[]): ReadonlyMap<number, Netem> {
-  const netems = new Map<number, Netem>();
+export function bandNetems(classes: readonly SteeredClass[]): ReadonlyMap<number, NetemSettings> {
+  const netems = new Map<number, NetemSettings>();
   for (let mark = 1; mark <= BAND_MASK; mark++) {
-    const inside = classes.filter(({ bit }) => (mark & (1 << bit)) !== 0);
-    if (inside.reduce((bits, { bit }) => bits | (1 << bit), 0) !== mark) continue;
-    const impairments = inside.flatMap((each) => each.impairments);
+    const members = classes.filter(({ bit }) => (mark & (1 << bit)) !== 0);
+    if (members.reduce((bits, { bit }) => bits | (1 << bit), 0) !== mark) continue;
+    const impairments = members.flatMap((each) => each.impairments);
     netems.set(
-      bandOfMark(mark),
+      markToBand(mark),
       impairments.length === 0 ? NEUTRAL_NETEM : composeNetem(impairments),
     );
   }
@@ -75,6 +76,6 @@ export function bandNetems(classes: readonly SteeredClass[]): ReadonlyMap<number
 }
 
 /** mark 1..15 to band 2..16 */
-export function bandOfMark(mark: number): number {
+export function markToBand(mark: number): number {
   return mark + 1;
 }

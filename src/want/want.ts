@@ -1,7 +1,7 @@
 /** One direction of one wire: frames that enter at one endpoint of a link and leave at the other. */
 export type Direction = 'a>b' | 'b>a';
 
-export function otherWay(direction: Direction): Direction {
+export function oppositeDirection(direction: Direction): Direction {
   return direction === 'a>b' ? 'b>a' : 'a>b';
 }
 
@@ -81,7 +81,7 @@ export interface GilbertElliott {
 }
 
 /** netem's 4-state Markov loss, tc-netem(8) `loss state p13 p31 p32 p23 p14`; ratios. */
-export interface FourState {
+export interface FourStateLoss {
   readonly p13: number;
   readonly p31: number;
   readonly p32: number;
@@ -98,7 +98,7 @@ export interface Impairment {
   readonly distribution?: DelayDistribution;
   readonly lossRatio?: number;
   readonly gemodel?: GilbertElliott;
-  readonly fourState?: FourState;
+  readonly fourState?: FourStateLoss;
   readonly duplicateRatio?: number;
   readonly corruptRatio?: number;
   readonly reorderRatio?: number;
@@ -110,17 +110,17 @@ export interface Impairment {
 }
 
 /** reset: of TCP; every other packet is told `port-unreachable`. The others are messages of ICMP and ICMPv6. */
-export const REFUSAL_ANSWERS = [
+export const REJECT_REPLIES = [
   'reset',
   'port-unreachable',
   'host-unreachable',
   'net-unreachable',
   'prohibited',
 ] as const;
-export type RefusalAnswer = (typeof REFUSAL_ANSWERS)[number];
+export type RejectReply = (typeof REJECT_REPLIES)[number];
 
 /** What one active fault wants of one direction of one wire: a value; nothing is done by making it. */
-export type WireWant = WireDirection & {
+export type DesiredEffect = WireDirection & {
   /** `<step>` or `<step>#<index>`: who wants it; counters and doses carry it */
   readonly fault: string;
 } & (
@@ -132,7 +132,7 @@ export type WireWant = WireDirection & {
         readonly match: FrameClass;
         readonly ratio: number;
         /** what its sender is told; absent: nothing */
-        readonly answer?: RefusalAnswer;
+        readonly answer?: RejectReply;
       }
     | {
         readonly kind: 'impair';
@@ -167,7 +167,7 @@ export interface CraftedFrame {
 export const STORM_SOURCE = '02:ca:05';
 
 /** What a fault's counters are expected to show; the room's dose reports carry the same `quantity`. */
-export type AskedDose =
+export type ExpectedEffect =
   /** every frame that enters while it is in force is dropped */
   | { readonly quantity: 'cut' }
   /** nothing to count: the read-back of the carrier is the proof */

@@ -1,14 +1,14 @@
 import type { CheckResult, RunResult } from '../check/result.ts';
-import { countText, listText } from '../check/words.ts';
+import { formatCount, formatList } from '../check/words.ts';
 import { ChaosError } from '../errors.ts';
-import { nearName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/near-name.ts';
 
 /**
  * The check that somebody asks about.
  * @param name undefined: the only one that failed
  * @throws ChaosError 'usage'
  */
-export function failedCheck({ checks }: RunResult, name: string | undefined): CheckResult {
+export function findFailedCheck({ checks }: RunResult, name: string | undefined): CheckResult {
   const failed = checks.filter(({ outcome }) => outcome === 'fail' || outcome === 'known');
   const [first] = failed;
   if (first === undefined) throw new ChaosError('usage', 'no check failed in this run');
@@ -26,18 +26,18 @@ export function failedCheck({ checks }: RunResult, name: string | undefined): Ch
   const hint = groups.map(({ many, names }) => `${many}: ${names.join(', ')}`).join('; ');
   if (name === undefined) {
     if (failed.length === 1) return first;
-    const counts = listText(
-      groups.map(({ one, many, names }) => countText(names.length, one, many)),
+    const counts = formatList(
+      groups.map(({ one, many, names }) => formatCount(names.length, one, many)),
     );
     throw new ChaosError('usage', `this run has ${counts}: name the check to explain`, {
       hint,
     });
   }
-  const check = checks.find((each) => each.name === name);
+  const check = checks.find((candidate) => candidate.name === name);
   if (check === undefined) {
-    const near = nearName(
+    const near = suggestName(
       name,
-      [...failed, ...checks].map((each) => each.name),
+      [...failed, ...checks].map((candidate) => candidate.name),
     );
     throw new ChaosError('usage', `this run has no check named ${JSON.stringify(name)}`, {
       hint: near === undefined ? hint : `did you mean ${JSON.stringify(near)}?`,

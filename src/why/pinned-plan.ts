@@ -3,7 +3,7 @@ import type { CheckResult } from '../check/result.ts';
 import type { RunTimes } from '../check/run-times.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../record/events.ts';
-import type { StepEdge } from '../record/step-events.ts';
+import type { StepBoundaryEvent } from '../record/step-events.ts';
 
 /** An edge that came later than this after its moment waited for a signal that is known only afterwards. */
 const ON_TIME_NS = 1e6;
@@ -13,19 +13,19 @@ const ON_TIME_NS = 1e6;
  * a step can be left out without moving another, or a window of the check. Only that check is judged.
  * @param plan with the targets that were played
  */
-export function pinnedPlan(
+export function toPinnedPlan(
   plan: Plan,
   events: readonly RunEvent[],
   times: RunTimes,
   check: Pick<CheckResult, 'name' | 'form'>,
 ): Plan {
-  const edges = groupBy(
+  const boundaries = groupBy(
     events.filter((event) => event.type === 'edge'),
     ({ step }) => step,
   );
   const steps = plan.steps.flatMap((step) => {
-    const played = edges.get(step.id);
-    return played === undefined ? [] : [pinnedStep(step, played, plan.seed)];
+    const stepBoundaries = boundaries.get(step.id);
+    return stepBoundaries === undefined ? [] : [toPinnedStep(step, stepBoundaries, plan.seed)];
   });
   return {
     ...plan,
@@ -33,28 +33,32 @@ export function pinnedPlan(
     recovery: { type: 'time', forNs: times.endNs - (times.recoveryFromNs ?? 0) },
     checks: plan.checks
       .filter(({ name }) => name === check.name)
-      .map((own) => ({ ...own, known: null })),
+      .map((planned) => ({ ...planned, known: null })),
     settled: check.form === 'settled' ? plan.settled : [],
     measures: [],
     answers: [],
   };
 }
 
-function pinnedStep(step: PlannedStep, edges: readonly StepEdge[], seed: number): PlannedStep {
+function toPinnedStep(
+  step: PlannedStep,
+  boundaries: readonly StepBoundaryEvent[],
+  seed: number,
+): PlannedStep {
   const { starts, ends, latest: _latest, guard: _guard, ...rest } = step;
   const isLive = starts !== undefined || ends !== undefined;
-  const moments = (which: StepEdge['edge']): readonly number[] =>
-    edges
-      .filter(({ edge }) => edge === which)
+  const getTimes = (kind: StepBoundaryEvent['edge']): readonly number[] =>
+    boundaries
+      .filter(({ edge }) => edge === kind)
       .map(({ scheduled, from }) => (isLive && from - scheduled > ON_TIME_NS ? from : scheduled));
-  const [startNs = step.startNs] = moments('start');
-  const [endNs = step.endNs] = moments('end');
-  const offs = moments('off');
+  const [startNs = step.startNs] = getTimes('start');
+  const [endNs = step.endNs] = getTimes('end');
+  const offTimes = getTimes('off');
   return {
     ...rest,
     startNs,
     endNs,
-    active: moments('on').map((fromNs, i) => ({ fromNs, toNs: offs[i] ?? endNs })),
+    active: getTimes('on').map((fromNs, i) => ({ fromNs, toNs: offTimes[i] ?? endNs })),
     faults: step.faults.map(({ live: _live, ...fault }, index) => ({
       drawnAs: { seed, index },
       ...fault,

@@ -1,6 +1,6 @@
-import type { RoutesSeen } from '../route.ts';
+import type { RoutesReport } from '../route.ts';
 import type { Obstacle } from '../want/obstacle.ts';
-import type { AskedDose, Direction, WireDirection, WireWant } from '../want/want.ts';
+import type { ExpectedEffect, Direction, WireDirection, DesiredEffect } from '../want/want.ts';
 
 /**
  * The wire room, as the engine's main thread sees it. One worker lives in the room's network namespace and does
@@ -11,9 +11,9 @@ import type { AskedDose, Direction, WireDirection, WireWant } from '../want/want
  * `rules/` (nftables), `queue/` (netem), `capture/` (control frames), `stream/` (probe packets), `send/` (frames of faults,
  * answers to refused packets), `gauge/` (doses, traffic).
  */
-export interface Room {
+export interface LinkNamespace {
   /** When it has started: what the kernel that it runs on can do. What is asked of it before waits until then. */
-  readonly started: Promise<RoomAbilities>;
+  readonly started: Promise<QdiscSupport>;
   /** lab ns now */
   now(): number;
   /** give the namespace an nsid and report its links, addresses and bridge ports from now on (starting with a dump) */
@@ -23,14 +23,14 @@ export interface Room {
   /** a node's death takes its wires down (an open fd keeps a dead node's carrier up otherwise), its return raises them */
   setNodeAlive(node: string, alive: boolean): void;
   /** at `atNs` (or at once when past), bring the room to `wants`: the whole desired state, not a change */
-  schedule(edge: RoomEdge): void;
+  schedule(boundary: ScheduledBoundary): void;
   /**
    * Forget edges that are not yet due and take these, in order of time; those with a key that has been applied are left
    * out. What of the others is due already is applied at once, with the wants of the latest of all these that is due.
    */
-  replaceEdges(edges: readonly RoomEdge[]): void;
+  replaceBoundaries(boundaries: readonly ScheduledBoundary[]): void;
   /** do now what takes long before an edge with these wants (tables of delay distributions) */
-  warmUp(wants: readonly WireWant[]): void;
+  warmUp(effects: readonly DesiredEffect[]): void;
   /** probe packets at a fixed rate from absolute deadlines */
   startStream(stream: StreamSpec): void;
   /** what is given to the kernel is still sent; its last report says that it is */
@@ -46,12 +46,12 @@ export interface Room {
   /** resolves when all that it has heard so far is reported */
   drainNetlink(fd: number): Promise<void>;
   closeNetlink(fd: number): void;
-  onReport(listener: (reports: readonly RoomReport[]) => void): void;
+  onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void;
   close(): Promise<void>;
 }
 
 /** Found by trying, at the start of the room. */
-export interface RoomAbilities {
+export interface QdiscSupport {
   /** sch_netem: delay, jitter, burst loss, corruption, reordering, slots */
   readonly netem: boolean;
   /** sch_prio: impairments of a class of frames (with netem) */
@@ -67,7 +67,7 @@ export interface WatchedLogs {
   readonly startedNs: number;
 }
 
-export interface RoomOptions {
+export interface LinkNamespaceOptions {
   /**
    * Give probe packets to the kernel ahead of their time (io_uring), where the kernel can do that: for one whose system
    * calls are dear and whose clock keeps it to the microsecond, which is the embedded one. Otherwise each is sent by the
@@ -115,12 +115,12 @@ export interface HostEnd {
   readonly device: string;
 }
 
-export interface RoomEdge {
+export interface ScheduledBoundary {
   readonly id: string;
   /** edges with one key are one edge, whatever they want: only one of them is applied; default: the id */
   readonly key?: string;
   readonly atNs: number;
-  readonly wants: readonly WireWant[];
+  readonly wants: readonly DesiredEffect[];
 }
 
 /** A stream of packets from one socket of a node to another; the worker does no protocol. */
@@ -152,7 +152,7 @@ export interface TraceSpec {
 }
 
 /** A packet of a traced stream enters a wire (before any fault) or leaves it. */
-export interface Sighting extends WireDirection {
+export interface PacketSighting extends WireDirection {
   readonly tNs: number;
   readonly stage: 'in' | 'out';
   readonly sequence: number;
@@ -161,14 +161,14 @@ export interface Sighting extends WireDirection {
 
 export interface StreamTrace {
   /** since the last report, in order; those that led to a packet's reception come no later than it does */
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly PacketSighting[];
   /** the capture has overflowed: sightings before this moment may be missing. -Infinity: it never has */
   readonly blindToNs: number;
 }
 
-export type StreamReport = Extract<RoomReport, { type: 'stream' }>;
+export type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 
-export type RoomReport =
+export type LinkNamespaceReport =
   | {
       readonly type: 'edge';
       readonly id: string;
@@ -183,8 +183,8 @@ export type RoomReport =
         readonly readBack: string;
       }[];
     }
-  | DoseReport
-  | ({ readonly type: 'routes' } & RoutesSeen)
+  | VerificationReport
+  | ({ readonly type: 'routes' } & RoutesReport)
   | NetlinkReport
   | {
       readonly type: 'frame';
@@ -307,13 +307,13 @@ export interface SegmentTraffic extends WireDirection {
   readonly waiting: number;
 }
 
-export interface DoseReport {
+export interface VerificationReport {
   readonly type: 'dose';
   /** the `fault` of the want */
   readonly fault: string;
   readonly link: string;
   readonly direction: Direction;
-  readonly quantity: AskedDose['quantity'];
+  readonly quantity: ExpectedEffect['quantity'];
   readonly seen: number;
   readonly hit: number;
   /** of a fault for large frames: those that were nearly as large, or larger */

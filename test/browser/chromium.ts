@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { chromium, type Browser, type Page } from 'playwright-core';
 
-const PATH = '/usr/bin/chromium';
+const CHROMIUM_PATH = '/usr/bin/chromium';
 
 /** Debian's chromium, which asks nobody anything; undefined where it is not installed. */
 export async function startChromium(): Promise<Browser | undefined> {
-  if (!existsSync(PATH)) return undefined;
+  if (!existsSync(CHROMIUM_PATH)) return undefined;
   return chromium.launch({
-    executablePath: PATH,
+    executablePath: CHROMIUM_PATH,
     args: [
       '--no-sandbox',
       '--disable-gpu',

@@ -4,11 +4,11 @@ import { createRequire } from 'node:module';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { compareRuns } from '../../src/history/compare.ts';
-import { comparisonHtml } from '../../src/history/comparison-page/comparison-html.ts';
+import { renderComparisonHtml } from '../../src/history/comparison-page/comparison-html.ts';
 import type { RunEntry } from '../../src/history/run-entry.ts';
-import { madeHistory } from '../unit/history/made-history.ts';
+import { makeSampleHistory } from '../unit/history/made-history.ts';
 import { startChromium } from './chromium.ts';
-import { overflowingElements } from './overflowing-elements.ts';
+import { findOverflowingElements } from './overflowing-elements.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -23,11 +23,11 @@ describe('the comparison page in a browser', function () {
       console.log('      skipped: /usr/bin/chromium is not installed (apt-get install chromium)');
       this.skip();
     }
-    const { runs } = madeHistory();
-    const batchOf = (day: string): RunEntry[] =>
+    const { runs } = makeSampleHistory();
+    const runsOnDay = (day: string): RunEntry[] =>
       runs.filter(({ invokedAt }) => invokedAt.startsWith(day));
-    html = comparisonHtml({
-      comparison: compareRuns(batchOf('2026-12-10'), batchOf('2026-12-21'), { tolerance: 0.1 }),
+    html = renderComparisonHtml({
+      comparison: compareRuns(runsOnDay('2026-12-10'), runsOnDay('2026-12-21'), { tolerance: 0.1 }),
       before: { name: 'reports@2026-12-10', path: '' },
       after: { name: 'reports@last', path: '' },
       style: (await bundlePage('src/history/comparison-page/page')).style,
@@ -46,7 +46,7 @@ describe('the comparison page in a browser', function () {
         await page.locator('h1').innerText(),
         /^2 regressions and 1 other change in 7 scenarios/,
       );
-      assert.deepEqual(await overflowingElements(page), []);
+      assert.deepEqual(await findOverflowingElements(page), []);
       const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
       assert.deepEqual(
         violations.map(({ id }) => id),

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { renderReports } from '../../src/report/render-reports.ts';
 import { reportSchema } from '../../src/report/report.schema.ts';
-import { convergingRun, route, step } from '../unit/check/converging-run.ts';
+import { makeConvergingRun, routeChange, routingStep } from '../unit/check/converging-run.ts';
 import { startChromium } from './chromium.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -16,8 +16,10 @@ describe('convergence in report.html', () => {
   before(async function () {
     browser = await startChromium();
     if (browser === undefined) this.skip();
-    const others = ['r2', 'fw-a', 'fw-b', 'client-a'].map((node) => route(13.5, node));
-    const { run, events } = convergingRun({ more: [...others, step(13, 'r1', 'flooded', MARKUP)] });
+    const others = ['r2', 'fw-a', 'fw-b', 'client-a'].map((node) => routeChange(13.5, node));
+    const { run, events } = makeConvergingRun({
+      more: [...others, routingStep(13, 'r1', 'flooded', MARKUP)],
+    });
     const { files } = renderReports({
       ...{ run, host: '', page: await bundlePage('src/report/html/page') },
       events: events.map((event) => `${JSON.stringify(event)}\n`).join(''),

@@ -4,12 +4,12 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
-import { indexHtml } from '../../src/history/index-html.ts';
+import { renderDashboardHtml } from '../../src/history/index-html.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { madeHistory } from '../unit/history/made-history.ts';
-import { madeRun } from '../unit/history/made-runs.ts';
+import { makeSampleHistory } from '../unit/history/made-history.ts';
+import { makeRunEntry } from '../unit/history/made-runs.ts';
 import { startChromium, waitUntil } from './chromium.ts';
-import { overflowingElements } from './overflowing-elements.ts';
+import { findOverflowingElements } from './overflowing-elements.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -27,15 +27,15 @@ describe('index.html in a browser', function () {
     directory = mkdtempSync(join(tmpdir(), 'chaos-index-'));
     const assets = await bundlePage('src/history/page');
     const write = (name, data) => {
-      writeFileSync(join(directory, name), indexHtml(data, assets));
+      writeFileSync(join(directory, name), renderDashboardHtml(data, assets));
     };
-    const usual = madeHistory();
+    const usual = makeSampleHistory();
     write('usual.html', usual);
     write('empty.html', { runs: [] });
     write('one.html', { runs: usual.runs.slice(0, 1) });
     const [run] = usual.runs;
     const odd = '<b>"x" & \u202e#?% y</b>';
-    const nameless = {
+    const hostile = {
       ...run,
       scenario: odd,
       about: odd,
@@ -45,22 +45,22 @@ describe('index.html in a browser', function () {
     };
     write('odd.html', {
       runs: [
-        { ...nameless, directory: 'a b/50%?#<' },
-        { ...nameless, report: null },
+        { ...hostile, directory: 'a b/50%?#<' },
+        { ...hostile, report: null },
       ],
     });
     const at = (minute) => {
       const time = `2026-12-20T02:0${minute}:00.000Z`;
       return { night: `n${minute}`, invokedAt: time, startedAt: time };
     };
-    const running = madeRun({ ...at(2), scenario: 'good', outcome: 'unfinished' });
+    const running = makeRunEntry({ ...at(2), scenario: 'good', outcome: 'unfinished' });
     write('rerun.html', {
       runs: [
-        madeRun({ ...at(0), scenario: 'broken', outcome: 'fail' }),
-        madeRun({ ...at(0), scenario: 'broken', seed: 2 }),
-        madeRun({ ...at(0), scenario: 'good' }),
-        madeRun({ ...at(1), scenario: 'broken', seed: 2 }),
-        madeRun({ ...at(1), scenario: 'good' }),
+        makeRunEntry({ ...at(0), scenario: 'broken', outcome: 'fail' }),
+        makeRunEntry({ ...at(0), scenario: 'broken', seed: 2 }),
+        makeRunEntry({ ...at(0), scenario: 'good' }),
+        makeRunEntry({ ...at(1), scenario: 'broken', seed: 2 }),
+        makeRunEntry({ ...at(1), scenario: 'good' }),
         running,
       ],
       running: [running.directory],
@@ -73,7 +73,7 @@ describe('index.html in a browser', function () {
           const outcome = i < 2 ? 'fail' : 'pass';
           const checks = [{ name: `${long}${String(i)}`, outcome }];
           const reason = i < 2 ? checks[0].name : 'all 4 checks passed';
-          return madeRun({
+          return makeRunEntry({
             ...at(minute),
             scenario: long,
             seed: i + 1,
@@ -85,7 +85,7 @@ describe('index.html in a browser', function () {
         }),
       ),
     });
-    write('large.html', madeHistory({ nights: 200, seeds: 5 }));
+    write('large.html', makeSampleHistory({ nights: 200, seeds: 5 }));
   });
 
   after(async () => {
@@ -99,17 +99,17 @@ describe('index.html in a browser', function () {
       colorScheme: scheme,
     });
     const page = await context.newPage();
-    const troubles = [];
+    const problems = [];
     page.on('console', (message) => {
-      if (['error', 'warning'].includes(message.type())) troubles.push(message.text());
+      if (['error', 'warning'].includes(message.type())) problems.push(message.text());
     });
-    page.on('pageerror', (error) => troubles.push(error.message));
+    page.on('pageerror', (error) => problems.push(error.message));
     page.on('request', (request) => {
-      if (!request.url().startsWith(`file://${directory}`)) troubles.push(request.url());
+      if (!request.url().startsWith(`file://${directory}`)) problems.push(request.url());
     });
     await page.goto(`file://${join(directory, name)}${hash}`);
     await page.waitForSelector('h1');
-    return { page, troubles };
+    return { page, troubles: problems };
   }
 
   for (const [name, width, scheme, hash] of [
@@ -123,13 +123,13 @@ describe('index.html in a browser', function () {
     ['large.html', 1920, 'light', ''],
   ]) {
     it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
-      const { page, troubles } = await open(name, { width, scheme, hash });
+      const { page, troubles: problems } = await open(name, { width, scheme, hash });
       // through the debugger: the page's own policy lets no other script in
       const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
-      const said = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
-      assert.deepEqual(said, []);
+      const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
+      assert.deepEqual(descriptions, []);
       assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
-      assert.deepEqual(troubles, []);
+      assert.deepEqual(problems, []);
       await page.context().close();
     });
   }
@@ -167,7 +167,7 @@ describe('index.html in a browser', function () {
     assert.equal(await table.getAttribute('href'), '2026-12-21/table-flaky-wan.html');
     await page.getByRole('button', { name: 'Pass' }).click();
     await waitUntil(page, () => location.hash.includes('outcome=pass'));
-    const address = page.url();
+    const url = page.url();
     await page.goBack();
     assert.equal(await page.getByRole('button', { name: 'Pass' }).getAttribute('aria-pressed'), 'false'); // prettier-ignore
     await page.goBack();
@@ -175,7 +175,7 @@ describe('index.html in a browser', function () {
     assert.equal((await rowNames(page)).length, 8);
     await page.goForward();
     await page.goForward();
-    assert.equal(page.url(), address);
+    assert.equal(page.url(), url);
     await page.reload();
     assert.deepEqual(await rowNames(page), ['flaky-wan']);
     await page.context().close();
@@ -194,9 +194,9 @@ describe('index.html in a browser', function () {
 
   it('marks a step change and names the inputs that changed with it', async () => {
     const { page } = await open('usual.html');
-    const moved = page.locator('section:has(#moved) .measure');
-    await moved.first().waitFor();
-    assert.match(await moved.first().innerText(), /dual-master\[deaf\][^]*42\.\d+ s → 12\.\d+ s\. Changed at the same time: images and keepalived 2\.2\.7 → 2\.2\.8/); // prettier-ignore
+    const changed = page.locator('section:has(#moved) .measure');
+    await changed.first().waitFor();
+    assert.match(await changed.first().innerText(), /dual-master\[deaf\][^]*42\.\d+ s → 12\.\d+ s\. Changed at the same time: images and keepalived 2\.2\.7 → 2\.2\.8/); // prettier-ignore
     await page.context().close();
   });
 
@@ -239,13 +239,12 @@ describe('index.html in a browser', function () {
     const measure = page.locator('.measure', { hasText: 'dual-master[deaf]' });
     const labels = measure.locator('.y-axis span');
     assert.deepEqual(await labels.allInnerTexts(), ['0 s', '20 s', '40 s', '60 s']);
-    const middleOf = async (locator: Locator): Promise<number> => {
+    const centerY = async (locator: Locator): Promise<number> => {
       const { y, height } = await locator.boundingBox();
       return y + height / 2;
     };
-    const [zero, sixty] = [await middleOf(labels.first()), await middleOf(labels.last())];
-    const drawn =
-      (60 * (zero - (await middleOf(measure.locator('.dot').first())))) / (zero - sixty);
+    const [zero, sixty] = [await centerY(labels.first()), await centerY(labels.last())];
+    const drawn = (60 * (zero - (await centerY(measure.locator('.dot').first())))) / (zero - sixty);
     assert.ok(Math.abs(drawn - 42) < 1.5, `the first batch is drawn at ${String(drawn)} s`);
     assert.match(
       await page.locator('#measures + .legend').innerText(),
@@ -304,7 +303,7 @@ describe('index.html in a browser', function () {
         await page.locator('.values summary').first().click();
         await page.locator('.values table').waitFor();
       }
-      assert.deepEqual(await overflowingElements(page), []);
+      assert.deepEqual(await findOverflowingElements(page), []);
       const heights = await page
         .locator('.seeds > *')
         .evaluateAll((seeds) => seeds.map((seed) => seed.getBoundingClientRect().height));

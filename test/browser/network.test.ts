@@ -56,38 +56,42 @@ describe('the topology in report.html', function () {
     return page;
   }
 
-  const words = (page: Page): Promise<string[]> => page.locator('.net-words li').allInnerTexts();
-  const at = (page: Page): Promise<string> => page.locator('.net-moment b').innerText();
+  const stateList = (page: Page): Promise<string[]> =>
+    page.locator('.net-words li').allInnerTexts();
+  const shownTime = (page: Page): Promise<string> => page.locator('.net-moment b').innerText();
 
   it('starts at an interesting time and says why', async () => {
     const page = await open('small.html');
     assert.match(await page.locator('.net-moment').innerText(), /^at 15 s, during step “cut”$/);
-    assert.deepEqual(await words(page), ['dci: cut, from sw-a to sw-b (step cut)', 'fw-a: master']);
+    assert.deepEqual(await stateList(page), [
+      'dci: cut, from sw-a to sw-b (step cut)',
+      'fw-a: master',
+    ]);
     await page.context().close();
   });
 
   it('steps between changes with buttons and keys, and shows the state at each', async () => {
     const page = await open('small.html');
     await page.getByRole('button', { name: 'Next change' }).click();
-    assert.equal(await at(page), '20 s');
+    assert.equal(await shownTime(page), '20 s');
     assert.deepEqual(await page.locator('.card.look-bad .card-name').allTextContents(), [
       'fw-a',
       'fw-b',
     ]);
     await page.getByRole('button', { name: 'Next change' }).press('ArrowRight');
-    assert.equal(await at(page), '30 s');
-    assert.deepEqual(await words(page), ['fw-b: master']);
+    assert.equal(await shownTime(page), '30 s');
+    assert.deepEqual(await stateList(page), ['fw-b: master']);
     await page.locator('h1').click();
     await page.keyboard.press(',');
     await page.keyboard.press(',');
-    assert.equal(await at(page), '10 s');
+    assert.equal(await shownTime(page), '10 s');
     await page.context().close();
   });
 
   it('follows the slider of the timeline', async () => {
     const page = await open('small.html');
     await page.getByRole('slider').fill('40000');
-    assert.deepEqual(await words(page), ['fw-b: master']);
+    assert.deepEqual(await stateList(page), ['fw-b: master']);
     assert.equal(await page.locator('.link-now').count(), 0);
     await page.context().close();
   });
@@ -100,11 +104,11 @@ describe('the topology in report.html', function () {
       await page.locator('.net-moment b').getByText('50 s', { exact: true }).waitFor();
       await page.getByRole('button', { name: 'Play' }).click();
       await page.getByRole('button', { name: 'Pause' }).click();
-      const stopped = await at(page);
+      const stopped = await shownTime(page);
       await page.evaluate(
         'new Promise((next) => requestAnimationFrame(() => requestAnimationFrame(next)))',
       );
-      assert.equal(await at(page), stopped);
+      assert.equal(await shownTime(page), stopped);
       assert.notEqual(stopped, '50 s');
       await page.context().close();
     });
@@ -176,13 +180,13 @@ function largeLab() {
   const { run, events } = flakyWanRun(1);
   const { topology } = run.plan;
   const [host] = topology.nodes;
-  const [wire] = topology.links;
-  assert.ok(host && wire);
+  const [link] = topology.links;
+  assert.ok(host && link);
   const names = Array.from({ length: 300 }, (_, i) => `host-${String(i)}`);
   const nodes = [...topology.nodes, ...names.map((name) => ({ ...host, name }))];
   const links = [
     ...topology.links,
-    ...names.map((name) => ({ ...wire, id: name, a: { ...wire.a, node: name } })),
+    ...names.map((name) => ({ ...link, id: name, a: { ...link.a, node: name } })),
   ];
   return {
     run: { ...run, plan: { ...run.plan, topology: { ...topology, nodes, links } } },

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 
 /** The start tags of the visible elements that reach beyond the window, or that the user would have to scroll sideways. */
-export function overflowingElements(page: Page): Promise<string[]> {
+export function findOverflowingElements(page: Page): Promise<string[]> {
   return page.locator('html, body *').evaluateAll((elements) =>
     elements
       .filter((element) => {

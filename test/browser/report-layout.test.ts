@@ -8,9 +8,9 @@ import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { withDashboardPath } from '../../src/report/html/dashboard-link.ts';
 import { renderReports } from '../../src/report/render-reports.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { convergingRun } from '../unit/check/converging-run.ts';
+import { makeConvergingRun } from '../unit/check/converging-run.ts';
 import { makeRun } from '../unit/check/make-run.ts';
-import { splitBrain } from '../unit/ledger/split-brain.ts';
+import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
 import { startChromium, waitUntil } from './chromium.ts';
 
 const COLLAPSED = ['Expected failures', 'Passed checks', 'Measures', 'Fault verification'];
@@ -39,9 +39,9 @@ describe('the layout of report.html', function () {
   before(async function () {
     browser = await startChromium();
     if (browser === undefined) this.skip();
-    const top = (directory = mkdtempSync(join(tmpdir(), 'chaos-layout-')));
+    const root = (directory = mkdtempSync(join(tmpdir(), 'chaos-layout-')));
     const assets = await bundlePage('src/report/html/page');
-    const htmlOf = ({ run, events }: ReturnType<typeof makeRun>): string => {
+    const renderHtml = ({ run, events }: ReturnType<typeof makeRun>): string => {
       const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
       return (
         renderReports({ run, events: lines, host: '', page: assets }).files['report.html'] ?? ''
@@ -51,14 +51,14 @@ describe('the layout of report.html', function () {
     const linked = withDashboardPath(failing, ['reports', 'batch #1', 'run']);
     for (const [name, html] of Object.entries({
       'failing.html': failing,
-      'convergence.html': htmlOf(convergingRun({})),
-      'ledger.html': htmlOf(makeRun({ more: splitBrain() })),
+      'convergence.html': renderHtml(makeConvergingRun({})),
+      'ledger.html': renderHtml(makeRun({ more: splitBrainEvents() })),
       'reports/index.html': '<h1>All runs</h1>',
       [LINKED]: linked,
       [COPIED]: linked,
     })) {
-      mkdirSync(dirname(join(top, name)), { recursive: true });
-      writeFileSync(join(top, name), html);
+      mkdirSync(dirname(join(root, name)), { recursive: true });
+      writeFileSync(join(root, name), html);
     }
   });
 

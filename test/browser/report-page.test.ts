@@ -4,21 +4,21 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { digestOf } from '../../src/check/log-state.ts';
+import { computeLogChecksum } from '../../src/check/log-state.ts';
 import { readEvents } from '../../src/check/read-log.ts';
 import type { PageAssets } from '../../src/report/html/html-page.ts';
 import type { PageLine } from '../../src/report/html/page-data.ts';
-import { documentsOf, judgeLogs, renderReports } from '../../src/report/render-reports.ts';
-import { tableHtml, tableOf } from '../../src/report/table.ts';
+import { reportRenderers, evaluateLogs, renderReports } from '../../src/report/render-reports.ts';
+import { renderRunTableHtml, buildRunTable } from '../../src/report/table.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
-import { splitBrain } from '../unit/ledger/split-brain.ts';
+import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-interface Opened {
+interface OpenedPage {
   readonly page: Page;
   /** console errors, page errors, requests for anything but the file */
   readonly troubles: readonly string[];
@@ -48,9 +48,12 @@ describe('report.html in a browser', function () {
     };
     const usual = renderReports({ ...flakyWanRun(1), page });
     write('usual.html', usual.files['report.html']);
-    write('table.html', tableHtml(tableOf([usual.report, usual.report]), page.style));
+    write(
+      'table.html',
+      renderRunTableHtml(buildRunTable([usual.report, usual.report]), page.style),
+    );
     write('empty.html', renderReports({ ...flakyWanRun(1), events: '', host: '', page }).files['report.html']); // prettier-ignore
-    const { run, events } = makeRun({ more: splitBrain() });
+    const { run, events } = makeRun({ more: splitBrainEvents() });
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
     write(
       'ledger.html',
@@ -66,7 +69,7 @@ describe('report.html in a browser', function () {
     if ((directory as string | undefined) !== undefined) rmSync(directory, { recursive: true });
   });
 
-  async function open(name: string, options: OpenOptions = {}): Promise<Opened> {
+  async function open(name: string, options: OpenOptions = {}): Promise<OpenedPage> {
     const { width = 1440, scheme = 'light' } = options;
     const context = await browser.newContext({
       viewport: { width, height: 900 },
@@ -74,19 +77,19 @@ describe('report.html in a browser', function () {
       reducedMotion: 'reduce',
     });
     const page = await context.newPage();
-    const troubles: string[] = [];
+    const problems: string[] = [];
     page.on('console', (message) => {
-      if (message.type() === 'error' || message.type() === 'warning') troubles.push(message.text());
+      if (message.type() === 'error' || message.type() === 'warning') problems.push(message.text());
     });
-    page.on('pageerror', (error) => troubles.push(error.message));
+    page.on('pageerror', (error) => problems.push(error.message));
     page.on('request', (request) => {
-      if (!request.url().startsWith(`file://${directory}`)) troubles.push(request.url());
+      if (!request.url().startsWith(`file://${directory}`)) problems.push(request.url());
     });
     await page.goto(`file://${join(directory, name)}`);
     await page.waitForSelector('h1');
     // it is drawn once its width is known, after the first frame
     if ((await page.locator('.tl').count()) > 0) await page.waitForSelector('.tl-axis');
-    return { page, troubles };
+    return { page, troubles: problems };
   }
 
   for (const name of [
@@ -102,18 +105,18 @@ describe('report.html in a browser', function () {
         // the odd ones: once narrow, once wide
         if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
         it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
-          const { page, troubles } = await open(name, { width, scheme });
+          const { page, troubles: problems } = await open(name, { width, scheme });
           await page.evaluate(OPEN_SECTIONS);
           // through the debugger: the page's own policy lets no other script in
           const found = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
           const { violations } = found as {
             violations: { id: string; nodes: { html: string }[] }[];
           };
-          const said = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
-          assert.deepEqual(said, []);
+          const shown = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
+          assert.deepEqual(shown, []);
           const wide = await page.evaluate('document.documentElement.scrollWidth');
           assert.equal(wide, width);
-          assert.deepEqual(troubles, []);
+          assert.deepEqual(problems, []);
           await page.context().close();
         });
       }
@@ -201,20 +204,20 @@ describe('report.html in a browser', function () {
   });
 
   /** Where a moment of the run is on the screen, in the row of this name. */
-  async function placeOf(page: Page, thing: string, ms: number): Promise<[number, number]> {
-    const svg = page.locator(`[data-thing="${thing}"] > svg`).first();
+  async function screenPosition(page: Page, rowKey: string, ms: number): Promise<[number, number]> {
+    const svg = page.locator(`[data-thing="${rowKey}"] > svg`).first();
     await svg.scrollIntoViewIfNeeded();
     const box = await svg.boundingBox();
     assert.ok(box);
     return [box.x + (ms / 497_000) * box.width, box.y + box.height / 2];
   }
 
-  const hashOf = (page: Page): string => new URL(page.url()).hash;
+  const getHash = (page: Page): string => new URL(page.url()).hash;
 
   it('shows the events around a clicked episode, and links each event to the timeline', async () => {
     const { page } = await open('usual.html');
     // two masters from 212.939 s to 214.33 s
-    await page.mouse.click(...(await placeOf(page, 'lane gw.masters', 213_500)));
+    await page.mouse.click(...(await screenPosition(page, 'lane gw.masters', 213_500)));
     const here = page.locator('.log tr.here');
     assert.match(
       await here.innerText(),
@@ -223,29 +226,29 @@ describe('report.html in a browser', function () {
     assert.equal(await here.isVisible(), true);
     const next = await here.locator('xpath=following-sibling::tr[1]').innerText();
     assert.match(next, /212\.939 s\s+signal\s+gw\.masters = 2/);
-    assert.equal(hashOf(page), '#t=212.939s');
+    assert.equal(getHash(page), '#t=212.939s');
     // frames are among them, and go when nobody wants them
     assert.ok((await page.locator('.log tr.frame').count()) > 0);
     await page.getByLabel('control packets').uncheck();
     assert.equal(await page.locator('.log tr.frame').count(), 0);
     await page.locator('.log tr.signal .link').first().click();
-    assert.notEqual(hashOf(page), '#t=212.939s');
+    assert.notEqual(getHash(page), '#t=212.939s');
     await page.context().close();
   });
 
   it('describes a clicked frame, step and second of loss', async () => {
     const { page } = await open('usual.html');
-    const said = page.locator('.log tr.here');
-    await page.mouse.click(...(await placeOf(page, 'track vrrp, sw-a to sw-b', 30_310)));
+    const shown = page.locator('.log tr.here');
+    await page.mouse.click(...(await screenPosition(page, 'track vrrp, sw-a to sw-b', 30_310)));
     assert.match(
-      await said.innerText(),
+      await shown.innerText(),
       /30\.31 s\s+control packet \(vrrp, sw-a to sw-b\): dropped/,
     );
     await page.locator('.step-bar', { hasText: 'flapping' }).click();
-    assert.match(await said.innerText(), /340 s\s+step flapping: /);
+    assert.match(await shown.innerText(), /340 s\s+step flapping: /);
     await page.getByRole('button', { name: 'Close the event panel' }).click();
-    await page.mouse.click(...(await placeOf(page, 'plot loss', 100_500)));
-    assert.match(await said.innerText(), /loss: users-a \d/);
+    await page.mouse.click(...(await screenPosition(page, 'plot loss', 100_500)));
+    assert.match(await shown.innerText(), /loss: users-a \d/);
     await page.context().close();
   });
 
@@ -253,18 +256,18 @@ describe('report.html in a browser', function () {
     const { page } = await open('usual.html');
     const when = page.locator('.check.fail .when button');
     await when.nth(0).click();
-    const first = hashOf(page);
+    const first = getHash(page);
     assert.match(first, /^#t=31\.939s&from=/);
     await when.nth(1).click();
-    const second = hashOf(page);
+    const second = getHash(page);
     // on its way the cursor makes no entries
     for (let i = 0; i < 5; i += 1) await page.keyboard.press('ArrowRight');
     await waitUntil(page, `location.hash !== ${JSON.stringify(second)}`);
     await page.goBack();
-    assert.equal(hashOf(page), first);
+    assert.equal(getHash(page), first);
     assert.match(await page.locator('#log').innerText(), /around 31\.939 s/);
     await page.goBack();
-    assert.equal(hashOf(page), '');
+    assert.equal(getHash(page), '');
     assert.equal(await page.locator('#log').innerText(), 'Events');
     await page.goForward();
     assert.match(await page.locator('#log').innerText(), /around 31\.939 s/);
@@ -301,7 +304,7 @@ describe('report.html in a browser', function () {
   });
 
   it('has shortcuts for violations, zoom, the cursor and events, except while typing', async () => {
-    const { page, troubles } = await open('usual.html');
+    const { page, troubles: problems } = await open('usual.html');
     await page.keyboard.press('n');
     const title = page.locator('#log');
     assert.match(await title.innerText(), /around 31\.939 s/);
@@ -344,22 +347,22 @@ describe('report.html in a browser', function () {
     );
     await page.keyboard.press('Escape');
     assert.equal(await page.getByRole('dialog').count(), 0);
-    assert.deepEqual(troubles, []);
+    assert.deepEqual(problems, []);
     await page.context().close();
   });
 
   it('shows the daemon logs at that time as text, and filters them by node', async () => {
-    const { page, troubles } = await open('daemons.html#t=31.94s');
-    const said = page.locator('.log tr.daemon');
-    assert.equal(await said.count(), 2);
-    const [first = ''] = await said.allInnerTexts();
+    const { page, troubles: problems } = await open('daemons.html#t=31.94s');
+    const shown = page.locator('.log tr.daemon');
+    assert.equal(await shown.count(), 2);
+    const [first = ''] = await shown.allInnerTexts();
     assert.match(first, /fw-b keepalived: <img src=x onerror=alert\(1\)><\/script> /);
 
     assert.doesNotMatch(first, /[\u001b\u202e]/);
     await page.getByRole('combobox', { name: 'Node' }).selectOption('fw-a');
-    assert.deepEqual((await said.allInnerTexts()).length, 1);
-    assert.match((await said.allInnerTexts())[0] ?? '', /Entering BACKUP STATE/);
-    assert.deepEqual(troubles, []);
+    assert.deepEqual((await shown.allInnerTexts()).length, 1);
+    assert.match((await shown.allInnerTexts())[0] ?? '', /Entering BACKUP STATE/);
+    assert.deepEqual(problems, []);
     await page.context().close();
   });
 
@@ -388,12 +391,12 @@ describe('report.html in a browser', function () {
 });
 
 /** what daemons print is theirs: markup, escapes of terminals, and characters that turn text round */
-const PRINTED = '<img src=x onerror=alert(1)></script> \u001b[31mred\u001b[0m \u202egnp.exe';
+const HOSTILE_OUTPUT = '<img src=x onerror=alert(1)></script> \u001b[31mred\u001b[0m \u202egnp.exe';
 
 function daemonsPage(page: PageAssets): string | undefined {
   const { run, events, host } = flakyWanRun(1);
   const daemonLines = (): PageLine[] => [
-    { t: 31_940, kind: 'daemon', node: 'fw-b', text: `fw-b keepalived: ${PRINTED}` },
+    { t: 31_940, kind: 'daemon', node: 'fw-b', text: `fw-b keepalived: ${HOSTILE_OUTPUT}` },
     {
       t: 31_941,
       kind: 'daemon',
@@ -401,8 +404,13 @@ function daemonsPage(page: PageAssets): string | undefined {
       text: 'fw-a keepalived: (gw) Entering BACKUP STATE',
     },
   ];
-  const logs = { run, events: readEvents(events).records, digest: digestOf(events), host };
-  return documentsOf(judgeLogs({ ...logs, daemonLines }), page)['report.html']?.();
+  const logs = {
+    run,
+    events: readEvents(events).records,
+    digest: computeLogChecksum(events),
+    host,
+  };
+  return reportRenderers(evaluateLogs({ ...logs, daemonLines }), page)['report.html']?.();
 }
 
 /** 240 000 events of signals that change all the time */
@@ -419,13 +427,13 @@ function largeLab(): ReturnType<typeof flakyWanRun> {
   const { run, ...logs } = flakyWanRun(1);
   const { topology } = run.plan;
   const [host] = topology.nodes;
-  const [wire] = topology.links;
-  assert.ok(host && wire);
+  const [link] = topology.links;
+  assert.ok(host && link);
   const names = Array.from({ length: 300 }, (_, i) => `host-${String(i)}`);
   const nodes = [...topology.nodes, ...names.map((name) => ({ ...host, name }))];
   const links = [
     ...topology.links,
-    ...names.map((name) => ({ ...wire, id: name, a: { ...wire.a, node: name } })),
+    ...names.map((name) => ({ ...link, id: name, a: { ...link.a, node: name } })),
   ];
   const plan = { ...run.plan, topology: { ...topology, nodes, links } };
   return { ...logs, run: { ...run, plan } };

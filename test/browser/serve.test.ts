@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { lockRunDirectory } from '../../src/runner/run-directory.ts';
-import { command } from '../cli/chaos.ts';
-import { Serving, writeLogs, writeRun } from '../cli/serving.ts';
+import { runInProcess } from '../cli/chaos.ts';
+import { ServeProcess, writeLogs, writeRun } from '../cli/serving.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
 
 describe('chaos serve in a browser', function () {
   this.timeout(120_000);
   let browser: Browser;
-  let top: string;
-  let serving: Serving;
+  let root: string;
+  let serving: ServeProcess;
 
   before(async function () {
     const started = await startChromium();
@@ -22,39 +22,39 @@ describe('chaos serve in a browser', function () {
       this.skip();
     }
     browser = started;
-    top = mkdtempSync(join(tmpdir(), 'chaos-serve-'));
-    await writeRun(join(top, 'old'), 2);
-    serving = await Serving.start(top);
+    root = mkdtempSync(join(tmpdir(), 'chaos-serve-'));
+    await writeRun(join(root, 'old'), 2);
+    serving = await ServeProcess.start(root);
   });
 
   after(async () => {
-    await (serving as Serving | undefined)?.end();
+    await (serving as ServeProcess | undefined)?.end();
     await (browser as Browser | undefined)?.close();
-    if ((top as string | undefined) !== undefined) rmSync(top, { recursive: true });
+    if ((root as string | undefined) !== undefined) rmSync(root, { recursive: true });
   });
 
-  const textOf = async (page: Page, selector: string): Promise<string> =>
+  const normalizedText = async (page: Page, selector: string): Promise<string> =>
     (await page.locator(selector).first().innerText()).replaceAll(/\s+/gu, ' ');
 
   it('follows a run from its start to its report without disturbing the view', async () => {
     const page = await (
       await browser.newContext({ viewport: { width: 1280, height: 700 } })
     ).newPage();
-    const troubles: string[] = [];
+    const problems: string[] = [];
     page.on('console', (message) => {
-      if (message.type() === 'error' || message.type() === 'warning') troubles.push(message.text());
+      if (message.type() === 'error' || message.type() === 'warning') problems.push(message.text());
     });
-    page.on('pageerror', (error) => troubles.push(error.message));
+    page.on('pageerror', (error) => problems.push(error.message));
     await page.goto(serving.url.href);
     await page.waitForSelector('h1:not(:text("Reading"))');
 
     const run = flakyWanRun(1);
     const lines = run.events.split('\n').filter((line) => line !== '');
-    const directory = join(top, 'new #1');
+    const directory = join(root, 'new #1');
     let written = 0;
     /** as the engine does: whole lines, and now and then half of one */
-    const writeUntil = (share: number): void => {
-      const until = Math.floor(lines.length * share);
+    const writeUntil = (fraction: number): void => {
+      const until = Math.floor(lines.length * fraction);
       const text = lines
         .slice(written, until)
         .map((line) => `${line}\n`)
@@ -69,14 +69,14 @@ describe('chaos serve in a browser', function () {
     // the index knows of it without a reload
     await page.locator('.live a').click();
     await page.waitForSelector('.pill');
-    assert.equal(await textOf(page, '.pill'), 'Running');
+    assert.equal(await normalizedText(page, '.pill'), 'Running');
 
     writeUntil(0.4);
     await page.waitForSelector('.live:has-text("of lab time so far")');
     await page.waitForSelector('.tl .lane');
-    const said = await textOf(page, '#page');
-    assert.doesNotMatch(said, /\bPass\b|\bpassed\b|Cleanup OK/i);
-    assert.match(said, /in progress/i);
+    const pageText = await normalizedText(page, '#page');
+    assert.doesNotMatch(pageText, /\bPass\b|\bpassed\b|Cleanup OK/i);
+    assert.match(pageText, /in progress/i);
 
     // zoomed, at a moment, further down, with a word looked for
     await page.getByRole('button', { name: 'Zoom in' }).click();
@@ -84,7 +84,7 @@ describe('chaos serve in a browser', function () {
     await page.evaluate('window.scrollTo(0, 500)');
     await page.evaluate('document.body.dataset.mark = "same"');
     const axis = await page.locator('.tl-axis text').allTextContents();
-    const labTime = async () => /[\d.]+ s of lab time/.exec(await textOf(page, '.live'))[0];
+    const labTime = async () => /[\d.]+ s of lab time/.exec(await normalizedText(page, '.live'))[0];
     const before = await labTime();
     // A failed check will appear above the timeline. The browser scrolls by its height, so the view must not move.
     const timelineTop = async () => (await page.locator('#timeline').boundingBox()).y;
@@ -110,19 +110,23 @@ describe('chaos serve in a browser', function () {
     await other.waitForSelector('.tl-axis');
     for (const one of [page, other]) await one.evaluate(OPEN_SECTIONS);
     for (const selector of ['.hero', '.checks', '.steps', '.log']) {
-      assert.equal(await textOf(page, selector), await textOf(other, selector), selector);
+      assert.equal(
+        await normalizedText(page, selector),
+        await normalizedText(other, selector),
+        selector,
+      );
     }
     await other.close();
 
     writeUntil(1);
     writeFileSync(join(directory, 'host.ndjson'), run.host);
     lock[Symbol.dispose]();
-    const { code, stderr } = await command(['report', directory]);
+    const { code, stderr } = await runInProcess(['report', directory]);
     assert.equal(code, 0, stderr);
     await page.waitForSelector('.pill:not(:text("Running"))');
-    assert.equal(await textOf(page, '.pill'), 'Fail');
+    assert.equal(await normalizedText(page, '.pill'), 'Fail');
     assert.equal(existsSync(join(directory, 'report.html')), true);
-    assert.deepEqual(troubles, []);
+    assert.deepEqual(problems, []);
     await page.context().close();
   });
 
@@ -131,17 +135,17 @@ describe('chaos serve in a browser', function () {
     await page.goto(new URL(`old/report.html${serving.url.search}`, serving.url).href);
     await page.waitForSelector('.tl-axis');
     assert.equal(await page.evaluate('self.origin'), 'null');
-    const seen = await page.evaluate(`fetch('/').then(() => 'seen', () => 'refused')`);
-    assert.equal(seen, 'refused');
+    const fetchResult = await page.evaluate(`fetch('/').then(() => 'seen', () => 'refused')`);
+    assert.equal(fetchResult, 'refused');
 
     // and it works as it does from a file: links to a moment, the clipboard's absence
-    const troubles: string[] = [];
-    page.on('pageerror', (error) => troubles.push(error.message));
+    const problems: string[] = [];
+    page.on('pageerror', (error) => problems.push(error.message));
     await page.locator('.log tbody button').nth(3).click();
     await page.waitForURL(/#.*t=/);
     await page.getByRole('button', { name: 'Copy link' }).click();
     await page.goBack();
-    assert.deepEqual(troubles, []);
+    assert.deepEqual(problems, []);
     await page.close();
   });
 });

@@ -18,7 +18,7 @@ done`;
 }
 
 describe('the Debian archive check of chaos doctor', () => {
-  const ofMachine = '/usr/share/keyrings';
+  const hostKeyrings = '/usr/share/keyrings';
 
   before(function () {
     // Ubuntu 24.04 does not let ordinary users mount in a user namespace.
@@ -26,12 +26,12 @@ describe('the Debian archive check of chaos doctor', () => {
   });
 
   it('passes without Debian keys on the host, because chaos bundles them', () => {
-    const { ok, detail } = archiveWithout(ofMachine);
+    const { ok, detail } = archiveWithout(hostKeyrings);
     assert(ok, detail);
   });
 
   it('fails if the signing keys are not available', () => {
-    const { ok, detail } = archiveWithout(ofMachine, `${dist}/host/debian-archive.gpg`);
+    const { ok, detail } = archiveWithout(hostKeyrings, `${dist}/host/debian-archive.gpg`);
     assert(!ok);
     assert.match(detail, /(?:NO_PUBKEY|no keyring is specified).*upgrade chaos/);
   });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratch } from '../scratch.ts';
-import { command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { runInProcess } from './chaos.ts';
 
 const SCENARIO = 'two-nodes.yml';
 const LAB = 'two-nodes.clab.yml';
 
 /** What is wrong: in `file` the first `from` becomes `to`; the error points at the first `at` and says `says`. */
-interface Case {
+interface BadFileCase {
   readonly file: typeof SCENARIO | typeof LAB;
   readonly from: string;
   readonly to: string;
@@ -18,18 +18,24 @@ interface Case {
   readonly near?: string;
 }
 
-const scenario = (from: string, to: string, at: string, says: RegExp, near?: string): Case => ({
+const scenario = (
+  from: string,
+  to: string,
+  at: string,
+  says: RegExp,
+  near?: string,
+): BadFileCase => ({
   ...{ file: SCENARIO, from, to, at, says },
   ...(near !== undefined && { near }),
 });
-const lab = (from: string, to: string, at: string, says: RegExp, near?: string): Case => ({
+const lab = (from: string, to: string, at: string, says: RegExp, near?: string): BadFileCase => ({
   ...scenario(from, to, at, says, near),
   file: LAB,
 });
 
 const HOLE = 'black-hole: { link: wire }';
 
-const cases: readonly Case[] = [
+const cases: readonly BadFileCase[] = [
   scenario('name: two-nodes', `name: ${'x'.repeat(101)}`, 'xxx', /at most 100 characters/),
   scenario('lab: two-nodes.clab.yml', 'topology: {}', 'topology', /a lab file, not a scenario/),
   scenario(
@@ -126,18 +132,18 @@ function positionOf(text: string, source: string): string {
 }
 
 describe('a bad scenario or lab file', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   for (const { file, from, to, at, says, near } of cases) {
     it(`is rejected with its position: ${JSON.stringify(to)}`, async () => {
-      await command(['init'], directory.path());
+      await runInProcess(['init'], directory.path());
       const path = join(directory.path(), file);
       const source = readFileSync(path, 'utf8');
       assert(source.includes(from), `the test is wrong: no ${JSON.stringify(from)}`);
       const wrong = source.replace(from, () => to);
       writeFileSync(path, wrong);
       // the first place after the name of the file is what an editor jumps to
-      const { code, stdout, stderr } = await command(
+      const { code, stdout, stderr } = await runInProcess(
         ['run', SCENARIO, '--quiet'],
         directory.path(),
       );
@@ -153,9 +159,9 @@ describe('a bad scenario or lab file', () => {
   }
 
   it('does not prevent other files from being checked', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     writeFileSync(join(directory.path(), 'bad.yml'), 'name: bad\n');
-    const { code, stdout, stderr } = await command(
+    const { code, stdout, stderr } = await runInProcess(
       ['validate', 'bad.yml', SCENARIO],
       directory.path(),
     );
@@ -171,17 +177,17 @@ describe('a bad scenario or lab file', () => {
         : `a${i}: &a${i} [${`*a${i - 1}, `.repeat(9)}*a${i - 1}]`,
     );
     writeFileSync(join(directory.path(), 'bomb.yml'), `${levels.join('\n')}\n`);
-    const { code, stderr } = await command(['validate', 'bomb.yml'], directory.path());
+    const { code, stderr } = await runInProcess(['validate', 'bomb.yml'], directory.path());
     assert.equal(code, 64);
     assert.match(stderr, /^bomb\.yml:\d+:\d+: /m);
   });
 
   it('exits with 69 instead of 64 for an unsupported feature, and names it', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const path = join(directory.path(), SCENARIO);
     const source = readFileSync(path, 'utf8');
     writeFileSync(path, `${source}\nvariants: { plain: {} }\n`);
-    const { code, stderr } = await command(['validate', SCENARIO], directory.path());
+    const { code, stderr } = await runInProcess(['validate', SCENARIO], directory.path());
     assert.equal(code, 69, stderr);
     assert.match(stderr, /'variants'.*not supported in this version/);
   });

@@ -3,12 +3,12 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Io } from '../../src/cli/io.ts';
-import { visibleText } from '../../src/errors.ts';
+import { replaceControlCharacters } from '../../src/errors.ts';
 
 const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 if (!existsSync(main)) throw new Error('test/cli runs the built program: npm run build');
 
-export interface Ended {
+export interface CliResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -24,7 +24,7 @@ export function chaos(
   argv: readonly string[],
   cwd: string = tmpdir(),
   { env = {}, input }: { env?: Readonly<Record<string, string>>; input?: string } = {},
-): Ended {
+): CliResult {
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
     cwd,
     env: { ...environment, ...env },
@@ -39,23 +39,26 @@ export function chaos(
 type Dispatch = (argv: readonly string[], io: Io) => Promise<number>;
 
 /** The same built commands, called as main.js calls them, without a process of their own. */
-export async function command(argv: readonly string[], cwd: string = tmpdir()): Promise<Ended> {
+export async function runInProcess(
+  argv: readonly string[],
+  cwd: string = tmpdir(),
+): Promise<CliResult> {
   const built = new URL('../../dist/cli/dispatch.js', import.meta.url).href;
   const { dispatch } = (await import(built)) as { dispatch: Dispatch };
-  const said = { stdout: '', stderr: '' };
+  const output = { stdout: '', stderr: '' };
   const before = process.cwd();
   process.chdir(cwd);
   try {
     const code = await dispatch(argv, {
-      out: (text) => (said.stdout += visibleText(text)),
-      err: (text) => (said.stderr += visibleText(text)),
-      raw: (text) => (said.stdout += text),
+      out: (text) => (output.stdout += replaceControlCharacters(text)),
+      err: (text) => (output.stderr += replaceControlCharacters(text)),
+      raw: (text) => (output.stdout += text),
       outIsTty: false,
       errIsTty: false,
       env: environment,
       cwd,
     });
-    return { code, ...said };
+    return { code, ...output };
   } finally {
     process.chdir(before);
   }

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { commands } from '../../src/cli/commands.ts';
 import { faultKinds } from '../../src/fault/registry.ts';
-import { scratch } from '../scratch.ts';
-import { chaos, command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { chaos, runInProcess } from './chaos.ts';
 
 /** Bash reads ~/.bashrc where its standard input is a socket, as Node gives it, and no other shell is above it. */
 function bash(script: string, args: readonly string[] = [], cwd?: string | URL) {
@@ -14,7 +14,7 @@ function bash(script: string, args: readonly string[] = [], cwd?: string | URL) 
 }
 
 describe('chaos', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('--version prints the version of package.json and nothing else', () => {
     const { version } = JSON.parse(
@@ -66,7 +66,7 @@ recovery: 1s
       'commands' in entry ? entry.commands.map((leaf) => [entry.name, leaf.name]) : [[entry.name]];
     for (const path of leaves) {
       it(`${path.join(' ')} --help prints the usage`, async () => {
-        const { code, stdout, stderr } = await command([...path, '--help']);
+        const { code, stdout, stderr } = await runInProcess([...path, '--help']);
         assert.equal(stderr, '');
         assert.equal(code, 0);
         assert.match(stdout, new RegExp(`Usage: chaos ${path.join(' ')} `));
@@ -99,7 +99,7 @@ recovery: 1s
   ];
   for (const [argv, message] of usageErrors) {
     it(`exits 64 without a stack: chaos ${argv.join(' ')}`, async () => {
-      const { code, stdout, stderr } = await command(argv, directory.path());
+      const { code, stdout, stderr } = await runInProcess(argv, directory.path());
       assert.equal(code, 64, stderr);
       assert.match(stderr, message);
       assert.doesNotMatch(stderr, /\n {4}at /);
@@ -117,7 +117,7 @@ recovery: 1s
     'scenarios',
   ]) {
     it(`list ${what} --json is an array of {name, description, ...}`, async () => {
-      const { code, stdout } = await command(['list', what, '--json']);
+      const { code, stdout } = await runInProcess(['list', what, '--json']);
       assert.equal(code, 0);
       const items = JSON.parse(stdout) as { name: unknown; description: unknown }[];
       assert(Array.isArray(items));
@@ -130,7 +130,7 @@ recovery: 1s
   }
 
   it('list faults matches the registry, with a JSON Schema for each fault', async () => {
-    const items = JSON.parse((await command(['list', 'faults', '--json'])).stdout) as {
+    const items = JSON.parse((await runInProcess(['list', 'faults', '--json'])).stdout) as {
       name: string;
       parameters: object;
     }[];
@@ -143,36 +143,37 @@ recovery: 1s
   });
 
   it('resolves the lab path relative to the scenario, or as an absolute path', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const scenario = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const absolute = `lab: ${join(directory.path(), 'two-nodes.clab.yml')}`;
     mkdirSync(join(directory.path(), 'below'));
-    const there = (lab: string): string => scenario.replace('lab: two-nodes.clab.yml', lab);
-    writeFileSync(join(directory.path(), 'below', 'absolute.yml'), there(absolute));
-    writeFileSync(join(directory.path(), 'below', 'up.yml'), there('lab: ../two-nodes.clab.yml'));
-    const { code, stderr } = await command(['validate', 'below'], directory.path());
+    const withLab = (lab: string): string => scenario.replace('lab: two-nodes.clab.yml', lab);
+    writeFileSync(join(directory.path(), 'below', 'absolute.yml'), withLab(absolute));
+    writeFileSync(join(directory.path(), 'below', 'up.yml'), withLab('lab: ../two-nodes.clab.yml'));
+    const { code, stderr } = await runInProcess(['validate', 'below'], directory.path());
     assert.equal(code, 0, stderr);
   });
 
   it('init writes a scenario that is valid, plans, and names its signals', async () => {
-    assert.equal((await command(['init'], directory.path())).code, 0);
-    assert.deepEqual(await command(['validate', 'two-nodes.yml'], directory.path()), {
+    assert.equal((await runInProcess(['init'], directory.path())).code, 0);
+    assert.deepEqual(await runInProcess(['validate', 'two-nodes.yml'], directory.path()), {
       code: 0,
       stdout: 'two-nodes.yml: valid\n',
       stderr: '',
     });
     assert.match(
-      (await command(['plan', 'two-nodes.yml'], directory.path())).stdout,
+      (await runInProcess(['plan', 'two-nodes.yml'], directory.path())).stdout,
       /black-hole wire/,
     );
-    const listed = (await command(['list', 'signals', 'two-nodes.yml', '--json'], directory.path()))
-      .stdout;
+    const listed = (
+      await runInProcess(['list', 'signals', 'two-nodes.yml', '--json'], directory.path())
+    ).stdout;
     const signals = JSON.parse(listed) as { name: string; type: string; resolution: string }[];
     assert(signals.some(({ name, type }) => name === 'ping.ok' && type === 'boolean'));
   });
 
   it('validate and plan accept the same labs as run with the same driver', async () => {
-    assert.equal((await command(['init'], directory.path())).code, 0);
+    assert.equal((await runInProcess(['init'], directory.path())).code, 0);
     const lab = join(directory.path(), 'two-nodes.clab.yml');
     const text = readFileSync(lab, 'utf8');
     writeFileSync(lab, text.replace(/image: .*$/m, 'image: example/own-tool:1'));
@@ -180,7 +181,7 @@ recovery: 1s
     for (const name of ['validate', 'plan']) {
       const codes: (number | null)[] = [];
       for (const driver of [[], ['--driver', 'containerlab'], ['--driver', 'attach']]) {
-        codes.push((await command([name, 'two-nodes.yml', ...driver], directory.path())).code);
+        codes.push((await runInProcess([name, 'two-nodes.yml', ...driver], directory.path())).code);
       }
       assert.deepEqual(codes, [64, 0, 64], name);
     }
@@ -188,32 +189,36 @@ recovery: 1s
 
   it('init refuses to overwrite, and then writes nothing', async () => {
     writeFileSync(join(directory.path(), 'two-nodes.yml'), 'mine');
-    const { code, stderr } = await command(['init'], directory.path());
+    const { code, stderr } = await runInProcess(['init'], directory.path());
     assert.equal(code, 64);
     assert.match(stderr, /two-nodes\.yml already exists/);
     assert(!existsSync(join(directory.path(), 'two-nodes.clab.yml')));
   });
 
   it('plan --json is the same for the same seed', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const argv = ['plan', 'two-nodes.yml', '--seed', '7', '--json'];
-    const { stdout } = await command(argv, directory.path());
+    const { stdout } = await runInProcess(argv, directory.path());
     assert.equal(stdout, chaos(argv, directory.path()).stdout);
     assert.equal((JSON.parse(stdout) as { seed: number }).seed, 7);
   });
 
   it('schema prints JSON Schemas that compile', async () => {
     for (const of of ['scenario', 'report']) {
-      const schema = JSON.parse((await command(['schema', of])).stdout) as object;
+      const schema = JSON.parse((await runInProcess(['schema', of])).stdout) as object;
       new Ajv2020({ strict: false, validateFormats: false }).compile(schema);
     }
   });
 
   it('lab graph prints the same topology as text, Mermaid, Graphviz and JSON', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const graph = async (format: string): Promise<string> =>
-      (await command(['lab', 'graph', 'two-nodes.clab.yml', '--format', format], directory.path()))
-        .stdout;
+      (
+        await runInProcess(
+          ['lab', 'graph', 'two-nodes.clab.yml', '--format', format],
+          directory.path(),
+        )
+      ).stdout;
     assert.match(await graph('text'), /left:eth1 -- right:eth1/);
     assert.match(await graph('mermaid'), /^graph LR\n/);
     assert.match(await graph('dot'), /"left" -- "right"/);
@@ -221,21 +226,21 @@ recovery: 1s
   });
 
   it('completion for bash prints a working script', async () => {
-    const { stdout } = await command(['completion', 'bash']);
+    const { stdout } = await runInProcess(['completion', 'bash']);
     const test = `${stdout}
 COMP_WORDS=(chaos run x.yml --ker) COMP_CWORD=3; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos run --kernel emb) COMP_CWORD=3; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos lab ex) COMP_CWORD=2; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos list fau) COMP_CWORD=2; _chaos; echo "\${COMPREPLY[*]}"
 COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
-    const { stdout: said, stderr } = bash(test);
+    const { stdout: completions, stderr } = bash(test);
     assert.equal(stderr, '');
-    assert.equal(said, '--kernel\nembedded\nexec\nfaults\nvalidate\n');
+    assert.equal(completions, '--kernel\nembedded\nexec\nfaults\nvalidate\n');
   });
 
   it('completion for zsh and fish names every command', async () => {
     for (const shell of ['zsh', 'fish']) {
-      const { stdout } = await command(['completion', shell]);
+      const { stdout } = await runInProcess(['completion', shell]);
       for (const { name } of commands) assert(stdout.includes(name), `${shell}: ${name}`);
     }
   });

@@ -10,12 +10,12 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { command } from './chaos.ts';
+import { runInProcess } from './chaos.ts';
 
 const golden = new URL('../golden/flaky-wan/report.json', import.meta.url);
 
 /** Run directories as far as their reports go: `count` seeds, one measure of which begins at `level`. */
-function writeNight(directory, { level, day, count = 10, outcome = 'pass' }) {
+function writeBatch(directory, { level, day, count = 10, outcome = 'pass' }) {
   for (let seed = 1; seed <= count; seed++) {
     const report = JSON.parse(readFileSync(golden, 'utf8'));
     const at = `2026-12-${day}T02:00:00.000Z`;
@@ -49,13 +49,13 @@ describe('chaos compare, gate and metrics', () => {
   let directory = '';
   before(() => {
     directory = mkdtempSync(join(tmpdir(), 'chaos-compare-'));
-    writeNight(join(directory, 'reports'), { day: 20, level: 5 });
-    writeNight(join(directory, 'reports'), { day: 21, level: 9 });
-    writeNight(join(directory, 'failed'), { day: 22, level: 5, outcome: 'fail' });
-    writeNight(join(directory, 'short'), { day: 23, level: 5, count: 1 });
+    writeBatch(join(directory, 'reports'), { day: 20, level: 5 });
+    writeBatch(join(directory, 'reports'), { day: 21, level: 9 });
+    writeBatch(join(directory, 'failed'), { day: 22, level: 5, outcome: 'fail' });
+    writeBatch(join(directory, 'short'), { day: 23, level: 5, count: 1 });
   });
   after(() => rmSync(directory, { recursive: true }));
-  const chaos = (...argv) => command(argv, directory);
+  const chaos = (...argv) => runInProcess(argv, directory);
 
   it('compare uses the last two batches by default', async () => {
     const { code, stdout } = await chaos('compare', 'reports');
@@ -110,11 +110,11 @@ describe('chaos compare, gate and metrics', () => {
 
   describe('after two good batches', () => {
     let project = '';
-    const inProject = (...argv) => command(argv, project);
+    const inProject = (...argv) => runInProcess(argv, project);
     const gate = () => inProject('gate', 'reports@last', '--baseline', 'reports@earlier');
     beforeEach(async () => {
       project = mkdtempSync(join(directory, 'project-'));
-      for (const day of ['01', '02']) writeNight(join(project, 'reports'), { day, level: 5 });
+      for (const day of ['01', '02']) writeBatch(join(project, 'reports'), { day, level: 5 });
       await inProject('report', 'reports');
       assert.equal((await gate()).code, 0);
     });
@@ -150,7 +150,7 @@ describe('chaos compare, gate and metrics', () => {
     });
   });
 
-  const refused = [
+  const invalidCommands = [
     [['gate', 'reports'], /needs --baseline/],
     [['gate', 'reports', '--baseline', 'report'], /report does not exist/],
     [['compare', 'reports@lats'], /reports@lats/],
@@ -158,7 +158,7 @@ describe('chaos compare, gate and metrics', () => {
     [['compare', 'reports', '--tolerance', '5'], /such as 10%/],
     [['compare', 'short'], /short has only one batch[^]*less than an hour apart/],
   ];
-  for (const [argv, text] of refused) {
+  for (const [argv, text] of invalidCommands) {
     it(`rejects ${argv.join(' ')}`, async () => {
       const { code, stderr } = await chaos(...argv);
       assert.equal(code, 64);

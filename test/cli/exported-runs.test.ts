@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { packArchive } from '../../src/archive/pack.ts';
-import { scratch } from '../scratch.ts';
-import { chaos, command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { chaos, runInProcess } from './chaos.ts';
 
 describe('commands that are given an exported run', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const state = () => join(path(), 'state');
   const withState = (argv) => chaos(argv, path(), { env: { XDG_STATE_HOME: state() } });
   const archives = () => join(state(), 'chaos', 'archives');
@@ -50,7 +50,7 @@ describe('commands that are given an exported run', () => {
 
   for (const name of ['check', 'report', 'why', 'pcap', 'export']) {
     it(`${name} explains how to get the run directory`, async () => {
-      const { code, stderr } = await command([name, 'my bug.tgz'], path());
+      const { code, stderr } = await runInProcess([name, 'my bug.tgz'], path());
       assert.equal(code, 64, stderr);
       assert.match(stderr, /is an exported run.*tar -xf 'my bug.tgz' chaos-archive\/run/s);
     });

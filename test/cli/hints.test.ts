@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratch } from '../scratch.ts';
-import { command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { runInProcess } from './chaos.ts';
 
 describe('hints for new users', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (name) => join(directory.path(), name);
   async function errorOf(...argv) {
-    const { code, stdout, stderr } = await command(argv, directory.path());
+    const { code, stdout, stderr } = await runInProcess(argv, directory.path());
     assert.deepEqual([code, stdout], [64, ''], stderr);
     return stderr;
   }
   async function initWith(file, from, to) {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     writeFileSync(at(file), readFileSync(at(file), 'utf8').replace(from, to));
   }
 
@@ -101,10 +101,10 @@ describe('hints for new users', () => {
   });
 
   it('recognizes several manifests in one file, and leaves them out of a directory', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     writeFileSync(at('mesh.yml'), '---\napiVersion: v1\nkind: Pod\n'.repeat(2));
     assert.match(await errorOf('run', 'mesh.yml'), /^mesh\.yml:2:1: this is a Kubernetes manifest/);
-    const { code, stderr } = await command(['validate', '.'], directory.path());
+    const { code, stderr } = await runInProcess(['validate', '.'], directory.path());
     assert.equal(code, 0, stderr);
   });
 
@@ -131,7 +131,7 @@ describe('hints for new users', () => {
 
   for (const verb of ['plan', 'validate', 'list signals', 'lab graph']) {
     it(`chaos ${verb} prints one notice that it uses a bundled scenario`, async () => {
-      const { code, stderr } = await command(
+      const { code, stderr } = await runInProcess(
         [...verb.split(' '), 'two-nodes.yml'],
         directory.path(),
       );

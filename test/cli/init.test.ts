@@ -14,18 +14,18 @@ import { writeTemplate } from '../../src/cli/init/template.ts';
 import { packageRoot } from '../../src/kernel/places.ts';
 import { bundledScenarios } from '../../src/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../src/runner/read/read-plan.ts';
-import { scratch } from '../scratch.ts';
-import { command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { runInProcess } from './chaos.ts';
 
 describe('chaos init', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (...names) => join(directory.path(), ...names);
-  const init = (...argv) => command(['init', ...argv], directory.path());
+  const init = (...argv) => runInProcess(['init', ...argv], directory.path());
   const contents = () => readdirSync(directory.path(), { recursive: true }).sort();
 
   /** The plan with paths relative to `root`, and without the former check names and scenario positions, which differ in a copy. */
   async function planOf(file, root) {
-    const { code, stdout, stderr } = await command(['plan', file, '--json'], root);
+    const { code, stdout, stderr } = await runInProcess(['plan', file, '--json'], root);
     assert.equal(code, 0, stderr);
     return JSON.parse(
       stdout.replaceAll(join(root, '/'), '').replaceAll('"scenarios/', '"'),
@@ -41,7 +41,7 @@ describe('chaos init', () => {
       const copy = at('my tests');
       assert.equal((await init(name, 'my tests')).code, 0);
       // Validation covers the sweep and fails if a bound file is missing.
-      const validated = await command(['validate', `./${name}.yml`], copy);
+      const validated = await runInProcess(['validate', `./${name}.yml`], copy);
       assert.equal(validated.code, 0, validated.stderr);
       const plan = await planOf(`${name}.yml`, copy);
       const original = await planOf(relative(packageRoot, file), packageRoot);
@@ -65,7 +65,10 @@ describe('chaos init', () => {
   it('writes the schema that the starter scenario refers to', async () => {
     await init();
     assert.match(readFileSync(at('two-nodes.yml'), 'utf8'), /\$schema=\.\/chaos\.schema\.json\n/);
-    assert.equal(readFileSync(at('chaos.schema.json'), 'utf8'), (await command(['schema'])).stdout);
+    assert.equal(
+      readFileSync(at('chaos.schema.json'), 'utf8'),
+      (await runInProcess(['schema'])).stdout,
+    );
   });
 
   it('keeps an existing schema and explains how to update it', async () => {
@@ -80,7 +83,7 @@ describe('chaos init', () => {
     await init('scenarios/vrrp-loss.yml');
     for (const name of ['vrrp-loss', 'vrrp-loss.yml']) {
       assert.equal(
-        (await command(['validate', name], directory.path())).stdout,
+        (await runInProcess(['validate', name], directory.path())).stdout,
         'vrrp-loss.yml: valid\n',
       );
     }
@@ -150,10 +153,10 @@ describe('chaos init', () => {
   });
 
   it('has its names completed by the shell', async () => {
-    const script = `${(await command(['completion', 'bash'])).stdout}
+    const script = `${(await runInProcess(['completion', 'bash'])).stdout}
 COMP_WORDS=(chaos init vrrp-) COMP_CWORD=2; _chaos; echo "\${COMPREPLY[*]}"`;
     const { stdout } = spawnSync('bash', ['-c', script], { encoding: 'utf8' });
     assert.equal(stdout, 'vrrp-loss vrrp-silent-cut\n');
-    assert.match((await command(['completion', 'fish'])).stdout, /from init' -a '.*flaky-wan/);
+    assert.match((await runInProcess(['completion', 'fish'])).stdout, /from init' -a '.*flaky-wan/);
   });
 });

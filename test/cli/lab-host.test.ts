@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
-import { scratch } from '../scratch.ts';
-import { command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { runInProcess } from './chaos.ts';
 
 describe('options for a lab host', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
   for (const [words, message] of Object.entries({
     'run two-nodes --detach': /--detach requires a lab host\n {2}hint: add --on/,
@@ -19,7 +19,7 @@ describe('options for a lab host', () => {
     'report . --on x.invalid': /unknown option --on/,
   })) {
     it(`rejects invalid options before connecting: ${words}`, async () => {
-      const { code, stderr } = await command(words.split(' '), path());
+      const { code, stderr } = await runInProcess(words.split(' '), path());
       assert.equal(code, 64, stderr);
       assert.match(stderr, message);
       assert.deepEqual(readdirSync(path()), []);

@@ -6,13 +6,13 @@ import { openInBrowser } from '../../src/cli/open/browser.ts';
 import { renderReports } from '../../src/report/render-reports.ts';
 import { lockRunDirectory } from '../../src/runner/run-directory.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { scratch } from '../scratch.ts';
-import { chaos, command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { chaos, runInProcess } from './chaos.ts';
 
 describe('chaos open', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (...names) => join(directory.path(), ...names);
-  const open = (...argv) => command(['open', ...argv], directory.path());
+  const open = (...argv) => runInProcess(['open', ...argv], directory.path());
   const { run } = flakyWanRun(1);
   const { report } = renderReports(flakyWanRun(1));
 

@@ -5,14 +5,14 @@ import { request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'nod
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { command } from './chaos.ts';
+import { runInProcess } from './chaos.ts';
 
 const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** A run as its engine left it, with its reports. */
 export async function writeRun(directory: string, seed = 1): Promise<void> {
   writeLogs(directory, flakyWanRun(seed));
-  const { code, stderr } = await command(['report', directory]);
+  const { code, stderr } = await runInProcess(['report', directory]);
   if (code !== 0) throw new Error(stderr);
 }
 
@@ -28,14 +28,14 @@ export function writeLogs(
   writeFileSync(join(directory, 'host.ndjson'), host);
 }
 
-export interface Got {
+export interface ServeResponse {
   readonly status: number | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
 
 /** The built `chaos serve`, on a free port of loopback. */
-export class Serving {
+export class ServeProcess {
   readonly url: URL;
   readonly child: ChildProcess;
 
@@ -44,36 +44,39 @@ export class Serving {
     this.url = new URL(url);
   }
 
-  static async start(directory: string, ...options: readonly string[]): Promise<Serving> {
+  static async start(directory: string, ...options: readonly string[]): Promise<ServeProcess> {
     const argv = [main, 'serve', directory, '--port', '0', ...options];
     const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
-    let said = '';
-    for await (const piece of child.stdout) {
-      said += String(piece);
-      if (said.endsWith('\n')) break;
+    let output = '';
+    for await (const chunk of child.stdout) {
+      output += String(chunk);
+      if (output.endsWith('\n')) break;
     }
-    return new Serving(child, said.trim());
+    return new ServeProcess(child, output.trim());
   }
 
   /** @param path as it goes out: nothing is made neat */
-  get(path: string, headers: OutgoingHttpHeaders = {}, method = 'GET'): Promise<Got> {
+  get(path: string, headers: OutgoingHttpHeaders = {}, method = 'GET'): Promise<ServeResponse> {
     const { hostname, port } = this.url;
     return new Promise((resolve, reject) => {
-      const asked = request({ hostname, port, path, headers, method, agent: false }, (response) => {
-        let body = '';
-        response.setEncoding('utf8');
-        response.on('data', (piece: string) => (body += piece));
-        response.on('end', () => {
-          resolve({ status: response.statusCode, headers: response.headers, body });
-        });
-      });
-      asked.on('error', reject);
-      asked.end();
+      const outgoing = request(
+        { hostname, port, path, headers, method, agent: false },
+        (response) => {
+          let body = '';
+          response.setEncoding('utf8');
+          response.on('data', (chunk: string) => (body += chunk));
+          response.on('end', () => {
+            resolve({ status: response.statusCode, headers: response.headers, body });
+          });
+        },
+      );
+      outgoing.on('error', reject);
+      outgoing.end();
     });
   }
 
   /** Until it has read the runs: whoever comes before is told so. */
-  async read(): Promise<void> {
+  async waitUntilLoaded(): Promise<void> {
     while ((await this.get('/?live')).status === 503) continue;
   }
 

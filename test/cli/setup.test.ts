@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../scratch.ts';
+import { useTempDirectory } from '../scratch.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 describe('./setup', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (...names: string[]) => join(directory.path(), ...names);
 
   /** Writes a shell script and returns its directory. */

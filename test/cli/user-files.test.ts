@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratch } from '../scratch.ts';
-import { chaos, command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { chaos, runInProcess } from './chaos.ts';
 
 describe('user input files', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const write = (name, text) => writeFileSync(join(directory.path(), name), text);
 
   it('expands environment variables, and names one that is not set', () => {
@@ -25,27 +25,27 @@ topology:
   });
 
   it('accepts scenarios, labs, scenario names and standard input', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const cwd = directory.path();
-    const lab = await command(['validate', 'two-nodes.clab.yml', 'two-nodes.yml'], cwd);
+    const lab = await runInProcess(['validate', 'two-nodes.clab.yml', 'two-nodes.yml'], cwd);
     assert.equal(lab.stdout, 'two-nodes.clab.yml: valid\ntwo-nodes.yml: valid\n');
-    assert.equal((await command(['validate', 'flaky-wan'], cwd)).code, 0);
+    assert.equal((await runInProcess(['validate', 'flaky-wan'], cwd)).code, 0);
     const input = readFileSync(join(cwd, 'two-nodes.yml'), 'utf8');
     assert.match(chaos(['plan', '-'], cwd, { input }).stdout, /^two-nodes, seed 1/);
-    const wrong = await command(['run', 'flaky-wna'], cwd);
+    const wrong = await runInProcess(['run', 'flaky-wna'], cwd);
     assert.equal(wrong.code, 64);
     assert.match(wrong.stderr, /did you mean flaky-wan\?/);
   });
 
   it('validate rejects a sweep that run would reject', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const wrong = text
       .replace('for: 2s', 'for: $t')
       .replace('recovery:', 'params: { t: 2s }\nsweep: { t: [1s, 0s] }\nrecovery:');
     write('swept.yml', wrong);
     write('seeds.yml', text.replace('recovery:', 'sweep: { seeds: 1..100000000 }\nrecovery:'));
-    const { code, stderr } = await command(
+    const { code, stderr } = await runInProcess(
       ['validate', 'swept.yml', 'seeds.yml'],
       directory.path(),
     );
@@ -55,7 +55,7 @@ topology:
   });
 
   it('does not pass control characters from a file to the terminal', async () => {
-    await command(['init'], directory.path());
+    await runInProcess(['init'], directory.path());
     const text = readFileSync(join(directory.path(), 'two-nodes.yml'), 'utf8');
     const evil = String.raw`"\e[31mred\e]0;title\a \u202Eturned \x9b1m"`;
     write('esc.yml', text.replace(/about: .*/, `about: ${evil}`).replace('the ping notices', evil));
@@ -73,7 +73,7 @@ topology:
       );
     }
     // data for programs is what it is
-    const { stdout } = await command(['plan', 'esc.yml', '--json'], directory.path());
+    const { stdout } = await runInProcess(['plan', 'esc.yml', '--json'], directory.path());
     assert.match(JSON.parse(stdout).about, /^\u001b\[31mred/);
   });
 });

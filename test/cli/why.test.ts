@@ -3,19 +3,19 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lockRunDirectory } from '../../src/runner/run-directory.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { scratch } from '../scratch.ts';
-import { command } from './chaos.ts';
+import { useTempDirectory } from '../scratch.ts';
+import { runInProcess } from './chaos.ts';
 
 describe('chaos why', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const stored = flakyWanRun(1);
   const failed = 'the tree never loops';
 
-  async function refusal(args, { events = stored.events, ...changes } = {}) {
+  async function errorFor(args, { events = stored.events, ...changes } = {}) {
     writeFileSync(join(path(), 'run.json'), JSON.stringify({ ...stored.run, ...changes }));
     writeFileSync(join(path(), 'events.ndjson'), events);
     writeFileSync(join(path(), 'host.ndjson'), stored.host);
-    const { code, stderr } = await command(['why', path(), ...args]);
+    const { code, stderr } = await runInProcess(['why', path(), ...args]);
     assert.equal(code, 64, stderr);
     assert.ok(!existsSync(join(path(), '.why/1')));
     return stderr;
@@ -23,22 +23,22 @@ describe('chaos why', () => {
 
   it('requires a failed check', async () => {
     assert.match(
-      await refusal([]),
+      await errorFor([]),
       /2 failed checks and 1 expected failure: name the check to explain\n.*"the tree never loops"/,
     );
-    assert.match(await refusal(['the tree nevr loops']), /did you mean "the tree never loops"\?/);
-    assert.match(await refusal(['settled']), /"settled" passed in this run/);
+    assert.match(await errorFor(['the tree nevr loops']), /did you mean "the tree never loops"\?/);
+    assert.match(await errorFor(['settled']), /"settled" passed in this run/);
   });
 
   it('requires at least three tries', async () => {
-    assert.match(await refusal([failed, '--tries', '2']), /--tries: must be at least 3/);
+    assert.match(await errorFor([failed, '--tries', '2']), /--tries: must be at least 3/);
   });
 
   it('rejects runs that cannot be repeated', async () => {
-    assert.match(await refusal([failed], { driver: 'attach' }), /it used an existing lab/);
-    assert.match(await refusal([failed], { pauseAt: 'deaf' }), /changed manually/);
+    assert.match(await errorFor([failed], { driver: 'attach' }), /it used an existing lab/);
+    assert.match(await errorFor([failed], { pauseAt: 'deaf' }), /changed manually/);
     assert.match(
-      await refusal([failed], { events: stored.events.slice(0, 50_000) }),
+      await errorFor([failed], { events: stored.events.slice(0, 50_000) }),
       /did not complete/,
     );
   });
@@ -47,7 +47,7 @@ describe('chaos why', () => {
     const renamed = (text) => text.replaceAll('tree.roots', 'guard.roots');
     const plan = JSON.parse(renamed(JSON.stringify(stored.run.plan)));
     assert.match(
-      await refusal([failed], { plan, events: renamed(stored.events) }),
+      await errorFor([failed], { plan, events: renamed(stored.events) }),
       /the check reads guard\.roots/,
     );
   });
@@ -55,7 +55,7 @@ describe('chaos why', () => {
   it('does not touch the runs of another chaos why', async () => {
     mkdirSync(join(path(), '.why/2'), { recursive: true });
     using _lock = lockRunDirectory(join(path(), '.why'));
-    assert.match(await refusal([failed]), /another chaos why is running/);
+    assert.match(await errorFor([failed]), /another chaos why is running/);
     assert.ok(existsSync(join(path(), '.why/2')));
   });
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { signalName } from '../../src/observe/direction.ts';
+import { getSignalName } from '../../src/observe/direction.ts';
 
 /** Every signal declares which of its values are better, in a form that fits its type. */
 export function checkDirections(kind, specs) {
   for (const { path, valueType, states } of specs) {
-    const direction = kind.better[signalName(path)];
+    const direction = kind.better[getSignalName(path)];
     assert.ok(direction !== undefined, `${path} is missing in \`better\``);
     if (direction === 'depends') continue;
     assert.equal(typeof direction === 'object', valueType === 'state', path);

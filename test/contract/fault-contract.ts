@@ -1,19 +1,22 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { edgesOf } from '../../src/engine/timeline/edges.ts';
+import { computeBoundaries } from '../../src/engine/timeline/edges.ts';
 import type { PlacedStep } from '../../src/engine/timeline/place-steps.ts';
-import type { FaultKind, InLab } from '../../src/fault/fault.ts';
-import { compose } from '../../src/want/compose.ts';
+import type { FaultKind, ResolvedFaultParams } from '../../src/fault/fault.ts';
+import { composeStates } from '../../src/want/compose.ts';
 import type { WireDirection } from '../../src/want/want.ts';
-import { labOf } from '../unit/fault/fault-lab.ts';
+import { createFaultTopology } from '../unit/fault/fault-lab.ts';
 
 const TARGET_KEYS = ['link', 'end', 'node', 'toward', 'direction'];
-const there: WireDirection = { link: 'dci', direction: 'a>b' };
+const defaultDirection: WireDirection = { link: 'dci', direction: 'a>b' };
 const span = { fromNs: 5e9, toNs: 65e9 };
 
 /** The kind's own example, as a scenario gives it to the kind: without the target. */
-function exampleOf(kind: FaultKind<unknown>): { own: Record<string, unknown>; target: string[] } {
+function parseExample(kind: FaultKind<unknown>): {
+  own: Record<string, unknown>;
+  target: string[];
+} {
   const step = load(kind.example) as Record<string, Record<string, unknown>>;
   assert.deepEqual(Object.keys(step), [kind.name], 'the example is one fault of this kind');
   const entries = Object.entries(step[kind.name] ?? {});
@@ -25,7 +28,7 @@ function exampleOf(kind: FaultKind<unknown>): { own: Record<string, unknown>; ta
 }
 
 /** The lab of the examples: two sites with a switch each, a link `dci` between them. */
-const lab = labOf(['h1', 'sw-a', 'sw-b', 'h2'], ['h1 sw-a', 'sw-a sw-b', 'sw-b h2']);
+const lab = createFaultTopology(['h1', 'sw-a', 'sw-b', 'h2'], ['h1 sw-a', 'sw-a sw-b', 'sw-b h2']);
 const topology = {
   ...lab,
   links: lab.links.map((link) => (link.id === 'sw-a~sw-b' ? { ...link, id: 'dci' } : link)),
@@ -35,7 +38,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
   west: ['sw-b', 'h2'],
 };
 
-function inLab(kind: FaultKind<unknown>, params: unknown): InLab<unknown> {
+function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFaultParams<unknown> {
   const nodes = (name: string): readonly string[] | undefined =>
     groups[name] ?? (topology.nodes.some((node) => node.name === name) ? [name] : undefined);
   const random = xoroshiro128plus(1);
@@ -50,8 +53,10 @@ function inLab(kind: FaultKind<unknown>, params: unknown): InLab<unknown> {
 /** What every kind of fault keeps. */
 export function describeFault(kind: FaultKind<unknown>): void {
   describe(`fault ${kind.name}`, () => {
-    const params = (): unknown => inLab(kind, kind.schema.parse(exampleOf(kind).own)).params;
-    const where = (): WireDirection => inLab(kind, params()).directions?.[0] ?? there;
+    const params = (): unknown =>
+      resolveParams(kind, kind.schema.parse(parseExample(kind).own)).params;
+    const targetDirection = (): WireDirection =>
+      resolveParams(kind, params()).directions?.[0] ?? defaultDirection;
 
     it('describes itself', () => {
       assert.match(kind.about, /^[A-Z].{20,}\.$/);
@@ -60,12 +65,13 @@ export function describeFault(kind: FaultKind<unknown>): void {
     });
 
     it('has an example with a target', () => {
-      if (kind.saysWhere === true) assert.ok((inLab(kind, params()).directions ?? []).length > 0);
-      else assert.ok(exampleOf(kind).target.length > 0);
+      if (kind.saysWhere === true)
+        assert.ok((resolveParams(kind, params()).directions ?? []).length > 0);
+      else assert.ok(parseExample(kind).target.length > 0);
     });
 
     it('rejects an unknown parameter', () => {
-      const { own } = exampleOf(kind);
+      const { own } = parseExample(kind);
       assert.equal(kind.schema.safeParse({ ...own, nonsense: '1s' }).success, false);
     });
 
@@ -78,34 +84,43 @@ export function describeFault(kind: FaultKind<unknown>): void {
     });
 
     it('expects ratios between 0 and 1', () => {
-      for (const dose of kind.asks?.(params()) ?? []) {
-        if ('ratio' in dose && dose.ratio !== null) assert.ok(dose.ratio >= 0 && dose.ratio <= 1);
+      for (const effect of kind.asks?.(params()) ?? []) {
+        if ('ratio' in effect && effect.ratio !== null)
+          assert.ok(effect.ratio >= 0 && effect.ratio <= 1);
       }
     });
 
     if (kind.acts !== 'wire') return;
 
     it('returns desired states only for the given direction', () => {
-      const { link, direction } = where();
-      const wants = kind.wants(params(), { link, direction }, 'step#1');
-      assert.ok(wants.length > 0);
-      for (const want of wants) {
-        assert.deepEqual([want.link, want.direction, want.fault], [link, direction, 'step#1']);
+      const { link, direction } = targetDirection();
+      const states = kind.wants(params(), { link, direction }, 'step#1');
+      assert.ok(states.length > 0);
+      for (const desired of states) {
+        assert.deepEqual(
+          [desired.link, desired.direction, desired.fault],
+          [link, direction, 'step#1'],
+        );
       }
-      assert.deepEqual(JSON.parse(JSON.stringify(wants)), wants);
-      assert.equal(compose(wants).size, 1);
+      assert.deepEqual(JSON.parse(JSON.stringify(states)), states);
+      assert.equal(composeStates(states).size, 1);
     });
 
     it('returns deterministic phases that are sorted and within the span', () => {
       const phases = (seed: number): unknown =>
-        kind.phases?.(params(), where(), 'step', span, xoroshiro128plus(seed));
+        kind.phases?.(params(), targetDirection(), 'step', span, xoroshiro128plus(seed));
       assert.deepEqual(phases(1), phases(1));
       let at = span.fromNs;
-      for (const phase of kind.phases?.(params(), where(), 'step', span, xoroshiro128plus(1)) ??
-        []) {
+      for (const phase of kind.phases?.(
+        params(),
+        targetDirection(),
+        'step',
+        span,
+        xoroshiro128plus(1),
+      ) ?? []) {
         assert.ok(phase.fromNs >= at && phase.toNs > phase.fromNs && phase.toNs <= span.toNs);
         at = phase.toNs;
-        for (const want of phase.wants) assert.equal(want.fault, 'step');
+        for (const desired of phase.wants) assert.equal(desired.fault, 'step');
       }
     });
 
@@ -116,10 +131,14 @@ export function describeFault(kind: FaultKind<unknown>): void {
         endNs: span.toNs,
         active: [span],
         faults: [
-          { kind: kind.name, params: params(), target: { directions: [where()], endpoints: [] } },
+          {
+            kind: kind.name,
+            params: params(),
+            target: { directions: [targetDirection()], endpoints: [] },
+          },
         ],
       };
-      const last = edgesOf([step], 1).at(-1);
+      const last = computeBoundaries([step], 1).at(-1);
       assert.deepEqual([last?.atNs, last?.wants], [span.toNs, []]);
     });
   });

@@ -12,7 +12,7 @@ const lab = {
 };
 
 /** Parameters that name something of the lab, with a name that it does not have. */
-const UNKNOWN = {
+const UNKNOWN_NAMES = {
   node: 'fw-z',
   nodes: ['fw-z'],
   bridges: ['fw-z'],
@@ -58,13 +58,13 @@ export function describeObserver(kind: ObserverKind<unknown>): void {
       checkShown(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
     });
 
-    for (const [key, name] of Object.entries(UNKNOWN)) {
+    for (const [key, name] of Object.entries(UNKNOWN_NAMES)) {
       const { success, data } = kind.schema.safeParse({ ...params, [key]: name });
       if (!success) continue;
       it(`rejects an unknown '${key}' and suggests a similar name`, () => {
-        const refusal = kind.refuse?.(data, lab);
-        assert.notEqual(refusal?.near, undefined);
-        assert.equal(refusal?.path?.[0], key);
+        const rejection = kind.refuse?.(data, lab);
+        assert.notEqual(rejection?.near, undefined);
+        assert.equal(rejection?.path?.[0], key);
       });
     }
 

@@ -23,7 +23,7 @@ function parseExample(kind: ProbeKind<unknown>): { id: string; params: Record<st
 }
 
 /** What people are told of parameters that cannot be; '' when all is well. */
-export function refusalOf(kind: ProbeKind<unknown>, params: object): string {
+export function getProbeError(kind: ProbeKind<unknown>, params: object): string {
   const result = kind.schema.safeParse(params);
   if (!result.success) return result.error.issues[0]?.message ?? '';
   return kind.refuse?.(result.data, probeLab)?.message ?? '';
@@ -34,7 +34,8 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
   describe(`probe ${kind.name}`, () => {
     const { id, params } = parseExample(kind);
     const parsed = kind.schema.parse(params);
-    const takes = (more: object): boolean => kind.schema.safeParse({ ...params, ...more }).success;
+    const accepts = (more: object): boolean =>
+      kind.schema.safeParse({ ...params, ...more }).success;
 
     it('has a runtime part', async () => {
       assert.equal(typeof (await kind.load()), 'function');
@@ -61,14 +62,14 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
       checkShown(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
     });
 
-    if (takes({ rate: '8/s' })) {
+    if (accepts({ rate: '8/s' })) {
       it('derives the resolution of `ok` from its rate', () => {
-        const at = (rate: string): number | undefined =>
+        const resolutionAt = (rate: string): number | undefined =>
           kind
             .signals(id, kind.schema.parse({ ...params, rate }), probeLab)
             .find((spec) => spec.path === `${id}.ok`)?.resolutionNs;
-        assert.equal(at('100/s'), 10_000_000);
-        assert.equal(at('8/s'), 125_000_000);
+        assert.equal(resolutionAt('100/s'), 10_000_000);
+        assert.equal(resolutionAt('8/s'), 125_000_000);
       });
     }
 
@@ -92,21 +93,21 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
       });
     }
 
-    if (takes({ source: '10.0.0.1' })) {
+    if (accepts({ source: '10.0.0.1' })) {
       it('rejects impossible source and destination addresses', () => {
-        const says = (more: object): string => refusalOf(kind, { ...params, ...more });
-        assert.equal(says({ address: '2001:db8::1', source: 'fd00::1' }), '');
-        assert.equal(says({ address: 'fe80::1%eth1' }), '');
+        const getError = (more: object): string => getProbeError(kind, { ...params, ...more });
+        assert.equal(getError({ address: '2001:db8::1', source: 'fd00::1' }), '');
+        assert.equal(getError({ address: 'fe80::1%eth1' }), '');
         assert.match(
-          says({ address: 'fe80::1' }),
+          getError({ address: 'fe80::1' }),
           /add an interface of client-a, for example fe80::1%eth1/,
         );
         assert.match(
-          says({ address: '10.0.0.1', source: 'fd00::1' }),
+          getError({ address: '10.0.0.1', source: 'fd00::1' }),
           /use the same address family/,
         );
         assert.match(
-          says({ address: '10.0.0.1', family: 'ipv6' }),
+          getError({ address: '10.0.0.1', family: 'ipv6' }),
           /'10.0.0.1' is not an ipv6 address/,
         );
       });
@@ -114,9 +115,9 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
 
     it('rejects unknown keys, numbers without a unit, and invalid addresses', () => {
       assert.equal(kind.schema.safeParse(withExtraKey(params)).success, false);
-      assert.ok(!takes({ rate: 100 }));
-      assert.ok(!takes({ timeout: '0' }));
-      assert.ok(!takes({ address: '10.0.0.300' }));
+      assert.ok(!accepts({ rate: 100 }));
+      assert.ok(!accepts({ timeout: '0' }));
+      assert.ok(!accepts({ address: '10.0.0.300' }));
     });
   });
 }

@@ -1,5 +1,5 @@
 /** What every fault that acts in nodes keeps; programs/node-faults.mjs says of each whether it does. */
-export const PROMISES = {
+export const NODE_FAULT_CHECKS = {
   journaledFirst: 'journals its undo action before making a change',
   honoursAbort: 'does nothing after the run is aborted',
   acts: 'changes the node',
@@ -10,6 +10,8 @@ export const PROMISES = {
   survivesFailure: 'continues after failed undo steps, and is undone by the next attempt',
 } as const;
 
-export type PromiseName = keyof typeof PROMISES;
+export type NodeFaultCheckName = keyof typeof NODE_FAULT_CHECKS;
 
-export type Result = Readonly<Record<PromiseName | 'kind' | 'failed', string | undefined>>;
+export type NodeFaultCheckResult = Readonly<
+  Record<NodeFaultCheckName | 'kind' | 'failed', string | undefined>
+>;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cutFormat, cutText } from '../../src/probe/matrix/cut-format.ts';
+import { createCutFormat, formatCut } from '../../src/probe/matrix/cut-format.ts';
 import { checkValues } from './signals.ts';
 
 describe('state signal values', () => {
@@ -19,8 +19,8 @@ describe('state signal values', () => {
       nodes.filter((to) => to !== from).map((to) => ({ from, to })),
     );
     for (let mask = 0; mask < 2 ** pairs.length; mask += 1) {
-      const text = cutText(pairs.filter((_, i) => mask & (1 << i)));
-      assert.equal(cutFormat(pairs).problemOf(text), undefined, text);
+      const text = formatCut(pairs.filter((_, i) => mask & (1 << i)));
+      assert.equal(createCutFormat(pairs).problemOf(text), undefined, text);
     }
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { SignalSpec } from '../../src/observe/observer.ts';
-import { SHOWN_LOOKS, type ShownSignal } from '../../src/observe/shown.ts';
+import { DIAGRAM_STYLES, type DiagramSignal } from '../../src/observe/shown.ts';
 import type { Topology } from '../../src/lab/topology.ts';
 
 const UNITS: Readonly<Record<string, readonly string[] | RegExp>> = {
@@ -63,7 +63,7 @@ export function checkValues({ path, valueType, states, format, range }: SignalSp
 
 /** What pictures of a lab rely on: signals that there are, values that they can have, parts that the lab has. */
 export function checkShown(
-  shown: readonly ShownSignal[],
+  shown: readonly DiagramSignal[],
   specs: readonly SignalSpec[],
   { nodes, links }: Topology,
 ): void {
@@ -77,7 +77,7 @@ export function checkShown(
     for (const [value, { say, look }] of Object.entries(as)) {
       assert.ok(values.includes(value), `${signal} is never '${value}'`);
       assert.match(say, /^\S+( \S+){0,2}$/, signal);
-      assert.ok(SHOWN_LOOKS.includes(look), look);
+      assert.ok(DIAGRAM_STYLES.includes(look), look);
     }
     if (at.type === 'node') assert.ok(hasNode(at.node), signal);
     else if (at.type === 'link')

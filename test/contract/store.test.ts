@@ -1,6 +1,6 @@
 import type { AddressInfo } from 'node:net';
-import type { StoreAdapter } from '../../src/store/store.ts';
-import { examplesOfDocs, importWithExamples } from '../unit/docs/examples.ts';
+import type { DatabaseAdapter } from '../../src/store/store.ts';
+import { readDocExamples, importWithExamples } from '../unit/docs/examples.ts';
 import { itIsAStore } from './store.ts';
 import { toyStore } from './toy-store.ts';
 
@@ -8,11 +8,13 @@ const PAGE = 'docs/contributing/writing-a-store.md';
 
 describe(`the database adapter in ${PAGE}`, () => {
   const store = toyStore();
-  let adapter: StoreAdapter;
+  let adapter: DatabaseAdapter;
 
   before(async () => {
-    const [path = ''] = [...examplesOfDocs()].find(([, { page }]) => page === PAGE) ?? [];
-    const { lines } = await importWithExamples<{ lines: StoreAdapter }>(`export * from '${path}'`);
+    const [path = ''] = [...readDocExamples()].find(([, { page }]) => page === PAGE) ?? [];
+    const { lines } = await importWithExamples<{ lines: DatabaseAdapter }>(
+      `export * from '${path}'`,
+    );
     adapter = lines;
     await new Promise<void>((resolve) => store.server.listen(0, '127.0.0.1', resolve));
   });

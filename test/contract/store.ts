@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
-import type { StoreAdapter, StoreSession } from '../../src/store/store.ts';
+import type { DatabaseAdapter, DatabaseSession } from '../../src/store/store.ts';
 
 /** What every adapter of a store keeps. `refuse` brings the store to refuse writes surely, where a test can. */
 export function itIsAStore(
-  adapter: () => StoreAdapter,
+  adapter: () => DatabaseAdapter,
   port: () => number,
-  refuse?: (session: StoreSession) => Promise<void>,
+  makeReadOnly?: (session: DatabaseSession) => Promise<void>,
 ): void {
   const sockets: Socket[] = [];
-  const open = async (ledger: string): Promise<StoreSession> => {
+  const open = async (ledger: string): Promise<DatabaseSession> => {
     const socket = connect(port(), '127.0.0.1');
     socket.on('error', () => undefined);
     sockets.push(socket);
@@ -48,33 +48,33 @@ export function itIsAStore(
 
   it("deletes only one ledger's data, even if it has none", async () => {
     const [one, other] = [await open('gone'), await open('kept')];
-    await one.forget();
+    await one.removeData();
     for (const session of [one, other]) {
       await session.append({ client: 'c', record: 1 });
       await session.write('r1', 'c/1');
     }
-    await one.forget();
+    await one.removeData();
     assert.deepEqual([await one.records(), await one.read('r1')], [[], null]);
     assert.deepEqual([(await other.records()).length, await other.read('r1')], [1, 'c/1']);
-    await other.forget();
+    await other.removeData();
     assert.deepEqual(await other.records(), []);
   });
 
   it('does not classify errors that do not come from the database', async () => {
-    assert.equal(adapter().answerOf(new Error('x')), undefined);
+    assert.equal(adapter().classifyError(new Error('x')), undefined);
     const session = await open('orders');
     sockets.at(-1)?.destroy();
     const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore
     assert.ok(error instanceof Error);
-    assert.equal(adapter().answerOf(error), undefined);
+    assert.equal(adapter().classifyError(error), undefined);
   });
 
-  if (refuse === undefined) return;
+  if (makeReadOnly === undefined) return;
   it('classifies a rejected write as failed, and keeps the connection usable', async () => {
     const session = await open('refused');
-    await refuse(session);
+    await makeReadOnly(session);
     const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore
-    assert.equal(adapter().answerOf(error)?.told, 'failed');
+    assert.equal(adapter().classifyError(error)?.told, 'failed');
     assert.deepEqual(await session.records(), []);
   });
 }

@@ -6,11 +6,11 @@ export function toyStore(): { server: Server; setReadOnly: (isReadOnly: boolean)
   const registers = new Map<string, string>();
   let isReadOnly = false;
   const answer = ([verb, ledger = '', first = '', second = '']: readonly string[]): string => {
-    const own = records.get(ledger) ?? [];
-    if (verb === 'all') return ['ok', ...own].join(' ');
+    const ledgerRecords = records.get(ledger) ?? [];
+    if (verb === 'all') return ['ok', ...ledgerRecords].join(' ');
     if (verb === 'get') return `ok ${registers.get(`${ledger}/${first}`) ?? ''}`.trimEnd();
     if (isReadOnly) return 'no: read-only';
-    if (verb === 'append') records.set(ledger, [...own, `${first}/${second}`]);
+    if (verb === 'append') records.set(ledger, [...ledgerRecords, `${first}/${second}`]);
     else if (verb === 'set') registers.set(`${ledger}/${first}`, second);
     else if (verb === 'forget') {
       records.delete(ledger);

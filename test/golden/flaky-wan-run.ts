@@ -14,7 +14,7 @@ import type { SignalValue } from '../../src/scenario/expression/ast.ts';
  * adverts cross a link that loses frames in bursts, flaps, and then is deaf one way, each for a time of the model's own.
  * It is made from a seed, so that goldens repeat; it tests reports, and proves nothing about daemons.
  */
-export interface RunText {
+export interface SyntheticRunFiles {
   readonly run: RunFile;
   readonly events: string;
   readonly host: string;
@@ -41,19 +41,19 @@ const NODES = {
   'fw-b': 'keepalived', 'core-a': 'frr', 'core-b': 'frr', server: 'linux',
 } as const; // prettier-ignore
 
-const made = new Map<number, RunText>();
+const cache = new Map<number, SyntheticRunFiles>();
 
-export function flakyWanRun(seed = 1): RunText {
-  const known = made.get(seed);
+export function flakyWanRun(seed = 1): SyntheticRunFiles {
+  const known = cache.get(seed);
   if (known !== undefined) return known;
   const text = makeRunText(seed);
-  made.set(seed, text);
+  cache.set(seed, text);
   return text;
 }
 
-function makeRunText(seed: number): RunText {
+function makeRunText(seed: number): SyntheticRunFiles {
   const run = runFile(seed);
-  const model = new Model(seed, run);
+  const model = new FlakyWanModel(seed, run);
   return {
     run,
     events: model
@@ -78,7 +78,7 @@ function hostEvents(): HostEvent[] {
   ];
 }
 
-function window(text: string, of: string, offsetNs = 0): PlannedWindow {
+function stepWindow(text: string, of: string, offsetNs = 0): PlannedWindow {
   return {
     text,
     from: { of, edge: 'start', offsetNs: 0 },
@@ -133,12 +133,12 @@ function measures(): PlannedMeasure[] {
   });
   const each = ['bursts', 'flapping', 'deaf'];
   return [
-    ...each.map((id) => one(`dual-master[${id}]`, 'time', 'gw.masters > 1', window(id, id))),
-    ...each.map((id) => one(`blackout-b[${id}]`, 'time', 'not users-b.ok', window(id, id))),
-    one('dual episodes', 'count', 'gw.masters > 1', window('run', 'run')),
-    one('rtt a, p50', 'p50', 'users-a.rtt', window('bursts', 'bursts')),
-    one('rtt b, p99', 'p99', 'users-b.rtt', window('bursts', 'bursts')),
-    one('worst loss b', 'max', 'users-b.loss', window('bursts', 'bursts')),
+    ...each.map((id) => one(`dual-master[${id}]`, 'time', 'gw.masters > 1', stepWindow(id, id))),
+    ...each.map((id) => one(`blackout-b[${id}]`, 'time', 'not users-b.ok', stepWindow(id, id))),
+    one('dual episodes', 'count', 'gw.masters > 1', stepWindow('run', 'run')),
+    one('rtt a, p50', 'p50', 'users-a.rtt', stepWindow('bursts', 'bursts')),
+    one('rtt b, p99', 'p99', 'users-b.rtt', stepWindow('bursts', 'bursts')),
+    one('worst loss b', 'max', 'users-b.loss', stepWindow('bursts', 'bursts')),
   ];
 }
 
@@ -154,13 +154,13 @@ function checks(): PlannedCheck[] {
     {
       ...base('dual master stays within budget', 'gw.masters <= 1'),
       form: 'always',
-      during: window('bursts + 10s', 'bursts', 10 * S),
+      during: stepWindow('bursts + 10s', 'bursts', 10 * S),
       budget: { longestNs: 4 * S, totalNs: 20 * S, episodes: 5 },
     },
     {
       ...base('users of site a keep working', 'users-a.ok'),
       form: 'always',
-      during: window('bursts', 'bursts'),
+      during: stepWindow('bursts', 'bursts'),
       budget: { longestNs: 6 * S, totalNs: 60 * S },
     },
     {
@@ -173,12 +173,12 @@ function checks(): PlannedCheck[] {
     {
       ...base('the tree never loops', 'tree.roots > 1'),
       form: 'never',
-      during: window('run', 'run'),
+      during: stepWindow('run', 'run'),
     },
     {
       ...base('site b is up through the flaps', 'users-b.ok', 'probes of site b cross the link'),
       form: 'always',
-      during: window('flapping', 'flapping'),
+      during: stepWindow('flapping', 'flapping'),
       budget: {},
     },
     {
@@ -270,7 +270,7 @@ function runFile(seed: number): RunFile {
 }
 
 /** xorshift32: chance that repeats */
-class Chance {
+class Xorshift32 {
   #state: number;
   constructor(seed: number) {
     this.#state = (seed * 2_654_435_761) >>> 0 || 1;
@@ -285,10 +285,10 @@ class Chance {
   }
 }
 
-class Model {
+class FlakyWanModel {
   readonly #events: RunEvent[] = [];
   readonly #last = new Map<string, SignalValue>();
-  readonly #chance: Chance;
+  readonly #random: Xorshift32;
   readonly #run: RunFile;
   /** bursts of loss per direction */
   readonly #bursts: readonly (readonly { fromNs: number; toNs: number }[])[];
@@ -296,7 +296,7 @@ class Model {
 
   constructor(seed: number, run: RunFile) {
     this.#run = run;
-    this.#chance = new Chance(seed);
+    this.#random = new Xorshift32(seed);
     this.#bursts = [this.#onOff(), this.#onOff()];
   }
 
@@ -323,7 +323,7 @@ class Model {
 
   #onOff(): { fromNs: number; toNs: number }[] {
     const spans: { fromNs: number; toNs: number }[] = [];
-    const draw = (meanNs: number): number => -Math.log(1 - this.#chance.next()) * meanNs;
+    const draw = (meanNs: number): number => -Math.log(1 - this.#random.next()) * meanNs;
     for (let t = 20 * S + draw(467 * MS); t < 320 * S;) {
       const toNs = Math.min(320 * S, t + draw(200 * MS));
       spans.push({ fromNs: t, toNs });
@@ -487,14 +487,14 @@ class Model {
       }
       const loss = 1 - received / 100;
       const delayed = site === 1 && second >= 20 && second < 320 ? 40 * MS : 0;
-      const mean = Math.round(delayed + (0.6 + 0.3 * this.#chance.next()) * MS);
+      const mean = Math.round(delayed + (0.6 + 0.3 * this.#random.next()) * MS);
       const spread = delayed > 0 ? 9 * MS : 0.2 * MS;
       const has = received > 0;
       this.#add((second + 1) * S, {
         type: 'probe', probe: id, since: second * S, sent: 100, received, late: 0,
         delayMinNs: has ? mean - Math.round(spread * 0.9) : null,
         delayMeanNs: has ? mean : null,
-        delayMaxNs: has ? mean + Math.round(spread * (1 + this.#chance.next())) : null,
+        delayMaxNs: has ? mean + Math.round(spread * (1 + this.#random.next())) : null,
       }); // prettier-ignore
       this.#set((second + 1) * S, `${id}.loss`, Math.round(loss * 1e4) / 1e4);
       this.#set((second + 1) * S, `${id}.rtt`, has ? mean : null);

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { renderReports } from '../../src/report/render-reports.ts';
-import { tableMarkdown, tableOf, tableText } from '../../src/report/table.ts';
-import { terminalDetails } from '../../src/report/terminal-details.ts';
-import { terminalHead, terminalSummary } from '../../src/report/terminal.ts';
+import {
+  renderRunTableMarkdown,
+  buildRunTable,
+  renderRunTableText,
+} from '../../src/report/table.ts';
+import { renderTerminalDetails } from '../../src/report/terminal-details.ts';
+import { renderTerminalHeader, renderTerminalSummary } from '../../src/report/terminal.ts';
 import { flakyWanRun } from './flaky-wan-run.ts';
 import { assertGolden } from './golden.ts';
 
@@ -20,9 +24,9 @@ describe('the reports of flaky-wan', () => {
   it('match the golden terminal output', () => {
     const options = { color: false, reportPath: 'reports/1/report.html' };
     const { report } = rendered;
-    const summary = `${terminalHead(report)}\n${terminalSummary(report, options)}`;
+    const summary = `${renderTerminalHeader(report)}\n${renderTerminalSummary(report, options)}`;
     assertGolden('flaky-wan/terminal.txt', summary);
-    assertGolden('flaky-wan/terminal-verbose.txt', terminalDetails(report, options));
+    assertGolden('flaky-wan/terminal-verbose.txt', renderTerminalDetails(report, options));
   });
 
   it('are identical when rendered again from the same three files', () => {
@@ -51,9 +55,9 @@ describe('the reports of flaky-wan', () => {
   });
 
   it('match the golden table over several seeds', () => {
-    const table = tableOf([1, 2, 3].map((seed) => renderReports(flakyWanRun(seed)).report));
-    assertGolden('flaky-wan/table.txt', tableText(table));
-    assertGolden('flaky-wan/table.md', tableMarkdown(table));
+    const table = buildRunTable([1, 2, 3].map((seed) => renderReports(flakyWanRun(seed)).report));
+    assertGolden('flaky-wan/table.txt', renderRunTableText(table));
+    assertGolden('flaky-wan/table.md', renderRunTableMarkdown(table));
     assert.deepEqual(new Set(table.rows.map(({ digest }) => digest)).size, 3);
   });
 });

@@ -11,18 +11,21 @@ describe('the public API', () => {
   const labFile = 'labs/two-site-firewall/two-site-firewall.clab.yml';
 
   it('keeps all exports of earlier releases', () => {
-    const offered =
+    const exported =
       'ChaosError describePlan evaluateRun expandSweep faultKinds formatProblem images labEnvironment makePlan observerKinds probeKinds readEvents readHostEvents readScenario readTopology renderReports reportJsonSchema scenarioJsonSchema';
-    const missing = offered.split(' ').filter((name) => !(name in chaos));
+    const missing = exported.split(' ').filter((name) => !(name in chaos));
     assert.deepEqual(missing, []);
   });
 
   it('plans a scenario from strings', () => {
     const scenario = chaos.readScenario(read(file), file);
-    const [cell] = chaos.expandSweep(scenario, { seeds: '7', set: { loss: '10%' } });
-    const environment = chaos.labEnvironment(scenario, cell!.params);
+    const [plannedRun] = chaos.expandSweep(scenario, { seeds: '7', set: { loss: '10%' } });
+    const environment = chaos.labEnvironment(scenario, plannedRun!.params);
     const topology = chaos.readTopology(read(labFile), labFile, { environment });
-    const plan = chaos.makePlan(scenario, topology, { seed: cell!.seed, set: cell!.params });
+    const plan = chaos.makePlan(scenario, topology, {
+      seed: plannedRun!.seed,
+      set: plannedRun!.params,
+    });
     assert.equal(plan.seed, 7);
     assert.match(chaos.describePlan(plan), /loss 10% in bursts of 200ms/);
   });
@@ -56,10 +59,10 @@ describe('the public API', () => {
       () => chaos.makePlan(scenario, topology, { seed: 1, kinds }),
       ({ problems }: chaos.ChaosError) => {
         const found = problems.map(({ message, position }) => [message, position.line]);
-        const lineOf = (text: string): number => read(file).split(text)[0]!.split('\n').length;
+        const findLine = (text: string): number => read(file).split(text)[0]!.split('\n').length;
         return found.some(
           ([message, line]) =>
-            message === 'not this link' && line === lineOf('black-hole: { link: dci }'),
+            message === 'not this link' && line === findLine('black-hole: { link: dci }'),
         );
       },
     );

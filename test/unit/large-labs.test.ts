@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-interface Work {
+interface PhaseWork {
   readonly steps: number;
   readonly files: readonly string[];
 }
 
 describe('a lab with twice as many nodes', () => {
-  let once: Readonly<Record<string, Work>>;
-  let twice: Readonly<Record<string, Work>>;
+  let once: Readonly<Record<string, PhaseWork>>;
+  let twice: Readonly<Record<string, PhaseWork>>;
 
   before(() => {
     const program = fileURLToPath(new URL('programs/work-of-large-labs.ts', import.meta.url));
@@ -24,21 +24,21 @@ describe('a lab with twice as many nodes', () => {
     [once, twice] = JSON.parse(text) as [typeof once, typeof twice];
   });
 
-  for (const part of ['planning', 'describing', 'watching', 'judging', 'picture', 'documents']) {
-    it(`needs little more than twice the work: ${part}`, () => {
-      const [one, two] = [once[part]?.steps ?? NaN, twice[part]?.steps ?? NaN];
+  for (const phase of ['planning', 'describing', 'watching', 'judging', 'picture', 'documents']) {
+    it(`needs little more than twice the work: ${phase}`, () => {
+      const [one, two] = [once[phase]?.steps ?? NaN, twice[phase]?.steps ?? NaN];
       // each with each would be four times; n log n is 2.3 here
       assert.ok(two > 1.5 * one && two < 3 * one, `${String(one)} steps, then ${String(two)}`);
     });
   }
 
   it('is evaluated without rendering any document', () => {
-    const makers = /^report\/(html\/|junit|summary-md)/;
-    const made = (part: string): readonly string[] =>
-      (twice[part]?.files ?? []).filter((file) => makers.test(file));
-    assert.deepEqual(made('judging'), []);
+    const renderers = /^report\/(html\/|junit|summary-md)/;
+    const usedRenderers = (phase: string): readonly string[] =>
+      (twice[phase]?.files ?? []).filter((file) => renderers.test(file));
+    assert.deepEqual(usedRenderers('judging'), []);
     assert.ok(
-      made('documents').length > 3,
+      usedRenderers('documents').length > 3,
       'the same filter must find the renderers when documents are rendered',
     );
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readMac } from '../../src/mac-address.ts';
+import { normalizeMac } from '../../src/mac-address.ts';
 
 describe('normalizeMac', () => {
   it('accepts the Linux, Windows and Cisco formats', () => {
@@ -9,7 +9,7 @@ describe('normalizeMac', () => {
       'AA-C1-AB-00-00-01',
       'aac1.ab00.0001',
     ])
-      assert.equal(readMac(text), 'aa:c1:ab:00:00:01', text);
+      assert.equal(normalizeMac(text), 'aa:c1:ab:00:00:01', text);
   });
 
   it('rejects other strings', () => {
@@ -20,6 +20,6 @@ describe('normalizeMac', () => {
       'aa:c1-ab:00-00:01',
       'aa:c1:ab:00:00:01:02',
     ])
-      assert.equal(readMac(text), undefined, text);
+      assert.equal(normalizeMac(text), undefined, text);
   });
 });

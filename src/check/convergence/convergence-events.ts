@@ -5,7 +5,7 @@ import type { Span } from '../truth.ts';
 /** RFC 6413: what has converged stays so for at least this long (the sustained convergence validation time). */
 export const SUSTAINED_NS = 5e9;
 
-export interface Cause {
+export interface ConvergenceCause {
   readonly step: string;
   /** a fault came into force, or went; an operator did something */
   readonly kind: 'failing' | 'healing' | 'action';
@@ -14,24 +14,24 @@ export interface Cause {
 /** A convergence event of RFC 6412, and the time until the next: what happens then is its doing alone. */
 export interface ConvergenceEvent extends Span {
   /** several where they were due at one moment */
-  readonly causes: readonly Cause[];
+  readonly causes: readonly ConvergenceCause[];
 }
 
-export function convergenceEvents(
+export function findConvergenceEvents(
   events: readonly RunEvent[],
   actions: ReadonlySet<string>,
   endNs: number,
 ): readonly ConvergenceEvent[] {
-  const edges = events
+  const boundaries = events
     .filter((event) => event.type === 'edge')
     .filter(({ step, edge }) =>
       actions.has(step) ? edge === 'start' : edge === 'on' || edge === 'off',
     )
     .filter(({ from }) => from < endNs);
-  const moments = [...groupBy(edges, ({ scheduled }) => scheduled).values()]
-    .map((together) => ({
-      fromNs: Math.min(...together.map(({ from }) => from)),
-      causes: together.map(({ step, edge }): Cause => {
+  const moments = [...groupBy(boundaries, ({ scheduled }) => scheduled).values()]
+    .map((simultaneous) => ({
+      fromNs: Math.min(...simultaneous.map(({ from }) => from)),
+      causes: simultaneous.map(({ step, edge }): ConvergenceCause => {
         return { step, kind: edge === 'start' ? 'action' : edge === 'on' ? 'failing' : 'healing' };
       }),
     }))

@@ -2,9 +2,9 @@ import type { Span } from '../truth.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 
 /** Changes that go on for longer than this without a quiet period are an oscillation. */
-const LONGEST_SETTLING_NS = 3 * SUSTAINED_NS;
+const MAX_SETTLING_NS = 3 * SUSTAINED_NS;
 /** Packets that wait in a queue during a fault arrive when it heals, which looks like a recovery just before that event. */
-const LEAST_GOOD_BEFORE_EVENT_NS = 2e9;
+const MIN_GOOD_BEFORE_EVENT_NS = 2e9;
 
 /**
  * Whether the network had recovered when the window ended, and only the quiet period is missing. Call it for a window that did not
@@ -17,7 +17,7 @@ export function isCutShort(changesNs: readonly number[], window: Span, endNs: nu
   const settlingSinceNs = changesNs.findLast(
     (ns, i) => ns - (changesNs[i - 1] ?? -Infinity) >= SUSTAINED_NS,
   );
-  if (lastNs - (settlingSinceNs ?? lastNs) > LONGEST_SETTLING_NS) return false;
+  if (lastNs - (settlingSinceNs ?? lastNs) > MAX_SETTLING_NS) return false;
   const goodForNs = window.toNs - lastNs;
-  return window.toNs >= endNs ? goodForNs > 0 : goodForNs >= LEAST_GOOD_BEFORE_EVENT_NS;
+  return window.toNs >= endNs ? goodForNs > 0 : goodForNs >= MIN_GOOD_BEFORE_EVENT_NS;
 }

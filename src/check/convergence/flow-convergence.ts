@@ -1,10 +1,15 @@
 import { coveringPrefixes } from '../../ip-prefix.ts';
 import type { CheckContext } from '../check-context.ts';
 import { valueAt } from '../signal-history.ts';
-import { spansWhere, stretchesOfSignal, type Span } from '../truth.ts';
+import { spansWhere, getSignalIntervals, type Span } from '../truth.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 import { isCutShort } from './cut-short.ts';
-import { routesText, type Milestone, type RouteChange, type RoutingLog } from './routing-log.ts';
+import {
+  formatRoutes,
+  type Milestone,
+  type RoutesChangedEvent,
+  type RoutingLog,
+} from './routing-log.ts';
 import { isBrief, isScatteredLoss } from './scattered-loss.ts';
 
 /**
@@ -17,7 +22,11 @@ export type ConvergenceOutcome =
   'converged' | 'restored' | 'unaffected' | 'no-reroute' | 'too-early' | 'unsettled' | 'unknown';
 
 /** Explains a missing convergence time. @param window for example "the 20 s from cut.start to the next event or the end" */
-export function whyNotConverged(id: string, outcome: ConvergenceOutcome, window: string): string {
+export function explainMissingConvergence(
+  id: string,
+  outcome: ConvergenceOutcome,
+  window: string,
+): string {
   if (outcome === 'unaffected') return `${id} saw no change in ${window}`;
   if (outcome === 'no-reroute') return `${id} was not rerouted in ${window}`;
   if (outcome !== 'too-early') return `${id} did not converge and stay stable for 5 s in ${window}`;
@@ -41,82 +50,83 @@ export interface FlowConvergence {
 /** On top of the longest delay of the second before, which the next packet may exceed. */
 const TRANSIT_MARGIN_NS = 1e6;
 
-export function flowConvergence(
+export function computeFlowConvergence(
   probe: string,
   event: Span,
   context: CheckContext,
 ): FlowConvergence {
   const { histories, routing } = context;
   // a packet that is on its way when something happens is that event's, unless packets were being lost already
-  const borderNs = (atNs: number): number => {
-    const sentNs = atNs - transitNs(probe, atNs, context);
+  const getCutoffNs = (atNs: number): number => {
+    const sentNs = atNs - getTransitNs(probe, atNs, context);
     return valueAt(histories.get(`${probe}.answered`), sentNs) === false ? atNs : sentNs;
   };
-  const span = { fromNs: borderNs(event.fromNs), toNs: borderNs(event.toNs) };
+  const span = { fromNs: getCutoffNs(event.fromNs), toNs: getCutoffNs(event.toNs) };
   const resolutionNs = histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0;
-  const none = { resolutionNs, firstNs: null, fullNs: null, ways: null, milestones: [] };
-  const answered = stretchesOfSignal(`${probe}.answered`, histories, span);
+  const defaults = { resolutionNs, firstNs: null, fullNs: null, ways: null, milestones: [] };
+  const answered = getSignalIntervals(`${probe}.answered`, histories, span);
   // the fate of the last packets of a run that was cut short was never written
   const wasInterrupted = context.times.reason !== 'completed' && event.toNs >= context.times.endNs;
   if (wasInterrupted || answered.length === 0 || answered.some(({ value }) => value === null)) {
-    return { ...none, outcome: 'unknown', losses: null };
+    return { ...defaults, outcome: 'unknown', losses: null };
   }
   const losses = spansWhere(answered, (value) => value === false);
-  const seesWay = histories.has(`${probe}.way`);
-  const taken = seesWay ? stretchesOfSignal(`${probe}.way`, histories, span) : [];
-  if (taken.some(({ value }) => value === null)) return { ...none, outcome: 'unknown', losses };
+  const hasPathSignal = histories.has(`${probe}.way`);
+  const pathsTaken = hasPathSignal ? getSignalIntervals(`${probe}.way`, histories, span) : [];
+  if (pathsTaken.some(({ value }) => value === null))
+    return { ...defaults, outcome: 'unknown', losses };
 
-  const turnsNs = [
+  const transitionsNs = [
     ...losses.map(({ toNs }) => toNs),
-    ...taken.slice(1).map(({ fromNs }) => fromNs),
+    ...pathsTaken.slice(1).map(({ fromNs }) => fromNs),
   ];
-  turnsNs.sort((a, b) => a - b);
+  transitionsNs.sort((a, b) => a - b);
   const disorder = routing()
     .disorders.get(probe)
     ?.findLast(({ from, to }) => to >= event.fromNs && from < event.toNs);
-  const goodNs = Math.max(turnsNs.at(-1) ?? -Infinity, disorder?.to ?? -Infinity);
-  if (goodNs === -Infinity) return { ...none, outcome: 'unaffected', losses };
+  const goodNs = Math.max(transitionsNs.at(-1) ?? -Infinity, disorder?.to ?? -Infinity);
+  if (goodNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
 
   // five packets, and five seconds at least
   const isSustained = span.toNs - goodNs >= Math.max(SUSTAINED_NS, 5 * resolutionNs);
-  const ways = seesWay
-    ? { before: String(taken[0]?.value), after: String(taken.at(-1)?.value) }
+  const paths = hasPathSignal
+    ? { before: String(pathsTaken[0]?.value), after: String(pathsTaken.at(-1)?.value) }
     : null;
-  const keptRoute = seesWay
-    ? taken.length === 1 && routeChangesOf(probe, event, routing()).length === 0
+  const keptRoute = hasPathSignal
+    ? pathsTaken.length === 1 && findRouteChanges(probe, event, routing()).length === 0
     : areTablesUnchanged(event, context);
   // Long outages that ended for good are a convergence, even on the same route.
   const isPlainLoss =
     isScatteredLoss(losses, span, resolutionNs) &&
     (!isSustained || losses.every((loss) => isBrief(loss, resolutionNs)));
-  if (keptRoute && isPlainLoss) return { ...none, outcome: 'no-reroute', losses, ways };
+  if (keptRoute && isPlainLoss) return { ...defaults, outcome: 'no-reroute', losses, ways: paths };
 
   const sinceEvent = (ns: number): number => Math.max(0, ns - event.fromNs);
-  const [firstTurnNs = Infinity] = turnsNs;
-  const seen = {
-    ...{ ...none, losses },
-    firstNs: firstTurnNs < span.toNs ? sinceEvent(firstTurnNs) : null,
-    ways,
+  const [firstTransitionNs = Infinity] = transitionsNs;
+  const partial = {
+    ...{ ...defaults, losses },
+    firstNs: firstTransitionNs < span.toNs ? sinceEvent(firstTransitionNs) : null,
+    ways: paths,
   };
   if (!isSustained) {
-    const changesNs = [...turnsNs, goodNs];
+    const changesNs = [...transitionsNs, goodNs];
     const isAlive = goodNs < span.toNs;
     const isTooEarly = isAlive && isCutShort(changesNs, event, context.times.endNs);
-    return { ...seen, outcome: isTooEarly ? 'too-early' : 'unsettled' };
+    return { ...partial, outcome: isTooEarly ? 'too-early' : 'unsettled' };
   }
   const untilArrived = {
     fromNs: event.fromNs,
-    toNs: goodNs + transitNs(probe, goodNs + SUSTAINED_NS, context),
+    toNs: goodNs + getTransitNs(probe, goodNs + SUSTAINED_NS, context),
   };
   return {
-    ...seen,
-    outcome: seesWay ? 'converged' : 'restored',
+    ...partial,
+    outcome: hasPathSignal ? 'converged' : 'restored',
     fullNs: sinceEvent(goodNs),
-    milestones: milestonesOf(probe, untilArrived, seen.ways?.after, routing()),
+    milestones: findMilestones(probe, untilArrived, partial.ways?.after, routing()),
   };
 }
 
-function transitNs(probe: string, atNs: number, { histories }: CheckContext): number {
+function getTransitNs(probe: string, atNs: number, { histories }: CheckContext): number {
   const delays = ['delay', 'rtt', 'latency'].map((name) =>
     Number(valueAt(histories.get(`${probe}.${name}-max`), atNs)),
   );
@@ -127,13 +137,17 @@ function transitNs(probe: string, atNs: number, { histories }: CheckContext): nu
 function areTablesUnchanged(span: Span, { histories, routing }: CheckContext): boolean {
   const isWatched = [...histories.keys()]
     .filter((path) => path.endsWith('.black-holes'))
-    .map((path) => stretchesOfSignal(path.replace(/black-holes$/u, 'changes'), histories, span))
-    .some((stretches) => stretches.length > 0 && stretches.every(({ value }) => value !== null));
+    .map((path) => getSignalIntervals(path.replace(/black-holes$/u, 'changes'), histories, span))
+    .some((intervals) => intervals.length > 0 && intervals.every(({ value }) => value !== null));
   return isWatched && routing().changesIn(span).length === 0;
 }
 
 /** The route changes for the flow's destination, each reduced to the prefixes that cover it. */
-function routeChangesOf(probe: string, span: Span, log: RoutingLog): readonly RouteChange[] {
+function findRouteChanges(
+  probe: string,
+  span: Span,
+  log: RoutingLog,
+): readonly RoutesChangedEvent[] {
   const address = log.addresses.get(probe);
   if (address === undefined) return [];
   const covering = new Set(coveringPrefixes(address));
@@ -146,15 +160,17 @@ function routeChangesOf(probe: string, span: Span, log: RoutingLog): readonly Ro
 }
 
 /** Those of the last change of a route for the flow's address; on its way, where that is known. */
-function milestonesOf(
+function findMilestones(
   probe: string,
   span: Span,
-  way: string | undefined,
+  flowPath: string | undefined,
   log: RoutingLog,
 ): readonly Milestone[] {
-  const nodes = way === undefined ? undefined : log.nodesOn(way);
-  const change = routeChangesOf(probe, span, log).findLast(
+  const nodes = flowPath === undefined ? undefined : log.nodesOn(flowPath);
+  const change = findRouteChanges(probe, span, log).findLast(
     ({ node }) => nodes?.has(node) !== false,
   );
-  return change === undefined ? [] : log.milestones(change, routesText(change.routes), span.fromNs);
+  return change === undefined
+    ? []
+    : log.milestones(change, formatRoutes(change.routes), span.fromNs);
 }

@@ -1,13 +1,13 @@
-import { firstWhere } from '../../first-where.ts';
+import { partitionPoint } from '../../first-where.ts';
 import { groupBy } from '../../group-by.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { RoutingStage } from '../../record/routing-events.ts';
 import type { Span } from '../truth.ts';
-import { convergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
+import { findConvergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
 
-type Of<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;
-export type RouteChange = Of<'routes-changed'>;
+type RoutingLogEvent<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;
+export type RoutesChangedEvent = RoutingLogEvent<'routes-changed'>;
 
 /** The end of a phase of a convergence. */
 export interface Milestone {
@@ -18,7 +18,7 @@ export interface Milestone {
   readonly afterNs: number;
 }
 
-const STAGES_BACKWARDS: readonly RoutingStage[] = ['in-zebra', 'computed', 'flooded', 'detected'];
+const STAGES_IN_REVERSE: readonly RoutingStage[] = ['in-zebra', 'computed', 'flooded', 'detected'];
 
 /**
  * BIRD's messages carry no time and are dated on arrival, which can be after the route change that they caused. This is the
@@ -31,48 +31,54 @@ export class RoutingLog {
   readonly events: readonly ConvergenceEvent[];
   /** by probe */
   readonly addresses: ReadonlyMap<string, string>;
-  readonly disorders: ReadonlyMap<string, readonly Of<'flow-disordered'>[]>;
-  readonly #changes: readonly RouteChange[];
-  readonly #steps: ReadonlyMap<string, readonly Of<'routing-step'>[]>;
-  readonly #ends: ReadonlyMap<string, readonly string[]>;
+  readonly disorders: ReadonlyMap<string, readonly RoutingLogEvent<'flow-disordered'>[]>;
+  readonly #changes: readonly RoutesChangedEvent[];
+  readonly #steps: ReadonlyMap<string, readonly RoutingLogEvent<'routing-step'>[]>;
+  readonly #nodesByLink: ReadonlyMap<string, readonly string[]>;
 
   constructor({ steps, topology }: Plan, events: readonly RunEvent[], endNs: number) {
-    const all = <T extends RunEvent['type']>(type: T): Of<T>[] =>
-      events.filter((event): event is Of<T> => event.type === type);
+    const eventsOfType = <T extends RunEvent['type']>(type: T): RoutingLogEvent<T>[] =>
+      events.filter((event): event is RoutingLogEvent<T> => event.type === type);
     const actions = new Set(steps.filter(({ act }) => act !== undefined).map(({ id }) => id));
-    this.events = convergenceEvents(events, actions, endNs);
-    this.addresses = new Map(all('flow-started').map(({ probe, address }) => [probe, address]));
-    this.disorders = groupBy(all('flow-disordered'), ({ probe }) => probe);
-    this.#changes = all('routes-changed');
-    this.#steps = groupBy(
-      all('routing-step').sort((a, b) => a.since - b.since),
-      ({ stage, node }) => keyOf(stage, node),
+    this.events = findConvergenceEvents(events, actions, endNs);
+    this.addresses = new Map(
+      eventsOfType('flow-started').map(({ probe, address }) => [probe, address]),
     );
-    this.#ends = new Map(topology.links.map(({ id, a, b }) => [id, [a.node, b.node]]));
+    this.disorders = groupBy(eventsOfType('flow-disordered'), ({ probe }) => probe);
+    this.#changes = eventsOfType('routes-changed');
+    this.#steps = groupBy(
+      eventsOfType('routing-step').sort((a, b) => a.since - b.since),
+      ({ stage, node }) => toStepKey(stage, node),
+    );
+    this.#nodesByLink = new Map(topology.links.map(({ id, a, b }) => [id, [a.node, b.node]]));
   }
 
-  changesIn({ fromNs, toNs }: Span): readonly RouteChange[] {
-    const indexAt = (ns: number): number => firstWhere(this.#changes, ({ t }) => t >= ns);
+  changesIn({ fromNs, toNs }: Span): readonly RoutesChangedEvent[] {
+    const indexAt = (ns: number): number => partitionPoint(this.#changes, ({ t }) => t >= ns);
     return this.#changes.slice(indexAt(fromNs), indexAt(toNs));
   }
 
   /** Of the signal `way` of a probe. */
-  nodesOn(way: string): ReadonlySet<string> {
-    return new Set(way.split(' > ').flatMap((link) => this.#ends.get(link) ?? []));
+  nodesOn(path: string): ReadonlySet<string> {
+    return new Set(path.split(' > ').flatMap((link) => this.#nodesByLink.get(link) ?? []));
   }
 
   /** Backwards from a change of routes: of each stage the last step before the next one. A stage without one is left out. */
-  milestones({ node, t }: RouteChange, what: string, eventNs: number): readonly Milestone[] {
-    const found: Milestone[] = [{ stage: 'in-fib', node, what, afterNs: t - eventNs }];
+  milestones(
+    { node, t }: RoutesChangedEvent,
+    description: string,
+    eventNs: number,
+  ): readonly Milestone[] {
+    const found: Milestone[] = [{ stage: 'in-fib', node, what: description, afterNs: t - eventNs }];
     let beforeNs: number | undefined;
-    for (const stage of STAGES_BACKWARDS) {
-      const steps = this.#steps.get(keyOf(stage, node)) ?? [];
-      const countUntil = (ns: number): number => firstWhere(steps, ({ since }) => since > ns);
+    for (const stage of STAGES_IN_REVERSE) {
+      const steps = this.#steps.get(toStepKey(stage, node)) ?? [];
+      const countUntil = (ns: number): number => partitionPoint(steps, ({ since }) => since > ns);
       // Zebra dates its own messages. Once a step is found, the earlier stages are compared with that step.
       const mayBeLate = beforeNs === undefined && stage !== 'in-zebra';
       const inTime = countUntil(beforeNs ?? t);
       const late = mayBeLate ? steps.slice(inTime, countUntil(t + ARRIVAL_DELAY_NS)) : [];
-      const step = late.find((one) => one.node === node) ?? steps[inTime - 1];
+      const step = late.find((candidate) => candidate.node === node) ?? steps[inTime - 1];
       if (step === undefined || step.since < eventNs) continue;
       const afterNs = Math.min(step.since, t) - eventNs;
       found.unshift({ stage, node: step.node, what: step.what, afterNs });
@@ -83,12 +89,12 @@ export class RoutingLog {
 }
 
 /** Any router may be the one that notices; the other stages are those of the router whose table changes. */
-function keyOf(stage: RoutingStage, node: string): string {
+function toStepKey(stage: RoutingStage, node: string): string {
   return stage === 'detected' ? stage : `${stage} ${node}`;
 }
 
 /** '10.0.2.0/24 and 3 more via 10.0.12.2 eth1', of the last of these */
-export function routesText(routes: RouteChange['routes']): string {
+export function formatRoutes(routes: RoutesChangedEvent['routes']): string {
   const { via = null, prefixes = [] } = routes.at(-1) ?? {};
   const more = prefixes.length > 1 ? ` and ${prefixes.length - 1} more` : '';
   return `${prefixes[0] ?? ''}${more} ${via === null ? 'removed' : `via ${via}`}`;

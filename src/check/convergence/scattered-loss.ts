@@ -2,7 +2,7 @@ import { longestNs, totalNs, type Span } from '../truth.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 
 /** A flow that loses more than this is as good as dead. */
-const MOST_LOSS_RATIO = 0.9;
+const MAX_LOSS_RATIO = 0.9;
 
 /**
  * Whether the losses of a flow look like a lossy link and not like an outage. The flow must be alive at the end of the window.
@@ -15,7 +15,7 @@ export function isScatteredLoss(
 ): boolean {
   const [first, second] = losses;
   if (first === undefined) return true;
-  if (totalNs(losses) > MOST_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
+  if (totalNs(losses) > MAX_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
   const fewPacketsNs = 2.5 * packetGapNs;
   if (second === undefined) {
     // A single loss is an outage if it begins with the event or lasts for more than two packets.

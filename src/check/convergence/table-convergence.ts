@@ -1,11 +1,11 @@
 import { groupBy } from '../../group-by.ts';
 import type { CheckContext } from '../check-context.ts';
 import { valueAt } from '../signal-history.ts';
-import { spansWhere, stretchesOfSignal, totalNs, type Span } from '../truth.ts';
+import { spansWhere, getSignalIntervals, totalNs, type Span } from '../truth.ts';
 import { SUSTAINED_NS, type ConvergenceEvent } from './convergence-events.ts';
 import { isCutShort } from './cut-short.ts';
 import type { ConvergenceOutcome } from './flow-convergence.ts';
-import { routesText, type Milestone, type RouteChange } from './routing-log.ts';
+import { formatRoutes, type Milestone, type RoutesChangedEvent } from './routing-log.ts';
 
 /** What one event did to the forwarding tables of all nodes. Times are since the event. */
 export interface TableConvergence {
@@ -30,9 +30,9 @@ export interface NodeConvergence {
   readonly milestones: readonly Milestone[];
 }
 
-const LEAD_NOWHERE: readonly (string | null)[] = [null, 'throw', 'discard', 'deny'];
+const NON_FORWARDING_NEXT_HOPS: readonly (string | null)[] = [null, 'throw', 'discard', 'deny'];
 
-export function tableConvergence(
+export function computeTableConvergence(
   observer: string,
   event: ConvergenceEvent,
   { histories, routing, times }: CheckContext,
@@ -40,27 +40,31 @@ export function tableConvergence(
   const changes = routing()
     .changesIn(event)
     .filter((change) => change.observer === observer);
-  const firstOf = (own: readonly RouteChange[]): number | null => {
-    const first = own.find(({ routes }) => routes.some(({ via }) => !LEAD_NOWHERE.includes(via)));
+  const timeToFirstRouteNs = (tableChanges: readonly RoutesChangedEvent[]): number | null => {
+    const first = tableChanges.find(({ routes }) =>
+      routes.some(({ via }) => !NON_FORWARDING_NEXT_HOPS.includes(via)),
+    );
     return first === undefined ? null : first.t - event.fromNs;
   };
-  const nodes = [...groupBy(changes, ({ node }) => node)].map(([node, own]): NodeConvergence => {
-    const last = own.at(-1)!;
-    return {
-      ...{ node, firstNs: firstOf(own), lastNs: last.t - event.fromNs },
-      changes: own
-        .flatMap(({ routes }) => routes)
-        .reduce((n, { prefixes }) => n + prefixes.length, 0),
-      milestones: routing().milestones(last, routesText(last.routes), event.fromNs),
-    };
-  });
+  const nodes = [...groupBy(changes, ({ node }) => node)].map(
+    ([node, tableChanges]): NodeConvergence => {
+      const last = tableChanges.at(-1)!;
+      return {
+        ...{ node, firstNs: timeToFirstRouteNs(tableChanges), lastNs: last.t - event.fromNs },
+        changes: tableChanges
+          .flatMap(({ routes }) => routes)
+          .reduce((n, { prefixes }) => n + prefixes.length, 0),
+        milestones: routing().milestones(last, formatRoutes(last.routes), event.fromNs),
+      };
+    },
+  );
   nodes.sort((a, b) => b.lastNs - a.lastNs);
 
   const worseThanAtReady = (name: string): readonly Span[] | null => {
-    const usual = valueAt(histories.get(`${observer}.${name}`), 0);
-    const stretches = stretchesOfSignal(`${observer}.${name}`, histories, event);
-    if (stretches.some(({ value }) => value === null)) return null;
-    return spansWhere(stretches, (value) => Number(value) > Number(usual));
+    const valueAtReady = valueAt(histories.get(`${observer}.${name}`), 0);
+    const intervals = getSignalIntervals(`${observer}.${name}`, histories, event);
+    if (intervals.some(({ value }) => value === null)) return null;
+    return spansWhere(intervals, (value) => Number(value) > Number(valueAtReady));
   };
   const [unreachable, loops] = [worseThanAtReady('unreachable'), worseThanAtReady('loops')];
   const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
@@ -87,7 +91,7 @@ export function tableConvergence(
     else outcome = wasInterrupted ? 'unknown' : 'too-early';
   }
   return {
-    ...{ outcome, nodes, firstNs: firstOf(changes) },
+    ...{ outcome, nodes, firstNs: timeToFirstRouteNs(changes) },
     fullNs: outcome === 'converged' ? quietNs - event.fromNs : null,
     resolutionNs: histories.get(`${observer}.changes`)?.declared?.resolutionNs ?? 0,
     unreachableNs: unreachable && totalNs(unreachable),

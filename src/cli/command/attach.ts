@@ -1,20 +1,20 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { countText } from '../../check/words.ts';
+import { formatCount } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
-import { ifThere } from '../../host/absent.ts';
-import type { JobRun } from '../../remote/calls.ts';
-import type { Connection } from '../../remote/home/connection.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import type { JobRunSpec } from '../../remote/calls.ts';
+import type { LabHostConnection } from '../../remote/home/connection.ts';
 import { DetachedJob } from '../../remote/home/detached-job.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
-import type { Cell } from '../../runner/read/cells.ts';
+import type { PlannedRun } from '../../runner/read/cells.ts';
 import type { OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
-import { RESULT_OPTIONS, type CellNote } from '../run/detach.ts';
-import type { Refused } from '../run/not-run.ts';
-import { forgetJunit, runAsked } from '../run/run-asked.ts';
+import { RESULT_OPTIONS, type PlannedRunNote } from '../run/detach.ts';
+import type { RejectedScenario } from '../run/not-run.ts';
+import { removeStaleJunit, runBatch } from '../run/run-asked.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/summary-of-all.ts';
 import { prepareJunit } from '../run/tell-outcomes.ts';
@@ -51,13 +51,13 @@ export const command = defineCommand({
   requiresLabHost: true,
   prepare(settings, io) {
     if (settings.junit !== undefined) prepareJunit(settings.junit);
-    if (settings.out !== undefined) forgetJunit(settings.out);
+    if (settings.out !== undefined) removeStaleJunit(settings.out);
     prepareSummary(toRunSettings(settings), io);
   },
   // only the lab host knows which of the runs there would have been replaced
   onUnreachable({ out }) {
     if (out === undefined) return;
-    for (const name of ifThere([], () => readdirSync(out))) forgetJunit(join(out, name));
+    for (const name of readOrDefault([], () => readdirSync(out))) removeStaleJunit(join(out, name));
   },
   run: async (args, io, host) =>
     attach(await DetachedJob.find(host!, args.id), host!.connection, toRunSettings(args), io),
@@ -65,53 +65,60 @@ export const command = defineCommand({
 
 async function attach(
   detached: DetachedJob,
-  connection: Connection,
-  given: RunSettings,
+  connection: LabHostConnection,
+  options: RunSettings,
   io: Io,
 ): Promise<number> {
   const { id, atOnce, retries, note } = detached.job;
-  const cells = detached.runs.map(cellOf);
+  const plannedRuns = detached.runs.map(toPlannedRun);
   // the same place each time: what is fetched twice is there once
   const settings = {
-    ...given,
-    out: given.out ?? join('reports', id),
+    ...options,
+    out: options.out ?? join('reports', id),
     jobs: atOnce,
     'retry-stalled': retries,
   };
-  const again = `chaos attach ${id}${connection.on}`;
-  using _keys = listenToKeys(connection, id);
+  const reconnectCommand = `chaos attach ${id}${connection.commandSuffix}`;
+  using _signalHandlers = installSignalHandlers(connection, id);
   if (!settings.quiet) {
     io.err(
-      `${id}: ${countText(cells.length, 'run')} on ${connection.name}. Ctrl-C stops the job, Ctrl-\\ detaches again\n`,
+      `${id}: ${formatCount(plannedRuns.length, 'run')} on ${connection.name}. Ctrl-C stops the job, Ctrl-\\ detaches again\n`,
     );
   }
   try {
-    const code = await runAsked(
-      { cells, refused: note as readonly Refused[], settings },
+    const code = await runBatch(
+      { cells: plannedRuns, rejected: note as readonly RejectedScenario[], settings },
       detached,
       io,
     );
     // the verdict stands, whatever becomes of the connection now
-    const isForgotten = await connection.ask('forget', id).catch(() => false);
-    if (!isForgotten) io.err(`some results were not downloaded. To get them: ${again}\n`);
+    const isForgotten = await connection.call('forget', id).catch(() => false);
+    if (!isForgotten)
+      io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
     return code;
   } catch (error) {
     if (!(error instanceof ChaosError) || error !== connection.lost.reason) throw error;
     throw new ChaosError(error.code, error.message, {
-      hint: `the job is still on the lab host. To reconnect: ${again}`,
+      hint: `the job is still on the lab host. To reconnect: ${reconnectCommand}`,
     });
   }
 }
 
 /** Ctrl-C reaches the runs, as it does without `--detach`; whatever else ends this command leaves them alone. */
-function listenToKeys(connection: Connection, id: string): Disposable {
+function installSignalHandlers(connection: LabHostConnection, id: string): Disposable {
   const interrupts = new Interrupts();
   // a lost connection is told by the runs
-  const send = (): void => void connection.ask('stop', id).catch(() => undefined);
-  const forwarded = connection.forward(interrupts, { send });
+  const send = (): void => void connection.call('stop', id).catch(() => undefined);
+  const forwarded = connection.forwardInterrupts(interrupts, { send });
   const stop = (): void => interrupts.interrupt('SIGINT');
-  const leave = (): void => connection.hangUp(new ChaosError('interrupted', `detached from ${id}`));
-  const handlers = Object.entries({ SIGINT: stop, SIGQUIT: leave, SIGHUP: leave, SIGTERM: leave });
+  const disconnect = (): void =>
+    connection.disconnect(new ChaosError('interrupted', `detached from ${id}`));
+  const handlers = Object.entries({
+    SIGINT: stop,
+    SIGQUIT: disconnect,
+    SIGHUP: disconnect,
+    SIGTERM: disconnect,
+  });
   for (const [signal, handler] of handlers) process.on(signal, handler);
   return {
     [Symbol.dispose]() {
@@ -121,7 +128,10 @@ function listenToKeys(connection: Connection, id: string): Disposable {
   };
 }
 
-function cellOf({ asked: { name, plan, scenarioText, labText }, note }: JobRun): Cell {
+function toPlannedRun({
+  asked: { name, plan, scenarioText, labText },
+  note,
+}: JobRunSpec): PlannedRun {
   const scenario = { file: plan.file, text: scenarioText };
-  return { ...(note as CellNote), name, inputs: { plan, labText, scenario } };
+  return { ...(note as PlannedRunNote), name, inputs: { plan, labText, scenario } };
 }

@@ -1,11 +1,11 @@
-import { jsonText } from '../../errors.ts';
-import { terminalHead } from '../../report/terminal.ts';
+import { toSafeJson } from '../../errors.ts';
+import { renderTerminalHeader } from '../../report/terminal.ts';
 import { combineExitCodes } from '../exit-code.ts';
 import { defineCommand } from '../command.ts';
-import { judge } from '../../runner/judge.ts';
-import { exitCodeOfOutcome } from '../exit-code.ts';
+import { evaluateRunDirectory } from '../../runner/judge.ts';
+import { exitCodeForOutcome } from '../exit-code.ts';
 import { join } from 'node:path';
-import { sayReport } from '../run/say-report.ts';
+import { printReport } from '../run/say-report.ts';
 
 export const command = defineCommand({
   name: 'check',
@@ -19,14 +19,14 @@ export const command = defineCommand({
   examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],
   run(args, io) {
     const codes = args.run.map((directory, i) => {
-      const { report, result } = judge(directory);
-      if (args.json) io.out(jsonText(report));
+      const { report, result } = evaluateRunDirectory(directory);
+      if (args.json) io.out(toSafeJson(report));
       else {
         if (i > 0) io.out('\n');
-        if (!args.verbose) io.out(`${terminalHead(report)}\n`);
-        sayReport(report, join(directory, 'report.html'), args, io);
+        if (!args.verbose) io.out(`${renderTerminalHeader(report)}\n`);
+        printReport(report, join(directory, 'report.html'), args, io);
       }
-      return exitCodeOfOutcome(result.outcome, { allowInconclusive: args['allow-inconclusive'] });
+      return exitCodeForOutcome(result.outcome, { allowInconclusive: args['allow-inconclusive'] });
     });
     return Promise.resolve(combineExitCodes(codes));
   },

@@ -1,9 +1,9 @@
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { isLocked } from '../../host/file-lock.ts';
-import { lockOf, scratchDirectories, sweepScratch } from '../../remote/scratch.ts';
-import { heldLabs, removeStale } from '../../runner/held-lab/lab-directory.ts';
-import { deadRuns, undoDeadRun, whatIsLeft } from '../lab/undo-dead-runs.ts';
+import { scratchLockPath, listScratchDirectories, sweepScratch } from '../../remote/scratch.ts';
+import { listHeldLabs, removeStaleLab } from '../../runner/held-lab/lab-directory.ts';
+import { findDeadRuns, undoDeadRun, describePendingUndo } from '../lab/undo-dead-runs.ts';
 
 export const command = defineCommand({
   name: 'cleanup',
@@ -15,20 +15,22 @@ export const command = defineCommand({
   onLabHost: 'whole',
   async run({ 'dry-run': dryRun }, io) {
     const failures: string[] = [];
-    const runs = deadRuns(io);
+    const runs = findDeadRuns(io);
     for (const run of runs) {
-      if (dryRun) for (const line of whatIsLeft(run)) io.out(`${line}\n`);
+      if (dryRun) for (const line of describePendingUndo(run)) io.out(`${line}\n`);
       else failures.push(...(await undoDeadRun(run, io)));
     }
-    const stale = heldLabs(io.env).filter((lab) => !lab.isHeld);
-    for (const { directory } of stale) {
+    const staleLabs = listHeldLabs(io.env).filter((lab) => !lab.isHeld);
+    for (const { directory } of staleLabs) {
       if (dryRun) io.out(`would remove ${directory}\n`);
-      else if (removeStale(directory)) io.out(`removed ${directory}\n`);
+      else if (removeStaleLab(directory)) io.out(`removed ${directory}\n`);
     }
-    const archives = scratchDirectories('archives').filter((path) => !isLocked(lockOf(path)));
+    const archives = listScratchDirectories('archives').filter(
+      (path) => !isLocked(scratchLockPath(path)),
+    );
     if (!dryRun) sweepScratch('archives');
     for (const path of archives) io.out(`${dryRun ? 'would remove' : 'removed'} ${path}\n`);
-    if (stale.length + runs.length + archives.length === 0) {
+    if (staleLabs.length + runs.length + archives.length === 0) {
       io.out(
         'nothing to clean up: namespaces, interfaces and processes are removed with their sandbox\n',
       );

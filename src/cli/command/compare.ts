@@ -1,20 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { ChaosError, jsonText } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors.ts';
 import { compareRuns } from '../../history/compare.ts';
-import type { ComparedScenario, Comparison } from '../../history/comparison.ts';
-import { absentRuns, type RunSet } from '../../history/gate.ts';
+import type { ComparedScenario, RunComparison } from '../../history/comparison.ts';
+import { findAbsentRuns, type RunSet } from '../../history/gate.ts';
 import { variantKey } from '../../history/latest-results.ts';
-import { changedInputs } from '../../runner/changed-inputs.ts';
-import { comparisonText } from '../../history/compare-text.ts';
+import { findChangedInputs } from '../../runner/changed-inputs.ts';
+import { renderComparisonText } from '../../history/compare-text.ts';
 import {
-  comparisonHtml,
-  type ComparedPlace,
+  renderComparisonHtml,
+  type ComparedLocation,
 } from '../../history/comparison-page/comparison-html.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
-import { pageAssets } from '../../runner/judge.ts';
+import { readPageAssets } from '../../runner/judge.ts';
 import { defineCommand } from '../command.ts';
-import { placeOf, runSetOf, toleranceOf } from '../runs-to-compare.ts';
+import { parseRunSelector, selectRuns, parseTolerance } from '../runs-to-compare.ts';
 
 export const command = defineCommand({
   name: 'compare',
@@ -59,64 +59,71 @@ export const command = defineCommand({
     ],
   ],
   run(args, io) {
-    const tolerance = toleranceOf(args.tolerance);
+    const tolerance = parseTolerance(args.tolerance);
     const [before, after] =
       args.after === undefined
         ? [`${args.before}@previous`, `${args.before}@last`]
         : [args.before, args.after];
-    const [old, young] = [sideOf(before), sideOf(after)];
-    const compared = compareRuns(old.runs, young.runs, { tolerance });
+    const [beforeSide, afterSide] = [loadSide(before), loadSide(after)];
+    const compared = compareRuns(beforeSide.runs, afterSide.runs, { tolerance });
     const comparison = {
       ...compared,
-      scenarios: compared.scenarios.map((one) => withInputs(one, [old, young], args.verbose)),
-      absent: absentRuns(old, young),
+      scenarios: compared.scenarios.map((scenario) =>
+        withChangedInputs(scenario, [beforeSide, afterSide], args.verbose),
+      ),
+      absent: findAbsentRuns(beforeSide, afterSide),
     };
     io.out(
-      args.json ? jsonText(comparison) : comparisonText(comparison, { isVerbose: args.verbose }),
+      args.json
+        ? toSafeJson(comparison)
+        : renderComparisonText(comparison, { isVerbose: args.verbose }),
     );
     if (args.html !== undefined) {
-      writePage(args.html, { comparison, before, after });
+      writeComparisonPage(args.html, { comparison, before, after });
       io.err(`page  ${args.html}\n`);
     }
     return Promise.resolve(0);
   },
 });
 
-interface Side extends RunSet {
+interface LoadedRunSet extends RunSet {
   readonly directory: string;
 }
 
-function sideOf(text: string): Side {
-  return { ...runSetOf(text), directory: placeOf(text).directory };
+function loadSide(text: string): LoadedRunSet {
+  return { ...selectRuns(text), directory: parseRunSelector(text).directory };
 }
 
 /** Adds the parameters and files that differ between the last runs of the two sides. */
-function withInputs(
-  one: ComparedScenario,
-  sides: readonly [Side, Side],
+function withChangedInputs(
+  scenario: ComparedScenario,
+  sides: readonly [LoadedRunSet, LoadedRunSet],
   withDiffs: boolean,
 ): ComparedScenario {
   const [before, after] = sides.map(({ runs, directory }) => {
-    const last = runs.findLast((run) => variantKey(run) === variantKey(one));
+    const last = runs.findLast((run) => variantKey(run) === variantKey(scenario));
     return last === undefined || last.isGone === true ? undefined : join(directory, last.directory);
   });
-  if (before === undefined || after === undefined) return one;
+  if (before === undefined || after === undefined) return scenario;
   try {
-    return { ...one, inputs: changedInputs(before, after, withDiffs) };
+    return { ...scenario, inputs: findChangedInputs(before, after, withDiffs) };
   } catch {
     // Only the owner of a run may read its files. The digests in `changed` still tell that something differs.
-    return one;
+    return scenario;
   }
 }
 
-interface Compared {
-  readonly comparison: Comparison;
+interface ComparisonPageInput {
+  readonly comparison: RunComparison;
   readonly before: string;
   readonly after: string;
 }
 
-function writePage(file: string, { comparison, before, after }: Compared): void {
-  const assets = pageAssets('history/comparison-page');
+function writeComparisonPage(
+  file: string,
+  { comparison, before, after }: ComparisonPageInput,
+): void {
+  const assets = readPageAssets('history/comparison-page');
   if (assets === undefined) {
     throw new ChaosError(
       'cannot-run-here',
@@ -126,12 +133,17 @@ function writePage(file: string, { comparison, before, after }: Compared): void 
       },
     );
   }
-  const from = dirname(resolve(file));
-  const placed = (name: string): ComparedPlace => ({
+  const pageDirectory = dirname(resolve(file));
+  const toPagePlace = (name: string): ComparedLocation => ({
     name,
-    path: relative(from, resolve(placeOf(name).directory)),
+    path: relative(pageDirectory, resolve(parseRunSelector(name).directory)),
   });
-  makeDirectory(from);
-  const page = { comparison, before: placed(before), after: placed(after), style: assets.style };
-  writeFileSync(file, comparisonHtml(page));
+  makeDirectory(pageDirectory);
+  const page = {
+    comparison,
+    before: toPagePlace(before),
+    after: toPagePlace(after),
+    style: assets.style,
+  };
+  writeFileSync(file, renderComparisonHtml(page));
 }

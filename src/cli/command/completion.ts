@@ -2,7 +2,7 @@ import { defineCommand, type Command, type CommandEntry } from '../command.ts';
 import { completionScript, SHELLS } from '../completion/script.ts';
 
 /** Completes the commands of the table, which it gets handed: the table loads this file. */
-export const completionCommand = (commands: () => readonly CommandEntry[]): Command =>
+export const createCompletionCommand = (commands: () => readonly CommandEntry[]): Command =>
   defineCommand({
     name: 'completion',
     about: 'print a shell completion script',

@@ -1,12 +1,12 @@
-import { commandText } from '../../report/figures.ts';
-import { printable } from '../../report/paint.ts';
-import { checkNode, defaultNode } from '../../runner/debug/choose-node.ts';
+import { formatShellCommand } from '../../report/figures.ts';
+import { toPrintableLine } from '../../report/paint.ts';
+import { checkNodeExists, chooseDefaultNode } from '../../runner/debug/choose-node.ts';
 import { readDebugTarget, withHeldReplay } from '../../runner/debug/debug-run.ts';
 import { defineCommand } from '../command.ts';
-import { heldLines, momentText } from '../debug-lines.ts';
+import { formatDebugSummary, formatDebugMoment } from '../debug-lines.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 import { findRun } from '../open/find-report.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({
   name: 'debug',
@@ -39,33 +39,33 @@ export const command = defineCommand({
       'run one command and return its exit code',
     ],
   ],
-  async run({ run, node: askedNode, at, rest }, io) {
+  async run({ run, node: requestedNode, at, rest }, io) {
     const directory = findRun(run);
     if (at === undefined && rest.includes('--at')) {
       io.err('note: --at comes after the command, so it is passed to that command\n');
     }
     const target = await readDebugTarget(directory, at);
-    const { plan, repeats } = target.again;
-    if (askedNode !== undefined) checkNode(plan, askedNode);
-    const say = (line: string): void => {
-      io.err(`${printable(line)}\n`);
+    const { plan, repeats } = target.rerun;
+    if (requestedNode !== undefined) checkNodeExists(plan, requestedNode);
+    const print = (line: string): void => {
+      io.err(`${toPrintableLine(line)}\n`);
     };
     const pace = repeats.clock === 'real' ? ' in real time' : '';
-    say(`Replaying ${directory}${pace} up to ${momentText(target)}.`);
+    print(`Replaying ${directory}${pace} up to ${formatDebugMoment(target)}.`);
     using signals = new ProcessSignals();
     try {
-      const code = await withHeldReplay(target, callerOf(io, signals), (replay) => {
+      const code = await withHeldReplay(target, createCaller(io, signals), (replay) => {
         const { lab, steps } = replay;
         const stepIds = steps.map(({ id }) => id);
-        const node = askedNode ?? defaultNode(plan, stepIds);
-        heldLines(target, replay).forEach(say);
+        const node = requestedNode ?? chooseDefaultNode(plan, stepIds);
+        formatDebugSummary(target, replay).forEach(print);
         if (rest.length > 0) {
-          if (askedNode === undefined) say(`Running the command in ${node}.`);
+          if (requestedNode === undefined) print(`Running the command in ${node}.`);
           return execInNode({ lab, node, argv: rest, terminal: false }, io);
         }
-        const other = commandText(['chaos', 'lab', 'shell', '--lab', lab, 'NODE']);
-        say(`For another node, run this in a second terminal: ${other}`);
-        say(`Opening a shell in ${node}. When you exit it, the lab is removed.`);
+        const shellCommand = formatShellCommand(['chaos', 'lab', 'shell', '--lab', lab, 'NODE']);
+        print(`For another node, run this in a second terminal: ${shellCommand}`);
+        print(`Opening a shell in ${node}. When you exit it, the lab is removed.`);
         const argv = io.outIsTty ? ['bash', '-i'] : ['bash'];
         return execInNode({ lab, node, argv, terminal: io.outIsTty }, io);
       });

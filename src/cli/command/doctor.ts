@@ -1,9 +1,9 @@
 import { ChaosError } from '../../errors.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { planOf, type LabInputs } from '../../runner/read/read-plan.ts';
+import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
 import { defineCommand } from '../command.ts';
-import { sendErrand } from '../errand.ts';
-import { examine } from '../examine.ts';
+import { runRemoteCommand } from '../errand.ts';
+import { runDoctor } from '../examine.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
 import { findScenarios } from '../run/find-scenarios.ts';
@@ -36,15 +36,15 @@ export const command = defineCommand({
   ],
   onLabHost: 'parts',
   async run({ file, driver, fix, json }, io, host) {
-    const plans = file.length === 0 ? undefined : await plansOf(file, { driver, host }, io);
-    if (host === undefined) return examine({ plans, driver, fix, json }, io);
+    const plans = file.length === 0 ? undefined : await loadPlans(file, { driver, host }, io);
+    if (host === undefined) return runDoctor({ plans, driver, fix, json }, io);
     for (const { topology } of plans ?? []) {
       await withCaller(io, (caller) =>
-        host.bringImages(topology, { driver, kernel: 'embedded' }, caller),
+        host.installImages(topology, { driver, kernel: 'embedded' }, caller),
       );
     }
-    const { about, on } = host.connection;
-    return sendErrand(
+    const { about, commandSuffix: on } = host.connection;
+    return runRemoteCommand(
       host,
       { type: 'doctor', plans, driver, fix, json, connection: { about, on } },
       io,
@@ -52,10 +52,10 @@ export const command = defineCommand({
   },
 });
 
-async function plansOf(files: readonly string[], inputs: LabInputs, io: Io): Promise<Plan[]> {
-  const { scenarios, refused } = findScenarios(files, [], io);
+async function loadPlans(files: readonly string[], inputs: LabInputs, io: Io): Promise<Plan[]> {
+  const { scenarios, rejected: refused } = findScenarios(files, [], io);
   if (refused.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
   const plans: Plan[] = [];
-  for (const scenario of scenarios) plans.push((await planOf(scenario, inputs)).plan);
+  for (const scenario of scenarios) plans.push((await planScenario(scenario, inputs)).plan);
   return plans;
 }

@@ -1,10 +1,10 @@
 import { basename, resolve } from 'node:path';
 import { exportRun } from '../../archive/export-run.ts';
-import { megabytes } from '../../archive/format.ts';
-import { commandText } from '../../report/figures.ts';
+import { formatArchiveSize } from '../../archive/format.ts';
+import { formatShellCommand } from '../../report/figures.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({
   name: 'export',
@@ -27,12 +27,12 @@ export const command = defineCommand({
     const file = out ?? `${basename(resolve(run))}.chaos.tar.gz`;
     using signals = new ProcessSignals();
     try {
-      const { digest, bytes, sha256 } = await exportRun(run, file, callerOf(io, signals));
+      const { digest, bytes, sha256 } = await exportRun(run, file, createCaller(io, signals));
       const lines = [
-        `archive   ${file} (${megabytes(bytes)})`,
+        `archive   ${file} (${formatArchiveSize(bytes)})`,
         `sha256    ${sha256}`,
         `checksum  ${digest}`,
-        `replay    ${commandText(['chaos', 'replay', file, '--trust'])}`,
+        `replay    ${formatShellCommand(['chaos', 'replay', file, '--trust'])}`,
         '',
         "The archive contains the run's secrets: node environments, bound files and logs. Only you can read it (mode 0600).",
       ];

@@ -1,9 +1,9 @@
-import { ChaosError, jsonText } from '../../errors.ts';
-import { gateOf, type Gate } from '../../history/gate.ts';
-import { comparedText, gateText } from '../../history/gate-text.ts';
+import { ChaosError, toSafeJson } from '../../errors.ts';
+import { evaluateGate, type GateResult } from '../../history/gate.ts';
+import { formatComparedSets, renderGateText } from '../../history/gate-text.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { runSetOf, toleranceOf } from '../runs-to-compare.ts';
+import { selectRuns, parseTolerance } from '../runs-to-compare.ts';
 
 export const command = defineCommand({
   name: 'gate',
@@ -38,15 +38,19 @@ export const command = defineCommand({
         hint: `chaos gate ${args.runs} --baseline known-good-runs`,
       });
     }
-    const tolerance = toleranceOf(args.tolerance);
-    const [baseline, candidate] = [runSetOf(args.baseline), runSetOf(args.runs)];
-    const gate = gateOf(baseline, candidate, { tolerance });
-    io.out(args.json ? jsonText(gate) : `${gateText(gate)}\n${comparedText(baseline, candidate)}`);
-    return Promise.resolve(exitCodeOf(gate, args['allow-inconclusive']));
+    const tolerance = parseTolerance(args.tolerance);
+    const [baseline, candidate] = [selectRuns(args.baseline), selectRuns(args.runs)];
+    const gate = evaluateGate(baseline, candidate, { tolerance });
+    io.out(
+      args.json
+        ? toSafeJson(gate)
+        : `${renderGateText(gate)}\n${formatComparedSets(baseline, candidate)}`,
+    );
+    return Promise.resolve(gateExitCode(gate, args['allow-inconclusive']));
   },
 });
 
-function exitCodeOf({ outcome }: Gate, allowInconclusive: boolean): number {
+function gateExitCode({ outcome }: GateResult, allowInconclusive: boolean): number {
   if (outcome === 'worse') return EXIT.fail;
   return outcome === 'nothing-worse' || allowInconclusive ? EXIT.pass : EXIT.inconclusive;
 }

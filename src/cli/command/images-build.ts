@@ -34,10 +34,10 @@ export const command = defineCommand({
   ],
   onLabHost: 'whole',
   async run({ names = [], release = DEFAULT_RELEASE }, io) {
-    const { ensureTrees } = await import('../../image/ensure.ts');
-    const asked = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);
-    const trees = await withImages(io, (options) => ensureTrees(asked, options));
-    for (const { name, layers } of trees) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);
+    const { ensureBuiltInImages: ensureTrees } = await import('../../image/ensure.ts');
+    const imageNames = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);
+    const images = await withImages(io, (options) => ensureTrees(imageNames, options));
+    for (const { name, layers } of images) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);
     return 0;
   },
 });

@@ -1,6 +1,6 @@
 import { defineCommand } from '../command.ts';
-import { nameOf } from '../../image/store.ts';
-import { table } from '../table.ts';
+import { formatImageName } from '../../image/store.ts';
+import { formatTableRows } from '../table.ts';
 
 export const command = defineCommand({
   name: 'list',
@@ -10,24 +10,26 @@ export const command = defineCommand({
   examples: [],
   onLabHost: 'whole',
   async run({ json }, io) {
-    const { listTrees } = await import('../../image/manage.ts');
-    const trees = listTrees(io.env);
+    const { listStoredImages: listTrees } = await import('../../image/manage.ts');
+    const images = listTrees(io.env);
     if (json) {
-      const list = trees.map(({ tree, store }) => ({ ...tree, store }));
+      const list = images.map(({ manifest: tree, store }) => ({ ...tree, store }));
       io.out(`${JSON.stringify(list, null, 2)}\n`);
-    } else if (trees.length === 0) {
+    } else if (images.length === 0) {
       io.err('no images are installed. To build them: chaos images build\n');
     } else {
-      const rows = trees.map(({ tree, store }) => {
+      const rows = images.map(({ manifest: tree, store }) => {
         const versions = Object.entries(tree.packages).map(
           ([name, version]) => `${name} ${version}`,
         );
         // a tool box has dozens
-        const shown =
+        const summary =
           versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
-        return [nameOf(tree), tree.layers.at(-1) ?? '', store, shown];
+        return [formatImageName(tree), tree.layers.at(-1) ?? '', store, summary];
       });
-      io.out(`${table([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`);
+      io.out(
+        `${formatTableRows([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`,
+      );
     }
     return 0;
   },

@@ -1,17 +1,17 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import { ifThere } from '../../host/absent.ts';
-import { commandText } from '../../report/figures.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import { formatShellCommand } from '../../report/figures.ts';
 import {
   bundledScenarios,
   hasYamlExtension,
   shortName,
 } from '../../runner/read/named-scenarios.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { bundledTemplate } from '../init/bundled-template.ts';
+import { loadBundledTemplate } from '../init/bundled-template.ts';
 import { STARTER } from '../init/starter.ts';
 import { writeTemplate } from '../init/template.ts';
 
@@ -40,18 +40,20 @@ export const command = defineCommand({
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],
   async run(args, io) {
-    const { bundled, directory, note } = readRequest(args);
-    const template = bundled === undefined ? STARTER : await bundledTemplate(bundled);
+    const { bundled, directory, note } = parseInitRequest(args);
+    const template = bundled === undefined ? STARTER : await loadBundledTemplate(bundled);
     const { written, outdatedSchema } = writeTemplate(template, directory);
     for (const path of written) io.out(`wrote ${path}\n`);
     if (outdatedSchema !== undefined) {
-      const update = `chaos schema > ${commandText([outdatedSchema])}`;
+      const update = `chaos schema > ${formatShellCommand([outdatedSchema])}`;
       io.err(
         `note: kept ${outdatedSchema}, which differs from this version's schema. To update it: ${update}\n`,
       );
     }
     if (note !== undefined) io.err(`note: ${note}\n`);
-    io.err(`next: ${commandText(['chaos', 'run', join(directory, template.scenario.path)])}\n`);
+    io.err(
+      `next: ${formatShellCommand(['chaos', 'run', join(directory, template.scenario.path)])}\n`,
+    );
     return EXIT.pass;
   },
 });
@@ -64,34 +66,37 @@ interface InitRequest {
 }
 
 /** A single argument is the directory for the starter scenario, unless it names a bundled scenario. */
-function readRequest({
-  name: given,
+function parseInitRequest({
+  name: argument,
   directory,
 }: {
   name: string | undefined;
   directory: string | undefined;
 }): InitRequest {
-  if (given === undefined) return { directory: '.' };
-  const all = bundledScenarios();
-  const name = shortName(given) ?? '';
-  const bundled = all.get(name);
-  const near = nearName(name, all.keys());
-  const isDirectory = ifThere(false, () => statSync(given).isDirectory());
+  if (argument === undefined) return { directory: '.' };
+  const scenarios = bundledScenarios();
+  const name = shortName(argument) ?? '';
+  const bundled = scenarios.get(name);
+  const suggestion = suggestName(name, scenarios.keys());
+  const isDirectory = readOrDefault(false, () => statSync(argument).isDirectory());
   // `chaos init two-nodes` has always created a directory that is named after the starter scenario.
-  const staysDirectory = isDirectory || `${given}.yml` === STARTER.scenario.path;
-  if (bundled !== undefined && (directory !== undefined || !staysDirectory)) {
+  const meansDirectory = isDirectory || `${argument}.yml` === STARTER.scenario.path;
+  if (bundled !== undefined && (directory !== undefined || !meansDirectory)) {
     return { bundled, directory: directory ?? '.' };
   }
-  if (directory !== undefined || (hasYamlExtension(given) && near !== undefined && !isDirectory)) {
-    throw new ChaosError('not-found', `there is no bundled scenario ${given}`, {
-      hint: near === undefined ? 'chaos list scenarios' : `did you mean ${near}?`,
+  if (
+    directory !== undefined ||
+    (hasYamlExtension(argument) && suggestion !== undefined && !isDirectory)
+  ) {
+    throw new ChaosError('not-found', `there is no bundled scenario ${argument}`, {
+      hint: suggestion === undefined ? 'chaos list scenarios' : `did you mean ${suggestion}?`,
     });
   }
-  if (near === undefined && isDirectory) return { directory: given };
-  if (near === undefined) {
-    const note = `${given} is not a bundled scenario, so it was used as a directory name. To see the bundled ones: chaos list scenarios`;
-    return { directory: given, note };
+  if (suggestion === undefined && isDirectory) return { directory: argument };
+  if (suggestion === undefined) {
+    const note = `${argument} is not a bundled scenario, so it was used as a directory name. To see the bundled ones: chaos list scenarios`;
+    return { directory: argument, note };
   }
-  const note = `${given} was used as a directory name. Did you mean the bundled scenario ${near}? To copy it: chaos init ${near} .`;
-  return { directory: given, note };
+  const note = `${argument} was used as a directory name. Did you mean the bundled scenario ${suggestion}? To copy it: chaos init ${suggestion} .`;
+  return { directory: argument, note };
 }

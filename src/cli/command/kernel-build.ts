@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
-import { KERNEL_SERIES, seriesNamed } from '../../kernel/series.ts';
+import { KERNEL_SERIES, requireSeries } from '../../kernel/series.ts';
 import { defineCommand } from '../command.ts';
-import { buildBar } from '../build-bar.ts';
-import { fallbackText, kernelText } from '../kernel-text.ts';
+import { createBuildProgress } from '../build-bar.ts';
+import { formatFallbackNotice, formatEmbeddedKernel } from '../kernel-text.ts';
 
 export const command = defineCommand({
   name: 'build',
@@ -37,7 +37,7 @@ export const command = defineCommand({
   ],
   onLabHost: 'whole',
   async run({ jobs, into, full, series: name }, io) {
-    const series = name === undefined ? undefined : seriesNamed(name, '--series');
+    const series = name === undefined ? undefined : requireSeries(name, '--series');
     const { buildKernel } = await import('../../kernel/build.ts');
     if (process.arch !== 'x64') {
       throw new ChaosError(
@@ -46,7 +46,7 @@ export const command = defineCommand({
       );
     }
     const started = performance.now();
-    const bar = await buildBar(io);
+    const bar = await createBuildProgress(io);
     const kernel = await buildKernel({
       config: full ? 'full' : 'lab',
       ...bar,
@@ -55,8 +55,10 @@ export const command = defineCommand({
       ...(into !== undefined && { into: resolve(io.cwd, into) }),
     }).finally(() => bar[Symbol.dispose]());
     const seconds = Math.round((performance.now() - started) / 1000);
-    io.out(`${kernelText(kernel)}${seconds > 1 ? `, built in ${seconds.toString()} s` : ''}\n`);
-    io.err(fallbackText(kernel));
+    io.out(
+      `${formatEmbeddedKernel(kernel)}${seconds > 1 ? `, built in ${seconds.toString()} s` : ''}\n`,
+    );
+    io.err(formatFallbackNotice(kernel));
     return 0;
   },
 });

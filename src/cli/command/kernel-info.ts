@@ -1,6 +1,6 @@
-import { ChaosError, jsonText } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors.ts';
 import { defineCommand } from '../command.ts';
-import { fallbackText, kernelText } from '../kernel-text.ts';
+import { formatFallbackNotice, formatEmbeddedKernel } from '../kernel-text.ts';
 
 export const command = defineCommand({
   name: 'info',
@@ -14,14 +14,18 @@ export const command = defineCommand({
   onLabHost: 'whole',
   async run({ json, full }, io) {
     const config = full ? 'full' : 'lab';
-    const { buildHint, findKernel } = await import('../../kernel/find-kernel.ts');
+    const { kernelBuildHint: buildHint, findKernel } = await import('../../kernel/find-kernel.ts');
     const kernel = await findKernel(config);
     if (kernel === undefined) {
       throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
         hint: buildHint(config),
       });
     }
-    io.out(json ? jsonText(kernel) : `${kernelText(kernel)}\n${fallbackText(kernel)}`);
+    io.out(
+      json
+        ? toSafeJson(kernel)
+        : `${formatEmbeddedKernel(kernel)}\n${formatFallbackNotice(kernel)}`,
+    );
     return 0;
   },
 });

@@ -3,17 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../../errors.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { talkTo } from '../../runner/held-lab/lab-client.ts';
+import { connectToLab } from '../../runner/held-lab/lab-client.ts';
 import type { Io } from '../io.ts';
 import {
-  findLab,
-  heldLabs,
-  removeStale,
+  findHeldLab,
+  listHeldLabs,
+  removeStaleLab,
   type HeldLab,
 } from '../../runner/held-lab/lab-directory.ts';
-import { deadRuns } from '../lab/undo-dead-runs.ts';
+import { findDeadRuns } from '../lab/undo-dead-runs.ts';
 
-const PATIENCE_MS = 90_000;
+const STOP_TIMEOUT_MS = 90_000;
 export const command = defineCommand({
   name: 'down',
   about: 'stop a lab that is running in the background',
@@ -24,21 +24,21 @@ export const command = defineCommand({
   examples: [],
   onLabHost: 'whole',
   async run({ lab: name }, io) {
-    const gone = heldLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);
-    if (gone !== undefined && removeGone(gone, io)) return EXIT.pass;
-    const lab = findLab(io.env, name);
+    const deadLab = listHeldLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);
+    if (deadLab !== undefined && removeDeadLab(deadLab, io)) return EXIT.pass;
+    const lab = findHeldLab(io.env, name);
     if (existsSync(lab.socket)) {
-      const conversation = await talkTo(lab);
-      conversation.send({ type: 'down' });
+      const connection = await connectToLab(lab);
+      connection.send({ type: 'down' });
     } else if (lab.pid !== null) process.kill(lab.pid, 'SIGTERM');
     else {
       throw new ChaosError('cannot-run-here', `${lab.name} is still starting`, {
         hint: `try again in a moment: chaos lab down ${lab.name}`,
       });
     }
-    const until = performance.now() + PATIENCE_MS;
-    while (heldLabs(io.env).some((held) => held.name === lab.name && held.isHeld)) {
-      if (performance.now() > until) {
+    const deadline = performance.now() + STOP_TIMEOUT_MS;
+    while (listHeldLabs(io.env).some((held) => held.name === lab.name && held.isHeld)) {
+      if (performance.now() > deadline) {
         throw new ChaosError('lab-failed', `timed out waiting for the lab ${lab.name} to stop`, {
           hint: `kill ${lab.pid?.toString() ?? ''}`,
         });
@@ -51,8 +51,8 @@ export const command = defineCommand({
 });
 
 /** Of a lab that did not come up, or whose holder is dead, there are its logs; what its containers left is in its journal. */
-function removeGone({ name, directory }: HeldLab, io: Io): boolean {
-  if (deadRuns(io).some(({ run }) => run.runDirectory === directory)) {
+function removeDeadLab({ name, directory }: HeldLab, io: Io): boolean {
+  if (findDeadRuns(io).some(({ run }) => run.runDirectory === directory)) {
     throw new ChaosError(
       'cannot-run-here',
       `${name} has crashed, and its changes have not been undone`,
@@ -61,7 +61,7 @@ function removeGone({ name, directory }: HeldLab, io: Io): boolean {
       },
     );
   }
-  if (!removeStale(directory)) return false;
+  if (!removeStaleLab(directory)) return false;
   io.err(`${name} was no longer running; removed its logs\n`);
   return true;
 }

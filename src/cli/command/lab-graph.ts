@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { GRAPH_FORMATS, graphText } from '../lab/graph-text.ts';
+import { GRAPH_FORMATS, formatGraph } from '../lab/graph-text.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 
 export const command = defineCommand({
@@ -20,7 +20,7 @@ export const command = defineCommand({
   ],
   async run({ file, format }, io) {
     const { topology } = await readLabOrScenario(file, io);
-    io.out(graphText(topology, format));
+    io.out(formatGraph(topology, format));
     return 0;
   },
 });

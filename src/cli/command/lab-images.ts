@@ -44,7 +44,8 @@ export const command = defineCommand({
       io.err(`images: ${line}\n`);
     });
     if (docker === 'host') {
-      const { loadIntoMachine } = await import('../../lab/containerlab/load-images.ts');
+      const { loadIntoHostDocker: loadIntoMachine } =
+        await import('../../lab/containerlab/load-images.ts');
       for (const name of await loadIntoMachine(process.env, built))
         io.err(`loaded into Docker: ${name}\n`);
     }

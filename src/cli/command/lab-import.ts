@@ -36,12 +36,12 @@ export const command = defineCommand({
     }
     // with containers every image may be had, wherever it is now
     const { topology } = readLab(file, {}, 'containerlab');
-    const lost = topology.notHonoured.filter(({ key }) => key !== 'image');
+    const unsupported = topology.notHonoured.filter(({ key }) => key !== 'image');
     const options = { environment: labVariables({}), variables: readTemplateVariables(file) };
     const text = writeDocument(readDocument(readUserFile(file, 'the lab file'), file, options));
-    for (const { node, key, message, position } of lost) {
-      const what = node === undefined ? key : `${node}: ${key}`;
-      io.err(`${position.file}:${position.line}:${position.column}: ${what}: ${message}\n`);
+    for (const { node, key, message, position } of unsupported) {
+      const location = node === undefined ? key : `${node}: ${key}`;
+      io.err(`${position.file}:${position.line}:${position.column}: ${location}: ${message}\n`);
     }
     if (to === undefined) io.out(text);
     else writeFileSync(to, text, { flag: 'wx' });

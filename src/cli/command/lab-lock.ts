@@ -16,7 +16,11 @@ export const command = defineCommand({
         hint: 'to add a package, set config: {vars: {chaos: {packages: [haproxy]}}} on a node',
       });
     }
-    const [{ lockFileOf }, { withAddedPackages }, { treesOfNodes }] = await Promise.all([
+    const [
+      { packageLockPathFor: lockFileOf },
+      { withAddedPackages },
+      { ensureNodeImages: treesOfNodes },
+    ] = await Promise.all([
       import('../../image/lab-lock.ts'),
       import('../../runner/images/added-packages.ts'),
       import('../../runner/images/lab-images.ts'),

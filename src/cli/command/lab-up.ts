@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import { defineCommand } from '../command.ts';
-import { sendErrand } from '../errand.ts';
+import { runRemoteCommand } from '../errand.ts';
 import { checkDriver } from '../../runner/driver.ts';
-import { runOfLab } from '../../runner/held-lab/prepare-lab.ts';
-import { bringUp } from '../lab/bring-up.ts';
+import { createLabRunRequest } from '../../runner/held-lab/prepare-lab.ts';
+import { runLabUp } from '../lab/bring-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';
 import {
@@ -12,7 +12,7 @@ import {
   driverOption,
   imageOption,
   kernelOption,
-  readAssignments,
+  parseAssignments,
 } from '../run/run-settings.ts';
 
 export const command = defineCommand({
@@ -48,12 +48,18 @@ export const command = defineCommand({
     await checkDriver(args);
   },
   async run({ file, d: isBackground, name, image, driver, docker, kernel }, io, host) {
-    const images = readAssignments(image, '--image');
+    const images = parseAssignments(image, '--image');
     const lab = await readLabOrScenario(file, io, { driver, images, host });
-    const asked = runOfLab(lab, { file, driver, docker, kernel, name: name ?? lab.topology.name });
-    if (host === undefined) return bringUp({ asked, isBackground, on: '' }, io);
-    const sent = await withCaller(io, (caller) => host.sendRun(asked, caller));
-    const { on } = host.connection;
-    return sendErrand(host, { type: 'lab-up', asked: sent, isBackground, on }, io);
+    const request = createLabRunRequest(lab, {
+      file,
+      driver,
+      docker,
+      kernel,
+      name: name ?? lab.topology.name,
+    });
+    if (host === undefined) return runLabUp({ asked: request, isBackground, on: '' }, io);
+    const sentRequest = await withCaller(io, (caller) => host.sendRun(request, caller));
+    const { commandSuffix: on } = host.connection;
+    return runRemoteCommand(host, { type: 'lab-up', asked: sentRequest, isBackground, on }, io);
   },
 });

@@ -1,20 +1,20 @@
-import { ChaosError, jsonText } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
-import type { Listed } from '../list/listed.ts';
-import { table } from '../table.ts';
+import type { ListItem } from '../list/listed.ts';
+import { formatTableRows } from '../table.ts';
 
-const LISTS = [
+const CATEGORIES = [
   ...(['faults', 'observers', 'probes', 'services', 'drivers', 'profiles'] as const),
   ...(['scenarios', 'signals'] as const),
 ] as const;
-type ListName = (typeof LISTS)[number];
+type ListCategory = (typeof CATEGORIES)[number];
 
 export const command = defineCommand({
   name: 'list',
   about: 'list the available faults, observers, probes and other building blocks',
   positionals: [
-    { name: 'what', about: 'the category', required: true, choices: LISTS },
+    { name: 'what', about: 'the category', required: true, choices: CATEGORIES },
     { name: 'file', about: 'the scenario (only for signals)', required: false, file: true },
   ],
   options: { json: { type: 'boolean', about: 'print a JSON array of {name, description, ...}' } },
@@ -22,20 +22,24 @@ export const command = defineCommand({
     ['chaos list faults', 'list all fault types with examples'],
     ['chaos list signals flaky-wan.yml', 'list the signals that checks and measures can use'],
   ],
-  async run({ what, file, json }, io) {
-    if (file !== undefined && what !== 'signals') {
+  async run({ what: category, file, json }, io) {
+    if (file !== undefined && category !== 'signals') {
       throw new ChaosError('usage', `unexpected argument: ${file}`);
     }
-    const items = await listItems(what, file, io);
-    if (json) io.out(jsonText(items));
-    else sayItems(what, items, io);
+    const items = await listItems(category, file, io);
+    if (json) io.out(toSafeJson(items));
+    else printItems(category, items, io);
     return 0;
   },
 });
 
-async function listItems(what: ListName, file: string | undefined, io: Io): Promise<Listed[]> {
+async function listItems(
+  category: ListCategory,
+  file: string | undefined,
+  io: Io,
+): Promise<ListItem[]> {
   const kinds = await import('../list/kinds.ts');
-  switch (what) {
+  switch (category) {
     case 'faults':
       return kinds.listFaults();
     case 'observers':
@@ -59,24 +63,24 @@ async function listItems(what: ListName, file: string | undefined, io: Io): Prom
           'missing argument FILE: the scenario whose signals you want to list',
         );
       }
-      return (await import('../list/signals.ts')).listSignalsOf(file, io);
+      return (await import('../list/signals.ts')).listScenarioSignals(file, io);
     default:
-      return what satisfies never;
+      return category satisfies never;
   }
 }
 
-function sayItems(what: ListName, items: readonly Listed[], io: Io): void {
-  if (items.length === 0) io.err(`there are no ${what}\n`);
+function printItems(category: ListCategory, items: readonly ListItem[], io: Io): void {
+  if (items.length === 0) io.err(`there are no ${category}\n`);
   const rows = items.map((item) => {
     const unit =
       typeof item['unit'] === 'string' ? [item['type'], item['unit'], item['resolution']] : [];
     return [item.name, ...unit.map(String), item.description];
   });
   const header =
-    what === 'signals' && rows.length > 0
+    category === 'signals' && rows.length > 0
       ? [['signal', 'type', 'unit', 'resolution', 'meaning']]
       : [];
-  for (const line of table([...header, ...rows])) io.out(`${line}\n`);
+  for (const line of formatTableRows([...header, ...rows])) io.out(`${line}\n`);
   const examples = items.filter((item) => typeof item['example'] === 'string');
   if (examples.length > 0) io.out('\nexamples\n');
   for (const item of examples) io.out(`  ${String(item['example']).replaceAll('\n', '\n  ')}\n`);

@@ -1,11 +1,11 @@
 import { ChaosError } from '../../errors.ts';
 import type { LiveHistory } from '../../history/latest-results.ts';
-import { openMetrics } from '../../history/open-metrics.ts';
+import { renderOpenMetrics } from '../../history/open-metrics.ts';
 import { replaceFile } from '../../runner/history-file.ts';
-import { liveHistory } from '../../runner/live-history.ts';
+import { toLiveHistory } from '../../runner/live-history.ts';
 import { findHistory } from '../../runner/read-history.ts';
 import { defineCommand } from '../command.ts';
-import { placeOf, runSetOf } from '../runs-to-compare.ts';
+import { parseRunSelector, selectRuns } from '../runs-to-compare.ts';
 
 export const command = defineCommand({
   name: 'metrics',
@@ -25,7 +25,7 @@ export const command = defineCommand({
     ],
   ],
   run({ runs, out }, io) {
-    const text = openMetrics(historyOf(runs));
+    const text = renderOpenMetrics(loadHistory(runs));
     if (out === undefined) io.out(text);
     else replaceFile(out, text);
     return Promise.resolve(0);
@@ -33,14 +33,14 @@ export const command = defineCommand({
 });
 
 /** @param text a directory, optionally with a batch selector such as `@last` */
-function historyOf(text: string): LiveHistory {
-  const { directory, night } = placeOf(text);
-  const history = liveHistory(findHistory(directory));
+function loadHistory(selector: string): LiveHistory {
+  const { directory, night: batch } = parseRunSelector(selector);
+  const history = toLiveHistory(findHistory(directory));
   const { runs, notRun = [] } = history;
   if (runs.length + notRun.length === 0) {
     throw new ChaosError('usage', `there are no runs in ${directory}`, {
       hint: 'give a run directory, or a directory of runs',
     });
   }
-  return night === undefined ? history : { ...history, ...runSetOf(text) };
+  return batch === undefined ? history : { ...history, ...selectRuns(selector) };
 }

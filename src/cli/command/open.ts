@@ -2,7 +2,7 @@ import { accessSync, constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ChaosError } from '../../errors.ts';
-import { commandText } from '../../report/figures.ts';
+import { formatShellCommand } from '../../report/figures.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { openInBrowser } from '../open/browser.ts';
@@ -36,7 +36,7 @@ export const command = defineCommand({
     io.out(`${absolute}\n`);
     const { isOpen, problems } = await openInBrowser(pathToFileURL(absolute).href, io.env);
     if (!isOpen) {
-      const serve = commandText(['chaos', 'serve', dirname(path)]);
+      const serve = formatShellCommand(['chaos', 'serve', dirname(path)]);
       throw new ChaosError('cannot-run-here', `cannot open a browser: ${problems.join('; ')}`, {
         hint: `set BROWSER, or copy the report (it is a single file). Over SSH, connect with ssh -L 8642:localhost:8642 HOST and run: ${serve}`,
       });

@@ -3,22 +3,22 @@ import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import { FRAMES_FILE } from '../../host/frame-file.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { judge } from '../../runner/judge.ts';
+import { evaluateRunDirectory } from '../../runner/judge.ts';
 import { replayForFrames } from '../../runner/replay-for-frames.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
-import { writePcapng, type PcapAsked } from '../../runner/write-pcapng.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { writePcapng, type PcapRequest } from '../../runner/write-pcapng.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { startProgress } from '../run/progress.ts';
 import { checkWritable } from '../run/writable-file.ts';
 
 /** What led to a moment, and what came of it. */
-const AROUND_NS = 3e9;
+const CONTEXT_NS = 3e9;
 
 const options = {
   out: {
@@ -38,7 +38,7 @@ const options = {
   quiet: { type: 'boolean', about: 'do not show progress' },
 } as const satisfies OptionSpecs;
 
-type Args = OptionValues<typeof options> & { readonly run: string };
+type PcapArgs = OptionValues<typeof options> & { readonly run: string };
 
 export const command = defineCommand({
   name: 'pcap',
@@ -54,36 +54,43 @@ export const command = defineCommand({
       'show the packets that the step "bursts" dropped',
     ],
   ],
-  async run(args: Args, io: Io) {
+  async run(args: PcapArgs, io: Io) {
     const { run: directory } = args;
-    const kept = readRunFile(directory);
-    const asked = askedOf(args, kept);
+    const runFile = readRunFile(directory);
+    const request = toPcapRequest(args, runFile);
     const path = args.out ?? join(directory, 'frames.pcapng');
     if (path !== '-') checkWritable('--out', path, 'frames.pcapng');
-    const code = exists(join(directory, FRAMES_FILE)) ? EXIT.pass : await replay(args, io);
-    return code === EXIT.pass ? write(directory, asked, path, io) : code;
+    const code = exists(join(directory, FRAMES_FILE)) ? EXIT.pass : await captureByReplay(args, io);
+    return code === EXIT.pass ? writeCapture(directory, request, path, io) : code;
   },
 });
 
-function askedOf({ run, link, from, to, around }: Args, { plan }: RunFile): PcapAsked {
-  const known = plan.topology.links.map(({ id }) => id);
+function toPcapRequest({ run, link, from, to, around }: PcapArgs, { plan }: RunFile): PcapRequest {
+  const linkIds = plan.topology.links.map(({ id }) => id);
   for (const id of link) {
-    if (known.includes(id)) continue;
-    const near = nearName(id, known);
+    if (linkIds.includes(id)) continue;
+    const suggestion = suggestName(id, linkIds);
     throw new ChaosError('usage', `--link: there is no link '${id}' in ${plan.topology.name}`, {
-      hint: near === undefined ? `available links: ${known.join(', ')}` : `did you mean ${near}?`,
+      hint:
+        suggestion === undefined
+          ? `available links: ${linkIds.join(', ')}`
+          : `did you mean ${suggestion}?`,
     });
   }
   if (around === undefined) {
-    return { links: link, fromNs: timeOf(from, '--from'), toNs: timeOf(to, '--to') ?? Infinity };
+    return {
+      links: link,
+      fromNs: parseTimeOption(from, '--from'),
+      toNs: parseTimeOption(to, '--to') ?? Infinity,
+    };
   }
   if (from !== undefined || to !== undefined) {
     throw new ChaosError('usage', '--around cannot be used with --from or --to');
   }
-  return { links: link, ...spanAround(run, around) };
+  return { links: link, ...findSpanAround(run, around) };
 }
 
-function timeOf(text: string | undefined, option: string): number | undefined {
+function parseTimeOption(text: string | undefined, option: string): number | undefined {
   if (text === undefined) return undefined;
   const [, sign = '', rest = ''] = /^([+-]?)(.*)$/su.exec(text) ?? [];
   try {
@@ -98,57 +105,61 @@ function timeOf(text: string | undefined, option: string): number | undefined {
 }
 
 /** Of a step all of it, of a check its first violation. */
-function spanAround(directory: string, name: string): Pick<PcapAsked, 'fromNs' | 'toNs'> {
-  const { report } = judge(directory);
+function findSpanAround(directory: string, name: string): Pick<PcapRequest, 'fromNs' | 'toNs'> {
+  const { report } = evaluateRunDirectory(directory);
   const steps = report.faults.flatMap(({ step, startMs, endMs }) =>
     startMs === null ? [] : [{ name: step, fromMs: startMs, toMs: endMs ?? report.run.durationMs }],
   );
   const checks = report.checks.flatMap((check) =>
     check.violations.slice(0, 1).map(({ fromMs, toMs }) => ({ name: check.name, fromMs, toMs })),
   );
-  const all = [...steps, ...checks];
-  const found = all.filter((each) => each.name === name);
-  if (found.length === 0) {
-    const near = nearName(
+  const spans = [...steps, ...checks];
+  const matches = spans.filter((span) => span.name === name);
+  if (matches.length === 0) {
+    const suggestion = suggestName(
       name,
-      all.map((each) => each.name),
+      spans.map((span) => span.name),
     );
     throw new ChaosError('usage', `--around: there is no step or failed check named '${name}'`, {
       hint:
-        near === undefined
-          ? `available: ${all.map((each) => each.name).join(', ')}`
-          : `did you mean ${near}?`,
+        suggestion === undefined
+          ? `available: ${spans.map((span) => span.name).join(', ')}`
+          : `did you mean ${suggestion}?`,
     });
   }
   return {
-    fromNs: Math.min(...found.map(({ fromMs }) => fromMs * 1e6)) - AROUND_NS,
-    toNs: Math.max(...found.map(({ toMs }) => toMs * 1e6)) + AROUND_NS,
+    fromNs: Math.min(...matches.map(({ fromMs }) => fromMs * 1e6)) - CONTEXT_NS,
+    toNs: Math.max(...matches.map(({ toMs }) => toMs * 1e6)) + CONTEXT_NS,
   };
 }
 
-function write(directory: string, asked: PcapAsked, path: string, io: Io): number {
-  const { source } = judge(directory);
-  const { frames, touched, lost, isWhole } = writePcapng(
-    { directory, run: source.run, events: source.events },
-    asked,
-    path,
-  );
+function writeCapture(directory: string, request: PcapRequest, path: string, io: Io): number {
+  const { source } = evaluateRunDirectory(directory);
+  const {
+    frames,
+    affected: touched,
+    lost,
+    isComplete: isWhole,
+  } = writePcapng({ directory, run: source.run, events: source.events }, request, path);
   // standard output may be the file itself
-  const say = path === '-' ? io.err : io.out;
+  const print = path === '-' ? io.err : io.out;
   if (lost > 0)
-    say(
+    print(
       `${String(lost)} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`,
     );
-  if (!isWhole) say('the last packets are missing: the run was killed, or the disk was full\n');
-  for (const [what, count] of touched) say(`${String(count).padStart(9)}  ${what}\n`);
-  say(`${String(frames).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
+  if (!isWhole) print('the last packets are missing: the run was killed, or the disk was full\n');
+  for (const [label, count] of touched) print(`${String(count).padStart(9)}  ${label}\n`);
+  print(`${String(frames).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
   return EXIT.pass;
 }
 
 /** The run has kept none: it is run again, and only if that is the same run these are its frames. */
-async function replay({ run: directory, out: path, quiet }: Args, io: Io): Promise<number> {
+async function captureByReplay(
+  { run: directory, out: path, quiet }: PcapArgs,
+  io: Io,
+): Promise<number> {
   using signals = new ProcessSignals();
-  const differences = await replayForFrames(directory, callerOf(io, signals), (prepared) => {
+  const differences = await replayForFrames(directory, createCaller(io, signals), (prepared) => {
     if (!quiet) io.err(`replaying ${directory} to capture its packets\n`);
     // standard output may be the file itself
     return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });

@@ -1,20 +1,20 @@
-import { jsonText } from '../../errors.ts';
+import { toSafeJson } from '../../errors.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
 import { resolveScenario } from '../named-scenario.ts';
 import { defineCommand } from '../command.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
-import { checkDriver, driverFor } from '../../runner/driver.ts';
+import { checkDriver, resolveDriver } from '../../runner/driver.ts';
 import {
   setOption,
   seedOption,
   driverOption,
   imageOption,
-  readAssignments,
+  parseAssignments,
 } from '../run/run-settings.ts';
 
-function sweepLine(swept: readonly string[]): string {
-  if (swept.length === 0) return '';
-  return `sweep     chaos run repeats this scenario with different values for ${swept.join(', ')}; this plan shows a single run\n`;
+function formatSweepLine(sweptParams: readonly string[]): string {
+  if (sweptParams.length === 0) return '';
+  return `sweep     chaos run repeats this scenario with different values for ${sweptParams.join(', ')}; this plan shows a single run\n`;
 }
 
 export const command = defineCommand({
@@ -34,16 +34,16 @@ export const command = defineCommand({
     await checkDriver({ driver });
     const { plan, scenario } = await readPlan(resolveScenario(file, io), {
       ...(seed !== undefined && { seed }),
-      set: readAssignments(set),
-      images: readAssignments(image, '--image'),
+      set: parseAssignments(set),
+      images: parseAssignments(image, '--image'),
       driver,
       host,
     });
-    driverFor(plan.topology, { driver });
-    if (json) io.out(jsonText(plan));
+    resolveDriver(plan.topology, { driver });
+    if (json) io.out(toSafeJson(plan));
     else
       io.out(
-        `${describePlan(plan).trimEnd()}\n${sweepLine(Object.keys(scenario.data.sweep ?? {}))}`,
+        `${describePlan(plan).trimEnd()}\n${formatSweepLine(Object.keys(scenario.data.sweep ?? {}))}`,
       );
     return 0;
   },

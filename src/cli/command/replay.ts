@@ -3,17 +3,17 @@ import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { isFile } from '../../runner/archive-signature.ts';
-import type { Progress } from '../../runner/caller.ts';
-import { replayDifferences } from '../../runner/compare-logs.ts';
+import type { RunProgress } from '../../runner/caller.ts';
+import { describeReplayDifferences } from '../../runner/compare-logs.ts';
 import { readReplay } from '../../runner/read/replay.ts';
-import { thisMachine } from '../../runner/run.ts';
+import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
-import { indexAt } from '../run/index-of-all.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
+import { updateDashboard } from '../run/index-of-all.ts';
 import { startProgress } from '../run/progress.ts';
-import { checkTrusted, replayExportedRun, sayReplayResult } from '../run/replay-exported-run.ts';
+import { checkTrusted, replayExportedRun, printReplayResult } from '../run/replay-exported-run.ts';
 
 export const command = defineCommand({
   name: 'replay',
@@ -55,16 +55,16 @@ export const command = defineCommand({
         hint: 'copy it to the lab host and replay it there',
       });
     }
-    const asked = readReplay(directory);
-    checkOut(directory, out);
+    const request = readReplay(directory);
+    checkOutputDirectory(directory, out);
     using signals = new ProcessSignals();
-    const follow = (prepared: RunFile): Promise<Progress> =>
+    const follow = (prepared: RunFile): Promise<RunProgress> =>
       startProgress(prepared, io, { quiet, verbose });
-    const again = await (host ?? thisMachine).run(asked, callerOf(io, signals), out, follow);
-    indexAt({ out, isLoop: false }, [], io);
+    const replay = await (host ?? localRunner).run(request, createCaller(io, signals), out, follow);
+    updateDashboard({ out, isBatch: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
-    const differences = await replayDifferences(directory, again.directory);
-    const code = sayReplayResult(directory, again.directory, differences, io);
+    const differences = await describeReplayDifferences(directory, replay.directory);
+    const code = printReplayResult(directory, replay.directory, differences, io);
     if (code === EXIT.fail) {
       io.out(
         'To repeat a run after an upgrade or on another machine, save it first with "chaos export RUN".\n',
@@ -75,7 +75,7 @@ export const command = defineCommand({
 });
 
 /** The new run would empty the directory of the old one, and then be compared with itself. */
-function checkOut(run: string, out: string | undefined): void {
+function checkOutputDirectory(run: string, out: string | undefined): void {
   if (out === undefined || !exists(out) || realpathSync(out) !== realpathSync(run)) return;
   throw new ChaosError('usage', `--out: ${out} would overwrite the run that you are replaying`, {
     hint: 'choose another directory',

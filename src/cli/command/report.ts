@@ -4,18 +4,18 @@ import { defineCommand } from '../command.ts';
 import { exists } from '../../host/absent.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
 import { isFile } from '../../runner/archive-signature.ts';
-import { judge, writeReports } from '../../runner/judge.ts';
+import { evaluateRunDirectory, writeReports } from '../../runner/judge.ts';
 import { readHistory } from '../../runner/read-history.ts';
-import { writeIndex } from '../../runner/write-index.ts';
+import { writeDashboard } from '../../runner/write-index.ts';
 
 /** Not a run itself, but a place where runs are. */
-function isOfRuns(directory: string): boolean {
+function isDirectoryOfRuns(directory: string): boolean {
   return (
     !exists(join(directory, 'run.json')) && exists(directory) && readHistory(directory).length > 0
   );
 }
 
-function pageElsewhere(directory: string): ChaosError {
+function dashboardOutError(directory: string): ChaosError {
   return new ChaosError(
     'usage',
     `--out cannot be used for a dashboard: it is always written to ${directory}`,
@@ -50,16 +50,16 @@ export const command = defineCommand({
       throw new ChaosError('usage', '--out can only be used with a single run');
     }
     for (const directory of run) {
-      if (!isFile(directory) && isOfRuns(directory)) {
-        if (out !== undefined) throw pageElsewhere(directory);
-        const page = writeIndex(directory);
+      if (!isFile(directory) && isDirectoryOfRuns(directory)) {
+        if (out !== undefined) throw dashboardOutError(directory);
+        const page = writeDashboard(directory);
         if (page !== undefined) io.out(`${page}\n`);
         continue;
       }
-      const judged = judge(directory);
+      const evaluated = evaluateRunDirectory(directory);
       const target = out ?? directory;
       makeDirectory(target);
-      for (const path of writeReports(target, judged)) io.out(`${path}\n`);
+      for (const path of writeReports(target, evaluated)) io.out(`${path}\n`);
     }
     return Promise.resolve(0);
   },

@@ -1,18 +1,18 @@
 import { ChaosError } from '../../errors.ts';
 import type { LabHost } from '../../remote/home/lab-host.ts';
 import { checkDriver } from '../../runner/driver.ts';
-import { thisMachine } from '../../runner/run.ts';
+import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
-import { askedCells } from '../run/asked-cells.ts';
+import { planBatch } from '../run/asked-cells.ts';
 import { checkDetach, detach } from '../run/detach.ts';
 import { checkHoldOptions } from '../run/hold-options.ts';
-import { failedCells } from '../run/last-failed.ts';
-import { runAsked } from '../run/run-asked.ts';
+import { planLastFailed } from '../run/last-failed.ts';
+import { runBatch } from '../run/run-asked.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/summary-of-all.ts';
 import { prepareJunit } from '../run/tell-outcomes.ts';
-import { sayError } from '../say-error.ts';
+import { printError } from '../say-error.ts';
 
 export const command = defineCommand({
   name: 'run',
@@ -64,11 +64,11 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
 
 async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Promise<number> {
   checkHoldOptions(settings, host !== undefined);
-  const asked = settings['last-failed']
-    ? await failedCells(settings, io, host)
-    : { ...(await askedCells(settings, io, host)), settings };
+  const batch = settings['last-failed']
+    ? await planLastFailed(settings, io, host)
+    : { ...(await planBatch(settings, io, host)), settings };
   // no run would say it, and it may be why a lab was refused: its images are not known
-  if (host?.lost.aborted === true && asked.cells.length === 0) sayError(host.lost.reason, io);
-  if (host !== undefined && settings.detach) return await detach(asked, host, io);
-  return await runAsked(asked, host ?? thisMachine, io);
+  if (host?.lost.aborted === true && batch.cells.length === 0) printError(host.lost.reason, io);
+  if (host !== undefined && settings.detach) return await detach(batch, host, io);
+  return await runBatch(batch, host ?? localRunner, io);
 }

@@ -1,4 +1,4 @@
-import { jsonText } from '../../errors.ts';
+import { toSafeJson } from '../../errors.ts';
 import { defineCommand } from '../command.ts';
 
 const SCHEMAS = ['scenario', 'report'] as const;
@@ -19,18 +19,18 @@ export const command = defineCommand({
     ['chaos schema > chaos.schema.json', 'enable YAML completion and validation in your editor'],
   ],
   async run({ of }, io) {
-    io.out(jsonText(await schemaOf(of)));
+    io.out(toSafeJson(await loadJsonSchema(of)));
     return 0;
   },
 });
 
-async function schemaOf(of: (typeof SCHEMAS)[number]): Promise<unknown> {
-  switch (of) {
+async function loadJsonSchema(name: (typeof SCHEMAS)[number]): Promise<unknown> {
+  switch (name) {
     case 'scenario':
       return (await import('../../plan/scenario-json-schema.ts')).scenarioJsonSchema();
     case 'report':
       return (await import('../../report/report.schema.ts')).reportJsonSchema();
     default:
-      return of satisfies never;
+      return name satisfies never;
   }
 }

@@ -1,11 +1,11 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
-import { fileError } from '../../host/file-error.ts';
-import { listenAt } from '../../serve/listen-at.ts';
-import { othersMayRead } from '../../serve/others-may-read.ts';
+import { toFileError } from '../../host/file-error.ts';
+import { parseServeListenAddress } from '../../serve/listen-at.ts';
+import { isWorldReadableDirectory } from '../../serve/others-may-read.ts';
 import { serveRuns } from '../../serve/serve-runs.ts';
-import { newToken } from '../../serve/visitor.ts';
+import { generateServeToken } from '../../serve/visitor.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { ProcessSignals } from '../process-signals.ts';
@@ -41,17 +41,17 @@ export const command = defineCommand({
     ['ssh -L 8642:localhost:8642 HOST', 'reach it from another machine without opening a port'],
   ],
   async run({ dir, port, listen, token }, io) {
-    const at = listenAt(listen, port);
+    const address = parseServeListenAddress(listen, port);
     checkDirectory(dir);
     using signals = new ProcessSignals();
     // whoever is logged in here reaches a loopback address
-    const needsToken = token || at.isOpen || !othersMayRead(dir);
-    await using served = await serveRuns({
+    const needsToken = token || address.isPublic || !isWorldReadableDirectory(dir);
+    await using server = await serveRuns({
       directory: dir,
-      at,
-      token: needsToken ? newToken() : undefined,
+      at: address,
+      token: needsToken ? generateServeToken() : undefined,
     });
-    io.out(`${served.url}\n`);
+    io.out(`${server.url}\n`);
     await new Promise((resolve) => {
       signals.signal.addEventListener('abort', resolve);
       if (signals.signal.aborted) resolve(undefined);
@@ -74,6 +74,6 @@ function checkDirectory(path: string): void {
   try {
     accessSync(path, constants.R_OK | constants.X_OK);
   } catch (error) {
-    throw fileError(error, { does: 'read', path }) ?? error;
+    throw toFileError(error, { operation: 'read', path }) ?? error;
   }
 }

@@ -4,17 +4,17 @@ import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { isLabFile } from '../lab/lab-or-scenario.ts';
 import { readLab } from '../../runner/read/read-lab.ts';
-import { saidOnce, type Topology } from '../../lab/topology.ts';
+import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { trapsOf } from '../../plan/traps.ts';
+import { findPitfalls } from '../../plan/traps.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepOptions } from '../../scenario/sweep.ts';
 import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { findScenarios } from '../run/find-scenarios.ts';
-import { planOf, type LabInputs } from '../../runner/read/read-plan.ts';
-import { checkDriver, driverFor } from '../../runner/driver.ts';
-import { setOption, driverOption, imageOption, readAssignments } from '../run/run-settings.ts';
-import { sayError } from '../say-error.ts';
+import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
+import { checkDriver, resolveDriver } from '../../runner/driver.ts';
+import { setOption, driverOption, imageOption, parseAssignments } from '../run/run-settings.ts';
+import { printError } from '../say-error.ts';
 
 export const command = defineCommand({
   name: 'validate',
@@ -37,69 +37,69 @@ export const command = defineCommand({
   onLabHost: 'parts',
   async run({ file, set, image, driver }, io, host) {
     await checkDriver({ driver });
-    const values = readAssignments(set);
-    const images = readAssignments(image, '--image');
+    const values = parseAssignments(set);
+    const images = parseAssignments(image, '--image');
     const isLab = (path: string): boolean => !isDirectory(path) && isLabFile(path);
     const labs = file.filter((path) => attemptOr(false, () => isLab(path)));
     const codes = labs.map((path) =>
       attempt(io, () => {
-        sayNotes(readLab(path, {}, driver, images, host).topology, io);
+        printLabNotes(readLab(path, {}, driver, images, host).topology, io);
         io.out(`${path}: valid\n`);
       }),
     );
     const others = file.filter((path) => !labs.includes(path));
-    const { scenarios, refused } =
-      others.length === 0 ? { scenarios: [], refused: [] } : findScenarios(others, [], io);
-    const all = [...(await Promise.all(codes)), ...refused.map(({ code }) => code)];
+    const { scenarios, rejected } =
+      others.length === 0 ? { scenarios: [], rejected: [] } : findScenarios(others, [], io);
+    const exitCodes = [...(await Promise.all(codes)), ...rejected.map(({ code }) => code)];
     for (const scenario of scenarios) {
       const code = await attempt(io, async () => {
-        const plans = await plansOf(scenario, { set: values, images, driver, host });
+        const plans = await planVariants(scenario, { set: values, images, driver, host });
         const [first] = plans;
         if (first !== undefined) {
-          sayNotes(first.topology, io);
-          sayTraps(first, io);
+          printLabNotes(first.topology, io);
+          printScenarioWarnings(first, io);
         }
         for (const plan of plans) {
-          driverFor(plan.topology, { driver });
+          resolveDriver(plan.topology, { driver });
           checkFaultNeeds(plan);
         }
         io.out(`${scenario.file}: valid\n`);
       });
-      all.push(code);
+      exitCodes.push(code);
     }
-    return combineExitCodes(all);
+    return combineExitCodes(exitCodes);
   },
 });
 
 /** So many plans of a sweep are made; more of them say nothing new. */
-const MOST_PLANS = 500;
+const MAX_PLANS = 500;
 
 /** One for each set of parameters that `run` would take: seeds change only what is picked. */
-async function plansOf(
+async function planVariants(
   scenario: Scenario,
   { set, ...inputs }: Pick<SweepOptions, 'set'> & LabInputs,
 ): Promise<Plan[]> {
-  const cells = new Map(
-    expandSweep(scenario, { set }).map((cell) => [JSON.stringify(cell.params), cell]),
+  const variants = new Map(
+    expandSweep(scenario, { set }).map((variant) => [JSON.stringify(variant.params), variant]),
   );
   const plans: Plan[] = [];
-  for (const { values, seed } of [...cells.values()].slice(0, MOST_PLANS)) {
-    plans.push((await planOf(scenario, { ...inputs, set: values, seed })).plan);
+  for (const { values, seed } of [...variants.values()].slice(0, MAX_PLANS)) {
+    plans.push((await planScenario(scenario, { ...inputs, set: values, seed })).plan);
   }
   return plans;
 }
 
-function sayNotes({ file, notHonoured, drawing }: Topology, io: Io): void {
+function printLabNotes({ file, notHonoured, drawing }: Topology, io: Io): void {
   if (drawing?.problem !== undefined) io.err(`${file}: note: ${drawing.problem}\n`);
-  for (const { node, key, message, driver } of saidOnce(notHonoured)) {
-    const where = node === undefined ? key : `${node}: ${key}`;
-    const by = driver === undefined ? '' : ` (this applies to the ${driver} driver)`;
-    io.err(`${file}: note: ${where}: ${message}${by}\n`);
+  for (const { node, key, message, driver } of mergeEqualNotices(notHonoured)) {
+    const location = node === undefined ? key : `${node}: ${key}`;
+    const driverNote = driver === undefined ? '' : ` (this applies to the ${driver} driver)`;
+    io.err(`${file}: note: ${location}: ${message}${driverNote}\n`);
   }
 }
 
-function sayTraps(plan: Plan, io: Io): void {
-  for (const { position, message, hint } of trapsOf(plan)) {
+function printScenarioWarnings(plan: Plan, io: Io): void {
+  for (const { position, message, hint } of findPitfalls(plan)) {
     const { file, line, column } = position;
     io.err(`${file}:${String(line)}:${String(column)}: note: ${message}\n  hint: ${hint}\n`);
   }
@@ -111,16 +111,16 @@ async function attempt(io: Io, body: () => void | Promise<void>): Promise<number
     await body();
     return EXIT.pass;
   } catch (error) {
-    return sayError(error, io);
+    return printError(error, io);
   }
 }
 
-function attemptOr<T>(otherwise: T, body: () => T): T {
+function attemptOr<T>(fallback: T, body: () => T): T {
   try {
     return body();
   } catch {
     // whoever reads it next says what is wrong
-    return otherwise;
+    return fallback;
   }
 }
 

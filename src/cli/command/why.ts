@@ -1,20 +1,20 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { jsonText } from '../../errors.ts';
-import { printable } from '../../report/paint.ts';
-import { explainFailure, type Explanation } from '../../runner/explain-failure.ts';
-import { readFailure, type Failure } from '../../runner/read/failure.ts';
-import { thisMachine } from '../../runner/run.ts';
+import { toSafeJson } from '../../errors.ts';
+import { toPrintableLine } from '../../report/paint.ts';
+import { explainFailure, type FailureExplanation } from '../../runner/explain-failure.ts';
+import { readFailure, type StoredFailure } from '../../runner/read/failure.ts';
+import { localRunner } from '../../runner/run.ts';
 import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
-import { OUTCOME_TEXTS, tallyText, trialName } from '../../why/finding-text.ts';
-import { worstSample, type Sample } from '../../why/trial.ts';
+import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../why/finding-text.ts';
+import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { wholeNumber } from '../run/run-settings.ts';
-import { table } from '../table.ts';
+import { formatTableRows } from '../table.ts';
 
-const EXIT_CODES: Readonly<Record<Explanation['answer'], number>> = {
+const EXIT_CODES: Readonly<Record<FailureExplanation['answer'], number>> = {
   needed: EXIT.pass,
   sufficient: EXIT.pass,
   combined: EXIT.pass,
@@ -64,21 +64,21 @@ export const command = defineCommand({
   async run({ run, check, tries, json, quiet }, io, host) {
     const failure = readFailure(run, check);
     using signals = new ProcessSignals();
-    using runs = new TrialRuns(failure, host ?? thisMachine, callerOf(io, signals));
-    const say = (line: string): void => {
-      if (!quiet) io.err(`${printable(line)}\n`);
+    using runs = new TrialRuns(failure, host ?? localRunner, createCaller(io, signals));
+    const print = (line: string): void => {
+      if (!quiet) io.err(`${toPrintableLine(line)}\n`);
     };
-    say(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${runs.directory}`);
+    print(`why did ${JSON.stringify(failure.check)} fail? Writing runs to ${runs.directory}`);
     try {
       const explanation = await explainFailure(
         failure,
         runs,
         tries,
         (trial, { directory, outcome }) => {
-          say(`  run ${basename(directory)}, ${trial}: ${OUTCOME_TEXTS[outcome]}`);
+          print(`  run ${basename(directory)}, ${trial}: ${TRIAL_OUTCOME_LABELS[outcome]}`);
         },
       );
-      io.out(json ? jsonText(explanation) : explanationText(explanation, failure));
+      io.out(json ? toSafeJson(explanation) : formatExplanation(explanation, failure));
       return EXIT_CODES[explanation.answer];
     } catch (error) {
       if (signals.exitCode !== undefined) {
@@ -92,23 +92,26 @@ export const command = defineCommand({
   },
 });
 
-function explanationText({ sentences, repeat, trials }: Explanation, { pinned }: Failure): string {
-  const evidence = ({ directory, observed }: Sample): readonly string[] => [
+function formatExplanation(
+  { sentences, repeat, trials }: FailureExplanation,
+  { pinned }: StoredFailure,
+): string {
+  const evidence = ({ directory, observed }: TrialSample): readonly string[] => [
     `run ${basename(directory)}`,
     // A crash comes with the daemon's last output, which is too long for a table.
     observed.replace(/\. Last output: .*$/su, ''),
   ];
-  const rows = table([
+  const rows = formatTableRows([
     [
       'unchanged',
-      `${OUTCOME_TEXTS[repeat.outcome]}${repeat.sameBytes ? ', identical' : ''}`,
+      `${TRIAL_OUTCOME_LABELS[repeat.outcome]}${repeat.sameBytes ? ', identical' : ''}`,
       ...evidence(repeat),
     ],
     ...trials.map((trial) => [
-      trialName(trial.without, pinned),
-      tallyText(trial),
-      ...evidence(worstSample(trial)),
+      formatTrialName(trial.without, pinned),
+      formatTrialTally(trial),
+      ...evidence(findWorstSample(trial)),
     ]),
   ]);
-  return [...sentences, '', ...rows, ''].map(printable).join('\n');
+  return [...sentences, '', ...rows, ''].map(toPrintableLine).join('\n');
 }

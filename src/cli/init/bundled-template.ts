@@ -5,16 +5,16 @@ import { globSync } from 'tinyglobby';
 import { readTextFile } from '../../host/text-file.ts';
 import { packageRoot } from '../../kernel/places.ts';
 import { makePlan } from '../../plan/make-plan.ts';
-import { DEFAULT_SEED, readLabOf, readScenarioFile } from '../../runner/read/read-plan.ts';
-import { SCHEMA_COMMENT, type Template, type TemplateFile } from './template.ts';
+import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../../runner/read/read-plan.ts';
+import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './template.ts';
 
 /**
  * A bundled scenario with its lab and the other files that it reads. The scenario goes to the top of the target directory, and
  * labs keep their place under labs/, so the relative paths between labs stay valid.
  */
-export async function bundledTemplate(file: string): Promise<Template> {
+export async function loadBundledTemplate(file: string): Promise<ScenarioTemplate> {
   const scenario = readScenarioFile(file);
-  const { topology } = await readLabOf(scenario, {});
+  const { topology } = await readScenarioLab(scenario, {});
   const traces = new Set<string>();
   makePlan(scenario, topology, {
     seed: DEFAULT_SEED,
@@ -27,31 +27,31 @@ export async function bundledTemplate(file: string): Promise<Template> {
   });
   // The whole lab directory is copied, because other parameter values bind other files in it.
   const bound = topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source));
-  const labFiles = new Set([dirname(topology.file), ...bound].flatMap(filesAt));
+  const labFiles = new Set([dirname(topology.file), ...bound].flatMap(listFiles));
   return {
     scenario: {
       path: basename(file),
-      content: `${SCHEMA_COMMENT}\n${copiedText(scenario.text)}`,
+      content: `${SCHEMA_COMMENT}\n${adaptScenarioText(scenario.text)}`,
     },
     files: [
-      ...[...labFiles].sort().map((path) => copyOf(path, packageRoot)),
-      ...[...traces].map((path) => copyOf(path, dirname(file))),
+      ...[...labFiles].sort().map((path) => readTemplateFile(path, packageRoot)),
+      ...[...traces].map((path) => readTemplateFile(path, dirname(file))),
     ],
   };
 }
 
 /** Adjusts the lab's path, and drops the former names of checks, which only matter to existing histories. */
-function copiedText(text: string): string {
+function adaptScenarioText(text: string): string {
   return text.replaceAll('../labs/', 'labs/').replaceAll(/^ +formerly: .*\n/gmu, '');
 }
 
 /** A file, or the files below a directory. containerlab's output directories (clab-NAME) are left out. */
-function filesAt(path: string): string[] {
+function listFiles(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
   return globSync('**', { cwd: path, ignore: ['clab-*/**'] }).map((name) => join(path, name));
 }
 
-function copyOf(source: string, base: string): TemplateFile {
+function readTemplateFile(source: string, base: string): TemplateFile {
   const path = relative(base, source);
   assert(!path.startsWith('../'), `a bundled scenario needs ${source}, which is outside ${base}`);
   // The copy is for editing, even if the installation is read-only.

@@ -1,4 +1,4 @@
-import { SCHEMA_COMMENT, type Template } from './template.ts';
+import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
 
 /** Two nodes, one link, ten seconds: a ping that a black hole interrupts, and that must come back. */
 const LAB = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
@@ -49,7 +49,7 @@ expect:
     within: 2s
 `;
 
-export const STARTER: Template = {
+export const STARTER: ScenarioTemplate = {
   scenario: { path: 'two-nodes.yml', content: SCENARIO },
   files: [{ path: 'two-nodes.clab.yml', content: LAB }],
 };

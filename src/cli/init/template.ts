@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError, jsonText } from '../../errors.ts';
-import { ifThere } from '../../host/absent.ts';
+import { ChaosError, toSafeJson } from '../../errors.ts';
+import { readOrDefault } from '../../host/absent.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
 import { scenarioJsonSchema } from '../../plan/scenario-json-schema.ts';
 
@@ -29,7 +29,7 @@ export interface TemplateFile {
 }
 
 /** A scenario with all the files that it needs. */
-export interface Template {
+export interface ScenarioTemplate {
   readonly scenario: TemplateFile;
   readonly files: readonly TemplateFile[];
 }
@@ -45,13 +45,19 @@ export interface WrittenTemplate {
  * lab file with the same content is not a conflict. Neither is an existing schema, which no run depends on.
  * @throws ChaosError 'usage' if a file conflicts
  */
-export function writeTemplate({ scenario, files }: Template, directory: string): WrittenTemplate {
-  const place = (file: TemplateFile): TemplateFile => ({
+export function writeTemplate(
+  { scenario, files }: ScenarioTemplate,
+  directory: string,
+): WrittenTemplate {
+  const inDirectory = (file: TemplateFile): TemplateFile => ({
     ...file,
     path: join(directory, file.path),
   });
-  const schema = place({ path: SCHEMA_FILE, content: jsonText(scenarioJsonSchema()) });
-  const needed = [...files.map(place).filter((file) => !isIdentical(file)), place(scenario)];
+  const schema = inDirectory({ path: SCHEMA_FILE, content: toSafeJson(scenarioJsonSchema()) });
+  const needed = [
+    ...files.map(inDirectory).filter((file) => !isIdentical(file)),
+    inDirectory(scenario),
+  ];
   const conflicts = needed.map(({ path }) => path).filter(isTaken);
   if (conflicts.length > 0) {
     const verb = conflicts.length === 1 ? 'exists' : 'exist';
@@ -70,11 +76,11 @@ export function writeTemplate({ scenario, files }: Template, directory: string):
 
 /** A dangling symbolic link takes a path too. */
 function isTaken(path: string): boolean {
-  return ifThere(undefined, () => lstatSync(path)) !== undefined;
+  return readOrDefault(undefined, () => lstatSync(path)) !== undefined;
 }
 
 function isIdentical({ path, content }: TemplateFile): boolean {
-  return ifThere(
+  return readOrDefault(
     false,
     () => statSync(path).isFile() && readFileSync(path).equals(Buffer.from(content)),
   );
@@ -95,7 +101,7 @@ function writeAll(files: readonly TemplateFile[]): void {
     }
   } catch (error) {
     for (const path of newFiles) rmSync(path, { force: true });
-    for (const path of newDirectories.reverse()) ifThere(undefined, () => rmdirSync(path));
+    for (const path of newDirectories.reverse()) readOrDefault(undefined, () => rmdirSync(path));
     throw error;
   }
 }

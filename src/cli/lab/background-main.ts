@@ -1,16 +1,16 @@
 import { ChaosError } from '../../errors.ts';
-import { processIo } from '../io.ts';
-import { sayError } from '../say-error.ts';
+import { createProcessIo } from '../io.ts';
+import { printError } from '../say-error.ts';
 import { holdInForeground } from './hold-in-foreground.ts';
 
 /** The program of `chaos lab up -d`: holds the lab in the directory that is its only argument. */
 async function main(): Promise<number> {
   const directory = process.argv[2];
   if (directory === undefined) throw new ChaosError('usage', 'background-main: no directory');
-  return holdInForeground(directory, processIo(), () => process.send?.('ready'));
+  return holdInForeground(directory, createProcessIo(), () => process.send?.('ready'));
 }
 
 main().then(
   (code) => process.exit(code),
-  (error: unknown) => process.exit(sayError(error, processIo())),
+  (error: unknown) => process.exit(printError(error, createProcessIo())),
 );

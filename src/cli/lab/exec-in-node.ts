@@ -1,11 +1,11 @@
 import { constants } from 'node:os';
 import { ChaosError } from '../../errors.ts';
-import { findLab } from '../../runner/held-lab/lab-directory.ts';
-import { talkTo, type LabConversation } from '../../runner/held-lab/lab-client.ts';
+import { findHeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { connectToLab, type LabConnection } from '../../runner/held-lab/lab-client.ts';
 import type { LabHost } from '../../remote/home/lab-host.ts';
 import type { Io } from '../io.ts';
 
-export interface NodeCommand {
+export interface ExecInNodeOptions {
   /** undefined: the only one */
   readonly lab: string | undefined;
   readonly node: string;
@@ -16,22 +16,22 @@ export interface NodeCommand {
 
 /** Run a command in a node with our own standard streams; its exit code (128 + number for a signal). */
 export async function execInNode(
-  { lab, ...command }: NodeCommand,
+  { lab, ...command }: ExecInNodeOptions,
   io: Io,
   host?: LabHost,
 ): Promise<number> {
-  const conversation = host?.talkTo(lab) ?? (await talkTo(findLab(io.env, lab)));
+  const connection = host?.talkTo(lab) ?? (await connectToLab(findHeldLab(io.env, lab)));
   const argv = command.terminal ? withTerminalSize(command.argv) : command.argv;
-  conversation.send({ type: 'exec', ...command, argv });
+  connection.send({ type: 'exec', ...command, argv });
   const raw = command.terminal && process.stdin.isTTY;
   if (raw) process.stdin.setRawMode(true);
-  forwardInput(conversation);
+  forwardInput(connection);
   try {
-    return await copyReplies(conversation);
+    return await copyReplies(connection);
   } finally {
     if (raw) process.stdin.setRawMode(false);
     process.stdin.destroy();
-    conversation.close();
+    connection.close();
   }
 }
 
@@ -43,15 +43,15 @@ function withTerminalSize(argv: readonly string[]): readonly string[] {
   return ['sh', '-c', script, 'sh', ...argv];
 }
 
-function forwardInput(conversation: LabConversation): void {
+function forwardInput(connection: LabConnection): void {
   process.stdin.on('data', (chunk: Buffer) => {
-    conversation.send({ type: 'input', base64: chunk.toString('base64') });
+    connection.send({ type: 'input', base64: chunk.toString('base64') });
   });
-  process.stdin.once('end', () => conversation.send({ type: 'end-of-input' }));
+  process.stdin.once('end', () => connection.send({ type: 'end-of-input' }));
 }
 
-async function copyReplies(conversation: LabConversation): Promise<number> {
-  for await (const reply of conversation.replies) {
+async function copyReplies(connection: LabConnection): Promise<number> {
+  for await (const reply of connection.replies) {
     switch (reply.type) {
       case 'output': {
         const stream = reply.stream === 'stdout' ? process.stdout : process.stderr;

@@ -1,12 +1,12 @@
 import { endpointName, type Topology } from '../../lab/topology.ts';
-import { jsonText } from '../../errors.ts';
-import { table } from '../table.ts';
+import { toSafeJson } from '../../errors.ts';
+import { formatTableRows } from '../table.ts';
 
 export const GRAPH_FORMATS = ['text', 'mermaid', 'dot', 'json'] as const;
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
 /** A topology as text for people, for a page that renders Mermaid, for Graphviz, or for programs. */
-export function graphText(topology: Topology, format: GraphFormat): string {
+export function formatGraph(topology: Topology, format: GraphFormat): string {
   switch (format) {
     case 'text':
       return textGraph(topology);
@@ -15,7 +15,7 @@ export function graphText(topology: Topology, format: GraphFormat): string {
     case 'dot':
       return dotGraph(topology);
     case 'json':
-      return jsonText(topology);
+      return toSafeJson(topology);
     default:
       return format satisfies never;
   }
@@ -32,34 +32,41 @@ function textGraph(topology: Topology): string {
     `${megabits(link.rateBitPerSec)} Mbit/s`,
     `MTU ${link.mtu.toString()}`,
   ]);
-  return [topology.name, 'nodes', ...table(nodes), 'links', ...table(links), ''].join('\n');
+  return [
+    topology.name,
+    'nodes',
+    ...formatTableRows(nodes),
+    'links',
+    ...formatTableRows(links),
+    '',
+  ].join('\n');
 }
 
 const megabits = (bitPerSec: number): string => (bitPerSec / 1e6).toString();
 
-const quoted = (text: string): string => `"${text.replaceAll('"', "'")}"`;
+const quote = (text: string): string => `"${text.replaceAll('"', "'")}"`;
 
 function mermaidGraph(topology: Topology): string {
   const ids = new Map(topology.nodes.map((node, i) => [node.name, `n${i.toString()}`]));
   const nodes = topology.nodes.map(
-    (node) => `  ${ids.get(node.name) ?? ''}[${quoted(`${node.name}<br>${node.mappedImage}`)}]`,
+    (node) => `  ${ids.get(node.name) ?? ''}[${quote(`${node.name}<br>${node.mappedImage}`)}]`,
   );
   const links = topology.links.map(
     (link) =>
-      `  ${ids.get(link.a.node) ?? ''} ---|${quoted(link.id)}| ${ids.get(link.b.node) ?? ''}`,
+      `  ${ids.get(link.a.node) ?? ''} ---|${quote(link.id)}| ${ids.get(link.b.node) ?? ''}`,
   );
   return ['graph LR', ...nodes, ...links, ''].join('\n');
 }
 
 function dotGraph(topology: Topology): string {
   const nodes = topology.nodes.map(
-    (node) => `  ${quoted(node.name)} [label=${quoted(`${node.name}\\n${node.mappedImage}`)}];`,
+    (node) => `  ${quote(node.name)} [label=${quote(`${node.name}\\n${node.mappedImage}`)}];`,
   );
   const links = topology.links.map(
     (link) =>
-      `  ${quoted(link.a.node)} -- ${quoted(link.b.node)} [label=${quoted(link.id)}, ` +
-      `taillabel=${quoted(link.a.interface)}, headlabel=${quoted(link.b.interface)}];`,
+      `  ${quote(link.a.node)} -- ${quote(link.b.node)} [label=${quote(link.id)}, ` +
+      `taillabel=${quote(link.a.interface)}, headlabel=${quote(link.b.interface)}];`,
   );
-  const head = `graph ${quoted(topology.name)} {`;
+  const head = `graph ${quote(topology.name)} {`;
   return [head, '  node [shape=box];', ...nodes, ...links, '}', ''].join('\n');
 }

@@ -1,7 +1,7 @@
 import { holdLab } from '../../runner/held-lab/hold-lab.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 /** Until a signal, or `chaos lab down`, ends the lab. */
 export async function holdInForeground(
@@ -10,6 +10,6 @@ export async function holdInForeground(
   onReady: () => void,
 ): Promise<number> {
   using signals = new ProcessSignals();
-  await holdLab(directory, callerOf(io, signals), onReady);
+  await holdLab(directory, createCaller(io, signals), onReady);
   return EXIT.pass;
 }

@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
-import { readLab, readUserFile, type LabText } from '../../runner/read/read-lab.ts';
+import { readLab, readUserFile, type LoadedLab } from '../../runner/read/read-lab.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../named-scenario.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
-import { readLabOf, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
+import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
 
 /** A file that is a lab, or a scenario, whose lab is then meant. A lab file is one that has a topology. */
 export async function readLabOrScenario(
   path: string,
   io: Io,
   inputs: LabInputs = {},
-): Promise<LabText> {
+): Promise<LoadedLab> {
   return isLabFile(path)
     ? readLab(path, {}, inputs.driver, inputs.images, inputs.host)
-    : readLabOf(readScenarioFile(resolveScenario(path, io)), inputs);
+    : readScenarioLab(readScenarioFile(resolveScenario(path, io)), inputs);
 }
 
 /** By its name or by what it says; a scenario may be named without its file. */

@@ -12,7 +12,11 @@ import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
  * it is known again. Gives back when the lab is ready, or fails with what the holder said.
  * @param on what commands for this lab end with
  */
-export async function startInBackground(lab: PreparedLab, io: Io, on: string): Promise<number> {
+export async function startInBackground(
+  lab: PreparedLab,
+  io: Io,
+  hostOption: string,
+): Promise<number> {
   const { id: name } = lab.run;
   const logPath = join(lab.directory, 'holder.log');
   const log = openSync(logPath, 'a');
@@ -24,22 +28,24 @@ export async function startInBackground(lab: PreparedLab, io: Io, on: string): P
   });
   closeSync(log);
   closeSync(lab.lock);
-  const ended = await new Promise<number | NodeJS.Signals | undefined>((resolve) => {
+  const exitStatus = await new Promise<number | NodeJS.Signals | undefined>((resolve) => {
     child.once('message', () => resolve(undefined));
     child.once('exit', (code, signal) => resolve(code ?? signal ?? undefined));
   });
   // what is missing, what its commands said, why it failed: later nobody would look
   io.err(readFileSync(logPath, 'utf8'));
-  if (typeof ended === 'number') return ended;
-  if (ended !== undefined) {
+  if (typeof exitStatus === 'number') return exitStatus;
+  if (exitStatus !== undefined) {
     throw new ChaosError(
       'lab-failed',
-      `the lab failed to start: its background process was killed by ${ended}`,
+      `the lab failed to start: its background process was killed by ${exitStatus}`,
     );
   }
   child.disconnect();
   child.unref();
   io.out(`${name} is up (pid ${String(child.pid)})\n`);
-  io.err(`  chaos lab shell NODE --lab ${name}${on}\n  chaos lab down ${name}${on}\n`);
+  io.err(
+    `  chaos lab shell NODE --lab ${name}${hostOption}\n  chaos lab down ${name}${hostOption}\n`,
+  );
   return EXIT.pass;
 }

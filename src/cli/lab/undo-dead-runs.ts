@@ -1,25 +1,25 @@
 import { join } from 'node:path';
-import { isActing, type ActingRun } from '../../undo/acting-runs.ts';
-import { stepsLeftIn } from '../../undo/replay.ts';
-import { JOURNAL, undoRun } from '../../undo/undo-run.ts';
+import { isRunActive, type ActiveRun } from '../../undo/acting-runs.ts';
+import { readRemainingSteps } from '../../undo/replay.ts';
+import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../undo/undo-run.ts';
 import type { Io } from '../io.ts';
-import { actingRuns } from '../../runner/run-directory.ts';
+import { openUndoRegistry } from '../../runner/run-directory.ts';
 
 interface DeadRun {
   readonly file: string;
-  readonly run: ActingRun;
+  readonly run: ActiveRun;
 }
 
 /** Runs that acted outside a sandbox and of which nobody lives any more. */
-export function deadRuns(io: Io): readonly DeadRun[] {
-  return actingRuns(io.env)
+export function findDeadRuns(io: Io): readonly DeadRun[] {
+  return openUndoRegistry(io.env)
     .list()
-    .filter(({ run }) => !isActing(run));
+    .filter(({ run }) => !isRunActive(run));
 }
 
 /** What undoDeadRun would do, line by line. */
-export function whatIsLeft({ run: { runDirectory } }: DeadRun): readonly string[] {
-  const steps = stepsLeftIn(join(runDirectory, JOURNAL));
+export function describePendingUndo({ run: { runDirectory } }: DeadRun): readonly string[] {
+  const steps = readRemainingSteps(join(runDirectory, UNDO_JOURNAL_FILE));
   if (steps.length === 0) return [`would unregister the run in ${runDirectory}: nothing to undo`];
   return steps.map(({ about, owner }) => `would undo for ${runDirectory} (${owner}): ${about}`);
 }
@@ -27,7 +27,7 @@ export function whatIsLeft({ run: { runDirectory } }: DeadRun): readonly string[
 /** Undo what its journal says, and tell it line by line. Gives what could not be undone. */
 export async function undoDeadRun({ file, run }: DeadRun, io: Io): Promise<readonly string[]> {
   const { runDirectory } = run;
-  const { undone, failures } = await undoRun(file, run, 'cleanup');
+  const { undone, failures } = await cleanUpAbandonedRun(file, run, 'cleanup');
   for (const text of undone) io.out(`undone for ${runDirectory}: ${text}\n`);
   for (const text of failures) io.err(`could not undo for ${runDirectory}: ${text}\n`);
   if (undone.length + failures.length === 0) {

@@ -1,12 +1,12 @@
-import { profiles } from '../../fault/impair/profiles.ts';
+import { impairProfiles } from '../../fault/impair/profiles.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import { observerKinds } from '../../observe/registry.ts';
 import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
-import { parameterSchema, type Listed } from './listed.ts';
+import { parameterSchema, type ListItem } from './listed.ts';
 
 /** Straight from the registries: what is listed is what works. */
-export function listFaults(): Listed[] {
+export function listFaults(): ListItem[] {
   return Object.values(faultKinds).map(({ name, about, acts, example, schema }) => ({
     name,
     description: about,
@@ -17,8 +17,8 @@ export function listFaults(): Listed[] {
 }
 
 /** Named impairments, with where their figures are from. */
-export function listProfiles(): Listed[] {
-  return Object.entries(profiles).map(([name, { about, source, impair }]) => ({
+export function listProfiles(): ListItem[] {
+  return Object.entries(impairProfiles).map(([name, { about, source, impair }]) => ({
     name,
     description: about,
     source,
@@ -27,7 +27,7 @@ export function listProfiles(): Listed[] {
   }));
 }
 
-export function listObservers(): Listed[] {
+export function listObservers(): ListItem[] {
   return Object.values(observerKinds).map(({ name, about, example, schema }) => ({
     name,
     description: about,
@@ -36,7 +36,7 @@ export function listObservers(): Listed[] {
   }));
 }
 
-export function listProbes(): Listed[] {
+export function listProbes(): ListItem[] {
   return Object.values(probeKinds).map(({ name, about, example, schema }) => ({
     name,
     description: about,
@@ -46,7 +46,7 @@ export function listProbes(): Listed[] {
 }
 
 /** The images of ours, with what is in their file trees on top of the base of all. */
-export function listServices(): Listed[] {
+export function listServices(): ListItem[] {
   return Object.values(images).map((image) => ({
     name: image.name,
     description: image.about,
@@ -57,7 +57,7 @@ export function listServices(): Listed[] {
   }));
 }
 
-export async function listDrivers(): Promise<Listed[]> {
+export async function listDrivers(): Promise<ListItem[]> {
   const { drivers } = await import('../../lab/registry.ts'); // loads FFI
   return Object.values(drivers).map(({ name, about }) => ({ name, description: about }));
 }

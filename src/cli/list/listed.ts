@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** What `chaos list` shows of anything; kinds add members of their own. */
-export interface Listed {
+export interface ListItem {
   readonly name: string;
   readonly description: string;
   readonly [member: string]: unknown;

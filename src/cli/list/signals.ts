@@ -1,19 +1,19 @@
 import { listSignals } from '../../observe/signals.ts';
-import { textOfMs } from '../duration-text.ts';
+import { formatElapsedMs } from '../duration-text.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../named-scenario.ts';
-import type { Listed } from './listed.ts';
+import type { ListItem } from './listed.ts';
 
 /** The signals of one scenario: what its checks and measures can name. */
-export async function listSignalsOf(file: string, io: Io): Promise<Listed[]> {
+export async function listScenarioSignals(file: string, io: Io): Promise<ListItem[]> {
   const { plan } = await readPlan(resolveScenario(file, io), {});
   return listSignals(plan).map((signal) => ({
     name: signal.path,
     description: signal.about,
     type: signal.valueType,
     unit: signal.unit,
-    resolution: textOfMs(signal.resolutionNs / 1e6),
+    resolution: formatElapsedMs(signal.resolutionNs / 1e6),
     resolutionMs: signal.resolutionNs / 1e6,
     ...(signal.states !== undefined && { states: signal.states }),
     ...(typeof signal.format === 'object' && { format: signal.format.about }),

@@ -37,7 +37,7 @@ export async function openInBrowser(url: string, env: Environment): Promise<Brow
   ];
   for (const candidate of candidates) {
     const [program = '', ...args] = candidate.argv;
-    const problem = await start(program, args, candidate.env);
+    const problem = await startBrowser(program, args, candidate.env);
     if (problem === undefined) return { isOpen: true, problems };
     problems.push(`${program} ${problem}`);
   }
@@ -67,14 +67,14 @@ function splitWords(command: string): string[] {
 }
 
 /** @returns why the program failed, or undefined if it started */
-async function start(
+async function startBrowser(
   program: string,
   args: readonly string[],
   env: Environment,
 ): Promise<string | undefined> {
   if (program === '') return 'is an empty command';
   if (TEXT_BROWSERS.includes(basename(program))) {
-    return failureOf(spawn(program, args, { env, stdio: 'inherit' }));
+    return waitForFailure(spawn(program, args, { env, stdio: 'inherit' }));
   }
   // The browser outlives this process, so its messages go to an unlinked file. A pipe would break.
   const directory = mkdtempSync(join(tmpdir(), 'chaos-open-'));
@@ -83,7 +83,7 @@ async function start(
   try {
     const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', log] });
     child.unref();
-    const failure = await failureOf(child, STARTUP_MS);
+    const failure = await waitForFailure(child, STARTUP_MS);
     if (failure === undefined) return undefined;
     const buffer = Buffer.alloc(2 ** 16);
     const messages = buffer.toString('utf8', 0, readSync(log, buffer, { position: 0 }));
@@ -94,7 +94,7 @@ async function start(
   }
 }
 
-function failureOf(child: ChildProcess, timeoutMs?: number): Promise<string | undefined> {
+function waitForFailure(child: ChildProcess, timeoutMs?: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs, undefined);
     child.once('error', ({ code, message }: NodeJS.ErrnoException) => {

@@ -1,21 +1,21 @@
-import { exitText } from '../../record/exit-events.ts';
-import type { NodeEnd } from '../../record/lab-events.ts';
+import { formatProgramExit } from '../../record/exit-events.ts';
+import type { NodeInitExit } from '../../record/lab-events.ts';
 import type { ConditionState, RunEvent } from '../../record/events.ts';
-import { labTime } from '../duration-text.ts';
+import { formatLabTimestamp } from '../duration-text.ts';
 
 /** One line for people about a transition, without its time; undefined for what is not worth one. */
-export function describeEvent(event: RunEvent, shown?: string): string | undefined {
+export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {
   switch (event.type) {
     case 'phase':
       return event.phase === 'ready' || event.phase === 'settled' ? undefined : event.phase;
     case 'signal': {
-      const value = event.value === null ? 'unknown' : (shown ?? String(event.value));
-      return `${event.signal} = ${value}${sinceText(event)}`;
+      const value = event.value === null ? 'unknown' : (formattedValue ?? String(event.value));
+      return `${event.signal} = ${value}${formatSince(event)}`;
     }
     case 'ready':
       return 'ready';
     case 'never-ready':
-      return `never ready: ${conditionsText(event.conditions)}`;
+      return `never ready: ${formatUnmetConditions(event.conditions)}`;
     case 'edge':
     case 'triggered':
     case 'target':
@@ -31,17 +31,17 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
     case 'recovered':
       return `recovered at ${(event.since / 1e9).toFixed(1)} s`;
     case 'not-recovered':
-      return `not recovered: ${conditionsText(event.conditions)}`;
+      return `not recovered: ${formatUnmetConditions(event.conditions)}`;
     case 'settled':
-      return event.holds ? 'settled' : `not settled: ${conditionsText(event.conditions)}`;
+      return event.holds ? 'settled' : `not settled: ${formatUnmetConditions(event.conditions)}`;
     case 'service-exited': {
-      const how = event.signal ?? `code ${event.code?.toString() ?? '?'}`;
-      return `${event.node}: ${event.service} exited (${how})`;
+      const status = event.signal ?? `code ${event.code?.toString() ?? '?'}`;
+      return `${event.node}: ${event.service} exited (${status})`;
     }
     case 'program-exited':
-      return exitText(event);
+      return formatProgramExit(event);
     case 'node-down':
-      return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${endText(event.end)})`}`;
+      return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${formatNodeEnd(event.end)})`}`;
     case 'not-back':
       return event.what.join('; ');
     case 'not-undone':
@@ -78,14 +78,14 @@ export function describeEvent(event: RunEvent, shown?: string): string | undefin
 }
 
 /** Some changes are detected late: a packet only counts as lost after its timeout. Results use the time of the change. */
-function sinceText({ t, since = t }: Extract<RunEvent, { type: 'signal' }>): string {
-  const changed = labTime(since / 1e6);
-  return changed === labTime(t / 1e6) ? '' : ` (since ${changed})`;
+function formatSince({ t, since = t }: Extract<RunEvent, { type: 'signal' }>): string {
+  const changed = formatLabTimestamp(since / 1e6);
+  return changed === formatLabTimestamp(t / 1e6) ? '' : ` (since ${changed})`;
 }
 
-function endText({ code, signal, outOfMemory }: NodeEnd): string {
-  const how = signal ?? `exit code ${code?.toString() ?? '?'}`;
-  return outOfMemory ? `${how}, out of memory` : how;
+function formatNodeEnd({ code, signal, outOfMemory }: NodeInitExit): string {
+  const status = signal ?? `exit code ${code?.toString() ?? '?'}`;
+  return outOfMemory ? `${status}, out of memory` : status;
 }
 
 type StepEvent = Extract<
@@ -96,7 +96,7 @@ type StepEvent = Extract<
 function describeStep(event: StepEvent): string | undefined {
   switch (event.type) {
     case 'edge':
-      return describeEdge(event);
+      return describeStepBoundary(event);
     case 'triggered': {
       const since = `${(event.since / 1e9).toFixed(3)} s`;
       return `${event.text}, since ${since}: ${event.step} ${event.edge === 'start' ? 'starts' : 'ends'}`;
@@ -104,14 +104,16 @@ function describeStep(event: StepEvent): string | undefined {
     case 'guard':
       return `guard ${event.guard} triggered: ${event.text}${event.then === 'stop' ? '; stopping the timeline' : ''}`;
     case 'act': {
-      const how = event.problem ?? `exit code ${String(event.rc)}`;
-      const wanted = event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
-      return `  ${event.argv.join(' ')} (as ${event.node}): ${how}${wanted}`;
+      const status = event.problem ?? `exit code ${String(event.rc)}`;
+      const expectation =
+        event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
+      return `  ${event.argv.join(' ')} (as ${event.node}): ${status}${expectation}`;
     }
     case 'target':
       return `step ${event.step} selected ${event.names.join(', ')} (${event.by})`;
     case 'skipped': {
-      const waited = event.conditions === undefined ? '' : `: ${conditionsText(event.conditions)}`;
+      const waited =
+        event.conditions === undefined ? '' : `: ${formatUnmetConditions(event.conditions)}`;
       return `step ${event.step} was skipped: ${event.reason}${waited}`;
     }
     case 'node-fault':
@@ -125,7 +127,7 @@ function describeStep(event: StepEvent): string | undefined {
   }
 }
 
-function describeEdge({ step, edge, row }: Extract<StepEvent, { type: 'edge' }>): string {
+function describeStepBoundary({ step, edge, row }: Extract<StepEvent, { type: 'edge' }>): string {
   switch (edge) {
     case 'start':
       return `step ${step} starts`;
@@ -142,15 +144,15 @@ function describeEdge({ step, edge, row }: Extract<StepEvent, { type: 'edge' }>)
   }
 }
 
-function conditionsText(conditions: readonly ConditionState[]): string {
+function formatUnmetConditions(conditions: readonly ConditionState[]): string {
   const unmet = conditions.filter((condition) => condition.value !== true);
   return unmet
     .map(({ text, signals, shown, because }) => {
-      const last = Object.entries(signals).map(([name, value]) => {
+      const values = Object.entries(signals).map(([name, value]) => {
         return `${name} = ${value === null ? 'unknown' : (shown?.[name] ?? String(value))}`;
       });
-      const why = because === undefined ? '' : `: ${because.join('; ')}`;
-      return (last.length === 0 ? text : `${text} (${last.join(', ')})`) + why;
+      const reasons = because === undefined ? '' : `: ${because.join('; ')}`;
+      return (values.length === 0 ? text : `${text} (${values.join(', ')})`) + reasons;
     })
     .join('; ');
 }

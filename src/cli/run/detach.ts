@@ -1,18 +1,18 @@
-import { countText } from '../../check/words.ts';
+import { formatCount } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
 import { groupBy } from '../../group-by.ts';
 import type { LabHost } from '../../remote/home/lab-host.ts';
 import type { Caller } from '../../runner/caller.ts';
-import { withOwnNames, type Cell } from '../../runner/read/cells.ts';
-import { timeForName } from '../../runner/run-directory.ts';
+import { withUniqueNames, type PlannedRun } from '../../runner/read/cells.ts';
+import { formatDirectoryTimestamp } from '../../runner/run-directory.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
-import type { AskedCells, AskedRuns } from './asked-cells.ts';
-import { sayAndKeep } from './not-run.ts';
-import { askedOf } from './run-cell.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
+import type { PlannedBatch, BatchRequest } from './asked-cells.ts';
+import { printAndCaptureError } from './not-run.ts';
+import { toRunRequest } from './run-cell.ts';
 import type { RunSettings } from './run-settings.ts';
-import { runsAtOnce, startOrder } from './runs-at-once.ts';
+import { chooseConcurrency, chooseStartOrder } from './runs-at-once.ts';
 
 /** About results, and so for whoever fetches them: no lab host says which files are written or removed here. */
 export const RESULT_OPTIONS = [
@@ -26,7 +26,7 @@ export const RESULT_OPTIONS = [
 ] as const;
 
 /** What of a cell is not in the run that it asks for. */
-export type CellNote = Pick<Cell, 'label' | 'set' | 'images'>;
+export type PlannedRunNote = Pick<PlannedRun, 'label' | 'set' | 'images'>;
 
 export function checkDetach(settings: RunSettings): void {
   if (settings['pause-at'] !== undefined) {
@@ -46,63 +46,66 @@ export function checkDetach(settings: RunSettings): void {
 }
 
 /** Leave runs to the lab host, and print by what they are found again. */
-export async function detach(asked: AskedRuns, host: LabHost, io: Io): Promise<number> {
-  const { settings } = asked;
+export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promise<number> {
+  const { settings } = batch;
   using signals = new ProcessSignals();
-  const caller = callerOf(io, signals);
-  const { cells, refused } = await thoseThatCanRun(asked, host, caller, io);
-  const code = combineExitCodes([EXIT.pass, ...refused.map((one) => one.code)]);
-  if (cells.length === 0) return code;
+  const caller = createCaller(io, signals);
+  const { cells: plannedRuns, rejected } = await filterRunnable(batch, host, caller, io);
+  const code = combineExitCodes([EXIT.pass, ...rejected.map((rejection) => rejection.code)]);
+  if (plannedRuns.length === 0) return code;
   const { connection, reports } = host;
   const now = new Date();
-  const atOnce = runsAtOnce(cells, settings, host.machine());
+  const concurrency = chooseConcurrency(plannedRuns, settings, host.machine());
   using channel = connection.open('detach', {
-    id: [timeForName(now), ...(cells.length === 1 ? cells.map(({ name }) => name) : [])].join('-'),
+    id: [
+      formatDirectoryTimestamp(now),
+      ...(plannedRuns.length === 1 ? plannedRuns.map(({ name }) => name) : []),
+    ].join('-'),
     reports,
-    order: startOrder(cells, atOnce),
-    atOnce,
+    order: chooseStartOrder(plannedRuns, concurrency),
+    atOnce: concurrency,
     retries: settings['retry-stalled'],
-    note: refused,
+    note: rejected,
   });
-  for (const cell of cells) {
-    const { label, set, images } = cell;
+  for (const plannedRun of plannedRuns) {
+    const { label, set, images } = plannedRun;
     const run = await host.sendRun(
-      { ...askedOf(cell, settings), invokedAt: now.toISOString() },
+      { ...toRunRequest(plannedRun, settings), invokedAt: now.toISOString() },
       caller,
     );
     signals.signal.throwIfAborted();
-    channel.send({ asked: run, note: { label, set, images } satisfies CellNote });
+    channel.send({ asked: run, note: { label, set, images } satisfies PlannedRunNote });
     await channel.drained();
   }
   const id = await channel.next();
   io.out(`${id}\n`);
   if (!settings.quiet) {
     io.err(
-      `${countText(cells.length, 'run')} submitted to ${connection.name}. To see the progress and results:\n  chaos attach ${id}${connection.on}\n`,
+      `${formatCount(plannedRuns.length, 'run')} submitted to ${connection.name}. To see the progress and results:\n  chaos attach ${id}${connection.commandSuffix}\n`,
     );
   }
   return code;
 }
 
 /** What the lab host lacks for a scenario is said now, and not in the morning. */
-async function thoseThatCanRun(
-  asked: AskedRuns,
+async function filterRunnable(
+  batch: BatchRequest,
   host: LabHost,
   caller: Caller,
   io: Io,
-): Promise<AskedCells> {
-  const cells: Cell[] = [];
-  const refused = [...asked.refused];
-  for (const [file, same] of groupBy(asked.cells, ({ inputs }) => inputs.scenario.file)) {
-    const first = askedOf(same[0]!, asked.settings);
+): Promise<PlannedBatch> {
+  const plannedRuns: PlannedRun[] = [];
+  const rejected = [...batch.rejected];
+  for (const [file, scenarioRuns] of groupBy(batch.cells, ({ inputs }) => inputs.scenario.file)) {
+    const first = toRunRequest(scenarioRuns[0]!, batch.settings);
     try {
-      await host.connection.ask('place', await host.sendRun(first, caller));
-      cells.push(...same);
+      await host.connection.call('place', await host.sendRun(first, caller));
+      plannedRuns.push(...scenarioRuns);
     } catch (error) {
-      if (host.lost.aborted || caller.interrupts.seen !== undefined) throw error;
+      if (host.lost.aborted || caller.interrupts.received !== undefined) throw error;
       io.err(`${file}:\n`);
-      refused.push({ scenario: first.plan.name, file, ...sayAndKeep(error, io) });
+      rejected.push({ scenario: first.plan.name, file, ...printAndCaptureError(error, io) });
     }
   }
-  return { cells: withOwnNames(cells), refused };
+  return { cells: withUniqueNames(plannedRuns), rejected };
 }

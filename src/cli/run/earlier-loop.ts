@@ -1,48 +1,53 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { jsonText } from '../../errors.ts';
-import { exists, ifThere } from '../../host/absent.ts';
-import { isFull } from '../../host/full-disk.ts';
+import { toSafeJson } from '../../errors.ts';
+import { exists, readOrDefault } from '../../host/absent.ts';
+import { isDiskFull } from '../../host/full-disk.ts';
 import { removeTree } from '../../host/remove-tree.ts';
 import type { RunResult } from '../../check/result.ts';
 import type { RunFile } from '../../record/run-file.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
-import { judge, writeReports } from '../../runner/judge.ts';
+import { evaluateRunDirectory, writeReports } from '../../runner/judge.ts';
 import {
-  actingRuns,
-  isWrittenTo,
+  openUndoRegistry,
+  isRunDirectoryLocked,
   readRunFile,
   removeIfEmpty,
-  UNFINISHED_LOOP,
+  UNFINISHED_BATCH_MARKER,
 } from '../../runner/run-directory.ts';
-import type { FinishedRun, RunParts } from '../../runner/run.ts';
-import { isRunOf } from '../../runner/fill-run-directory.ts';
+import type { FinishedRun, RunSetup } from '../../runner/run.ts';
+import { matchesPlan } from '../../runner/fill-run-directory.ts';
 import { readTextFile } from '../../host/text-file.ts';
 import type { Io } from '../io.ts';
-import type { Cell } from '../../runner/read/cells.ts';
-import { callerOf } from '../process-signals.ts';
-import { askedOf, type CellContext } from './run-cell.ts';
-import { tableFiles } from './table-files.ts';
+import type { PlannedRun } from '../../runner/read/cells.ts';
+import { createCaller } from '../process-signals.ts';
+import { toRunRequest, type PlannedRunContext } from './run-cell.ts';
+import { tableFileNames } from './table-files.ts';
 
 /** Beside the runs of a loop: those of the one before, until this one is complete. */
-const PREVIOUS = 'previous';
+const PREVIOUS_DIRECTORY = 'previous';
 
-type Context = Pick<CellContext, 'settings' | 'runner' | 'io' | 'interrupts'>;
+type ResumeContext = Pick<PlannedRunContext, 'settings' | 'runner' | 'io' | 'interrupts'>;
 
 /** The run is done and its loop is not: what goes on with the loop may take it. */
-export function markOfUnfinishedLoop({ directory, result, bug, unwritten }: FinishedRun): void {
-  if (!isWhole(result) || bug !== null || unwritten !== undefined) return;
+export function markAsResumable({
+  directory,
+  result,
+  bug,
+  writeError: unwritten,
+}: FinishedRun): void {
+  if (!ranToCompletion(result) || bug !== null || unwritten !== undefined) return;
   try {
-    writeFileSync(join(directory, UNFINISHED_LOOP), '');
+    writeFileSync(join(directory, UNFINISHED_BATCH_MARKER), '');
   } catch (error) {
     // without its mark it runs again
-    if (!isFull(error)) throw error;
+    if (!isDiskFull(error)) throw error;
   }
 }
 
 /** What came of it is the scenario's, and not that of somebody who ended it. */
-function isWhole({ endReason }: RunResult): boolean {
+function ranToCompletion({ endReason }: RunResult): boolean {
   return endReason === 'completed' || endReason === 'never-ready';
 }
 
@@ -51,81 +56,98 @@ function isWhole({ endReason }: RunResult): boolean {
  * same plan and files, by the same build, on the same kernel and images. What nobody can tell, as of a lab that runs
  * already or of images in the machine's Docker, is another.
  */
-export async function finishedEarlier(
-  cell: Cell,
+export async function findResumableRun(
+  plannedRun: PlannedRun,
   directory: string,
-  context: Context,
+  context: ResumeContext,
 ): Promise<FinishedRun | undefined> {
-  if (!exists(join(directory, UNFINISHED_LOOP)) || !isRunDirectory(directory)) return undefined;
+  if (!exists(join(directory, UNFINISHED_BATCH_MARKER)) || !isRunDirectory(directory))
+    return undefined;
   const run = readRunFile(directory);
   const isSame =
-    run.scenarioText === cell.inputs.scenario.text &&
-    run.labText === cell.inputs.labText &&
-    isRunOf(directory, run, cell.inputs.plan) &&
+    run.scenarioText === plannedRun.inputs.scenario.text &&
+    run.labText === plannedRun.inputs.labText &&
+    matchesPlan(directory, run, plannedRun.inputs.plan) &&
     run.noFaults === context.settings['no-faults'] &&
-    (await isMadeOfTheSame(run, cell, context));
+    (await usesSameComponents(run, plannedRun, context));
   if (!isSame) return undefined;
-  const judged = judge(directory);
-  const { report, result } = judged;
-  if (!isWhole(result)) return undefined;
+  const evaluated = evaluateRunDirectory(directory);
+  const { report, result } = evaluated;
+  if (!ranToCompletion(result)) return undefined;
   // what this build says of it is what its reports say
-  const written = join(directory, 'report.json');
-  if (!exists(written) || readTextFile(written) !== jsonText(report)) {
-    writeReports(directory, judged);
+  const reportPath = join(directory, 'report.json');
+  if (!exists(reportPath) || readTextFile(reportPath) !== toSafeJson(report)) {
+    writeReports(directory, evaluated);
   }
   return { directory, report, result, bug: null };
 }
 
-async function isMadeOfTheSame(run: RunFile, cell: Cell, context: Context): Promise<boolean> {
+async function usesSameComponents(
+  run: RunFile,
+  plannedRun: PlannedRun,
+  context: ResumeContext,
+): Promise<boolean> {
   const { settings, runner, io, interrupts } = context;
-  const now = await runner.chooseParts?.(askedOf(cell, settings), callerOf(io, interrupts));
-  if (now === undefined || now.driver === 'attach' || now.docker?.place === 'host') return false;
-  const parts = ({ driver, kernel, clock, docker, build, versions }: RunParts): unknown =>
+  const current = await runner.resolveSetup?.(
+    toRunRequest(plannedRun, settings),
+    createCaller(io, interrupts),
+  );
+  if (current === undefined || current.driver === 'attach' || current.docker?.place === 'host')
+    return false;
+  const parts = ({ driver, kernel, clock, docker, build, versions }: RunSetup): unknown =>
     Object.entries({ driver, kernel, clock, docker: docker?.place, build, versions });
-  return isDeepStrictEqual(parts(now), parts(run));
+  return isDeepStrictEqual(parts(current), parts(run));
 }
 
 /**
  * Runs of an earlier loop make place for those of `cells`, and are kept until these are complete. Where a new run does not come to
  * be, nothing of an old one is in its place. Gives where they are; undefined: there were none.
  */
-export function setAside(cells: readonly Cell[], parent: string, io: Io): string | undefined {
-  const acting = actingRuns(io.env)
+export function movePreviousBatch(
+  plannedRuns: readonly PlannedRun[],
+  parent: string,
+  io: Io,
+): string | undefined {
+  const activeDirectories = openUndoRegistry(io.env)
     .list()
     .map(({ run }) => run.runDirectory);
-  let aside: string | undefined;
-  for (const cell of cells) {
-    const directory = resolve(io.cwd, parent, cell.name);
+  let previousDirectory: string | undefined;
+  for (const plannedRun of plannedRuns) {
+    const directory = resolve(io.cwd, parent, plannedRun.name);
     // who is writing there, or has something to undo there, is told so when the cell's turn comes
-    if (!isRunDirectory(directory) || acting.includes(directory) || isWrittenTo(directory))
+    if (
+      !isRunDirectory(directory) ||
+      activeDirectories.includes(directory) ||
+      isRunDirectoryLocked(directory)
+    )
       continue;
-    const to = previousOf(directory);
+    const to = previousPath(directory);
     if (exists(to)) {
       // one that was cut short: the whole one is there already
-      const isCutShort = !exists(join(directory, UNFINISHED_LOOP));
-      if (isCutShort || !isRunDirectory(to)) continue;
+      const isIncomplete = !exists(join(directory, UNFINISHED_BATCH_MARKER));
+      if (isIncomplete || !isRunDirectory(to)) continue;
     }
-    if (move(directory, to)) aside = dirname(to);
+    if (tryMove(directory, to)) previousDirectory = dirname(to);
   }
-  for (const cell of cells) {
-    for (const name of tableFiles(cell.inputs.plan.name)) {
-      const to = join(parent, PREVIOUS, name);
-      if (aside !== undefined && !exists(to))
-        ifThere(false, () => renameSync(join(parent, name), to));
+  for (const plannedRun of plannedRuns) {
+    for (const name of tableFileNames(plannedRun.inputs.plan.name)) {
+      const to = join(parent, PREVIOUS_DIRECTORY, name);
+      if (previousDirectory !== undefined && !exists(to))
+        readOrDefault(false, () => renameSync(join(parent, name), to));
       else rmSync(join(parent, name), { force: true });
     }
   }
-  return aside;
+  return previousDirectory;
 }
 
-function previousOf(directory: string): string {
-  return join(dirname(directory), PREVIOUS, basename(directory));
+function previousPath(directory: string): string {
+  return join(dirname(directory), PREVIOUS_DIRECTORY, basename(directory));
 }
 
 /** Directories of a read-only layer, those that are mounted and those of other users stay where they are. */
-const UNMOVABLE: readonly unknown[] = ['EXDEV', 'EBUSY', 'EACCES', 'EPERM'];
+const UNMOVABLE_ERRORS: readonly unknown[] = ['EXDEV', 'EBUSY', 'EACCES', 'EPERM'];
 
-function move(directory: string, to: string): boolean {
+function tryMove(directory: string, to: string): boolean {
   try {
     // who collects junit.xml of everything below would take it for one of now; `chaos report` makes it again
     rmSync(join(directory, 'junit.xml'), { force: true });
@@ -134,19 +156,19 @@ function move(directory: string, to: string): boolean {
     renameSync(directory, to);
     return true;
   } catch (error) {
-    if (!UNMOVABLE.includes((error as NodeJS.ErrnoException).code)) throw error;
+    if (!UNMOVABLE_ERRORS.includes((error as NodeJS.ErrnoException).code)) throw error;
     return false;
   }
 }
 
 /** A loop has come to its end: the next one begins anew, and what its whole runs replace goes. */
-export function finishLoop(runs: readonly FinishedRun[]): void {
+export function finishBatch(runs: readonly FinishedRun[]): void {
   for (const { directory, result, report } of runs) {
-    rmSync(join(directory, UNFINISHED_LOOP), { force: true });
-    const previous = previousOf(resolve(directory));
-    if (!isWhole(result) || !isRunDirectory(previous)) continue;
+    rmSync(join(directory, UNFINISHED_BATCH_MARKER), { force: true });
+    const previous = previousPath(resolve(directory));
+    if (!ranToCompletion(result) || !isRunDirectory(previous)) continue;
     removeTree(previous);
-    for (const name of tableFiles(report.run.scenario)) {
+    for (const name of tableFileNames(report.run.scenario)) {
       rmSync(join(dirname(previous), name), { force: true });
     }
     removeIfEmpty(dirname(previous));

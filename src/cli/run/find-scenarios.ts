@@ -4,14 +4,14 @@ import { ChaosError } from '../../errors.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../named-scenario.ts';
-import { scenariosUnder } from '../../runner/read/scenarios-under.ts';
+import { findScenariosUnder } from '../../runner/read/scenarios-under.ts';
 import { readScenarioFile } from '../../runner/read/read-plan.ts';
-import { sayAndKeep, type Refused } from './not-run.ts';
+import { printAndCaptureError, type RejectedScenario } from './not-run.ts';
 
 export interface FoundScenarios {
   readonly scenarios: readonly Scenario[];
   /** files that could not be read */
-  readonly refused: readonly Refused[];
+  readonly rejected: readonly RejectedScenario[];
 }
 
 /** Files as they are named; of directories every scenario below them. Errors are said at once, for all files. */
@@ -21,32 +21,32 @@ export function findScenarios(
   io: Io,
 ): FoundScenarios {
   const scenarios: Scenario[] = [];
-  const refused: Refused[] = [];
-  const seen = new Set<string>();
-  for (const given of new Set(paths.flatMap((path) => filesOf(path, io)))) {
-    let file = given;
+  const rejected: RejectedScenario[] = [];
+  const visited = new Set<string>();
+  for (const argument of new Set(paths.flatMap((path) => expandPath(path, io)))) {
+    let file = argument;
     try {
-      file = resolveScenario(given, io);
-      if (seen.has(file)) continue;
-      seen.add(file);
+      file = resolveScenario(argument, io);
+      if (visited.has(file)) continue;
+      visited.add(file);
       const scenario = readScenarioFile(file);
-      const own = scenario.data.tags ?? [];
-      if (tags.every((tag) => own.includes(tag))) scenarios.push(scenario);
+      const scenarioTags = scenario.data.tags ?? [];
+      if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
     } catch (error) {
       const scenario = basename(file).replace(/\.ya?ml$/i, '');
-      refused.push({ scenario, file, ...sayAndKeep(error, io) });
+      rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
     }
   }
-  return { scenarios, refused };
+  return { scenarios, rejected };
 }
 
-function filesOf(path: string, io: Io): readonly string[] {
+function expandPath(path: string, io: Io): readonly string[] {
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (!isDirectory) return [path];
-  const { scenarios, others } = scenariosUnder(path);
+  const { scenarios, others } = findScenariosUnder(path);
   if (others.length > 0) {
-    const more = others.length - MOST_NAMES;
-    const names = others.slice(0, MOST_NAMES).join(', ');
+    const more = others.length - MAX_LISTED_FILES;
+    const names = others.slice(0, MAX_LISTED_FILES).join(', ');
     io.err(
       `skipped files that are not scenarios: ${names}${more > 0 ? ` and ${String(more)} more` : ''}\n`,
     );
@@ -57,4 +57,4 @@ function filesOf(path: string, io: Io): readonly string[] {
   return scenarios;
 }
 
-const MOST_NAMES = 5;
+const MAX_LISTED_FILES = 5;

@@ -1,13 +1,13 @@
 import { ChaosError } from '../../errors.ts';
-import { pauseTimeNs } from '../../plan/pause-time.ts';
+import { findPauseTimeNs } from '../../plan/pause-time.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { timeReferenceHint } from '../../plan/time-text.ts';
+import { getTimeReferenceHint } from '../../plan/time-text.ts';
 import type { RunSettings } from './run-settings.ts';
 
-export type HoldOptions = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;
+export type HoldSettings = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;
 
 /** Such runs go one at a time and are shown in full. */
-export function mayHold(settings: HoldOptions): boolean {
+export function mayHold(settings: HoldSettings): boolean {
   return settings['pause-at'] !== undefined || settings['keep-on-failure'] === true;
 }
 
@@ -33,7 +33,7 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
 }
 
 /** @throws ChaosError 'usage' if this scenario cannot be held as requested */
-export function checkHold(plan: Plan, settings: HoldOptions): void {
+export function checkHold(plan: Plan, settings: HoldSettings): void {
   if (settings['keep-on-failure'] === true && plan.topology.attached !== undefined) {
     throw new ChaosError(
       'usage',
@@ -45,21 +45,21 @@ export function checkHold(plan: Plan, settings: HoldOptions): void {
 
 function checkPause(plan: Plan, when: string): void {
   // An `act:` step ends with its command, which needs no pause.
-  const live = plan.steps.find(
+  const triggeredStep = plan.steps.find(
     ({ starts, ends, act }) => starts !== undefined || (ends !== undefined && act === undefined),
   );
-  if (live !== undefined) {
+  if (triggeredStep !== undefined) {
     throw new ChaosError(
       'usage',
-      `--pause-at: cannot pause ${plan.file}, because signals trigger the start or end of step ${live.id}`,
+      `--pause-at: cannot pause ${plan.file}, because signals trigger the start or end of step ${triggeredStep.id}`,
     );
   }
-  const atNs = pauseTimeNs(plan.steps, when);
+  const atNs = findPauseTimeNs(plan.steps, when);
   if (atNs === undefined) {
     const ids = plan.steps.map(({ id }) => id);
     throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${when}`, {
       hint:
-        timeReferenceHint(when, ids) ??
+        getTimeReferenceHint(when, ids) ??
         `available steps: ${ids.join(', ')}; STEP+1s and a time such as 41s also work`,
     });
   }

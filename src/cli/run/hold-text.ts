@@ -1,7 +1,7 @@
 import type { EngineMessage } from '../../record/engine-message.ts';
 
 /** Says why a lab is held, how to enter it and how to go on. */
-export function holdText({
+export function formatHoldMessage({
   cause,
   lab,
   why,

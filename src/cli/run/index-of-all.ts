@@ -1,52 +1,59 @@
 import { join, relative, resolve } from 'node:path';
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import type { NotRun } from '../../history/page-data.ts';
 import { exists } from '../../host/absent.ts';
-import { fileError } from '../../host/file-error.ts';
+import { toFileError } from '../../host/file-error.ts';
 import { makeDirectory } from '../../host/make-directory.ts';
 import { HISTORY_FILE, readHistoryLines } from '../../runner/history-file.ts';
 import { addDashboardLink } from '../../runner/link-dashboard.ts';
-import { shortPath } from '../../runner/run-directory.ts';
-import { writeIndex } from '../../runner/write-index.ts';
+import { shortenPath } from '../../runner/run-directory.ts';
+import { writeDashboard } from '../../runner/write-index.ts';
 import type { Io } from '../io.ts';
-import { variantOf } from './junit-of-all.ts';
-import { reasonOf } from './not-run.ts';
+import { formatAssignments } from './junit-of-all.ts';
+import { firstErrorLine } from './not-run.ts';
 import type { RunSettings } from './run-settings.ts';
-import type { Told } from './outcome-lines.ts';
+import type { BatchResults } from './outcome-lines.ts';
 
 /** Where runs go that nobody has given another place. */
-const REPORTS = 'reports';
+const DEFAULT_REPORTS_DIRECTORY = 'reports';
 
 /**
  * The page of all runs, as it is after these. What keeps it from being written is said, and says nothing about the runs.
  * @returns its path, as short as it can be said; undefined: there is none
  */
-export function indexOfAll(told: Told, settings: RunSettings, io: Io): string | undefined {
-  const isLoop = told.outcomes.length > 1;
-  const hasRun = told.outcomes.some(({ finished }) => finished !== undefined);
-  const wasStopped = !hasRun && told.outcomes.some(({ said = '' }) => said === '');
+export function updateDashboardAfterBatch(
+  results: BatchResults,
+  settings: RunSettings,
+  io: Io,
+): string | undefined {
+  const isBatch = results.outcomes.length > 1;
+  const hasRun = results.outcomes.some(({ finished }) => finished !== undefined);
+  const wasStopped =
+    !hasRun && results.outcomes.some(({ said: errorOutput = '' }) => errorOutput === '');
   // A typing error in a single new scenario is not recorded, nor is a command that was stopped at once. But if a scenario has
   // run before, its old result must not count as the latest.
-  const isNight = told.outcomes.length + told.refused.length > 1 && !wasStopped;
-  const requested = notRunOf(told);
+  const hasSeveralEntries = results.outcomes.length + results.rejected.length > 1 && !wasStopped;
+  const requested = listNotRun(results);
   const notRun =
-    isNight || hasRunBefore(requested, topOf(settings.out, true, io.cwd)) ? requested : [];
+    hasSeveralEntries || hasRunBefore(requested, findReportsRoot(settings.out, true, io.cwd))
+      ? requested
+      : [];
   if (!hasRun && notRun.length === 0) return undefined;
-  const index = indexAt(
-    { out: settings.out, isLoop: isLoop || (!hasRun && hasHistory(settings, io)) },
+  const index = updateDashboard(
+    { out: settings.out, isBatch: isBatch || (!hasRun && hasHistory(settings, io)) },
     notRun,
     io,
   );
   // The first reports in a directory are written before its dashboard exists.
-  for (const { finished } of told.outcomes) {
+  for (const { finished } of results.outcomes) {
     if (index !== undefined && finished !== undefined) addDashboardLink(finished.directory);
   }
   return index;
 }
 
-function hasRunBefore(notRun: readonly NotRun[], top: string | undefined): boolean {
-  if (notRun.length === 0 || top === undefined) return false;
-  return [...readHistoryLines(top).runs.values()].some(({ run }) =>
+function hasRunBefore(notRun: readonly NotRun[], root: string | undefined): boolean {
+  if (notRun.length === 0 || root === undefined) return false;
+  return [...readHistoryLines(root).runs.values()].some(({ run }) =>
     notRun.some(({ scenario, file }) => run.scenario === scenario || run.file === file),
   );
 }
@@ -56,52 +63,67 @@ function hasHistory({ out }: RunSettings, io: Io): boolean {
   return out !== undefined && exists(resolve(io.cwd, out, HISTORY_FILE));
 }
 
-interface Place {
+interface OutputLocation {
   /** `--out` */
   readonly out: string | undefined;
   /** several runs: they are in it, and it is none itself */
-  readonly isLoop: boolean;
+  readonly isBatch: boolean;
 }
 
 /** The same for runs of any command. */
-export function indexAt(place: Place, notRun: readonly NotRun[], io: Io): string | undefined {
-  const top = topOf(place.out, place.isLoop, io.cwd);
-  if (top === undefined) return undefined;
+export function updateDashboard(
+  location: OutputLocation,
+  notRun: readonly NotRun[],
+  io: Io,
+): string | undefined {
+  const root = findReportsRoot(location.out, location.isBatch, io.cwd);
+  if (root === undefined) return undefined;
   try {
-    makeDirectory(top);
-    const path = writeIndex(top, notRun);
-    return path === undefined ? undefined : shortPath(path, io.cwd);
+    makeDirectory(root);
+    const path = writeDashboard(root, notRun);
+    return path === undefined ? undefined : shortenPath(path, io.cwd);
   } catch (error) {
-    const why = messageOf(
-      fileError(error, { does: 'write', path: join(top, 'index.html') }) ?? error,
+    const reason = errorMessage(
+      toFileError(error, { operation: 'write', path: join(root, 'index.html') }) ?? error,
     );
-    io.err(`the dashboard was not updated: ${why}\n`);
+    io.err(`the dashboard was not updated: ${reason}\n`);
     return undefined;
   }
 }
 
 /** One run that was given a place of its own is nobody's neighbour. */
-export function topOf(out: string | undefined, isLoop: boolean, cwd: string): string | undefined {
-  const reports = join(cwd, REPORTS);
+export function findReportsRoot(
+  out: string | undefined,
+  isBatch: boolean,
+  cwd: string,
+): string | undefined {
+  const reports = join(cwd, DEFAULT_REPORTS_DIRECTORY);
   if (out === undefined) return reports;
-  const place = resolve(cwd, out);
-  const below = relative(reports, place);
-  if (below !== '' && !below.startsWith('..')) return reports;
-  return isLoop ? place : undefined;
+  const outDirectory = resolve(cwd, out);
+  const relativePath = relative(reports, outDirectory);
+  if (relativePath !== '' && !relativePath.startsWith('..')) return reports;
+  return isBatch ? outDirectory : undefined;
 }
 
-function notRunOf({ outcomes, refused }: Told): readonly NotRun[] {
-  const ran = outcomes.flatMap(({ finished }) => finished?.report.run.invokedAt ?? []);
-  const invokedAt = ran[0] ?? new Date().toISOString();
+function listNotRun({ outcomes, rejected }: BatchResults): readonly NotRun[] {
+  const invocationTimes = outcomes.flatMap(({ finished }) => finished?.report.run.invokedAt ?? []);
+  const invokedAt = invocationTimes[0] ?? new Date().toISOString();
   return [
-    ...refused.map(({ scenario, file, said }) => {
-      return { scenario, file, variant: [], seed: null, invokedAt, reason: reasonOf(said) };
+    ...rejected.map(({ scenario, file, said: errorOutput }) => {
+      return {
+        scenario,
+        file,
+        variant: [],
+        seed: null,
+        invokedAt,
+        reason: firstErrorLine(errorOutput),
+      };
     }),
-    ...outcomes.flatMap(({ cell, finished, note, said = '' }) => {
+    ...outcomes.flatMap(({ cell: plannedRun, finished, note, said: errorOutput = '' }) => {
       if (finished !== undefined) return [];
-      const { name: scenario, file, seed } = cell.inputs.plan;
-      const reason = said === '' ? note : reasonOf(said);
-      return [{ scenario, file, variant: variantOf(cell), seed, invokedAt, reason }];
+      const { name: scenario, file, seed } = plannedRun.inputs.plan;
+      const reason = errorOutput === '' ? note : firstErrorLine(errorOutput);
+      return [{ scenario, file, variant: formatAssignments(plannedRun), seed, invokedAt, reason }];
     }),
   ];
 }

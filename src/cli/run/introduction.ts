@@ -1,25 +1,25 @@
-import { clockName } from '../../kernel/choice-text.ts';
+import { formatClockName } from '../../kernel/choice-text.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { textOfMs } from '../duration-text.ts';
+import { formatElapsedMs } from '../duration-text.ts';
 
-function kernelLine({ kernel, clock, why }: RunFile): string {
-  return `kernel    ${kernel}, ${clockName(clock)}: ${why}`;
+function formatKernelLine({ kernel, clock, why }: RunFile): string {
+  return `kernel    ${kernel}, ${formatClockName(clock)}: ${why}`;
 }
 
 /** Before the start, where everything is asked for: the timeline, where it runs and why, how long it takes. */
-export function introduction(run: RunFile): string {
+export function formatIntroduction(run: RunFile): string {
   const { plan, clock, docker, noFaults } = run;
-  const labTime = textOfMs((plan.ready.holdNs + plan.longestNs) / 1e6);
-  const wall =
+  const labTime = formatElapsedMs((plan.ready.holdNs + plan.longestNs) / 1e6);
+  const expectedDuration =
     clock === 'warp'
       ? `a fraction of the lab time (up to ${labTime} of lab time)`
       : `up to ${labTime}, the same as the lab time`;
   return [
     describePlan(plan).trimEnd(),
-    kernelLine(run),
+    formatKernelLine(run),
     ...(docker ? [`docker    ${docker.why}`] : []),
-    `duration  ${wall}`,
+    `duration  ${expectedDuration}`,
     ...(noFaults ? ['control   no faults are injected (--no-faults)'] : []),
     '',
   ].join('\n');

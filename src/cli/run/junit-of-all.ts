@@ -1,56 +1,56 @@
 import { isAbsolute } from 'node:path';
-import { junitOf, type JunitEntry } from '../../report/junit.ts';
-import { reportPathOf, shortPath } from '../../runner/run-directory.ts';
-import { reasonOf, type Refused } from './not-run.ts';
-import type { CellOutcome } from './run-cells.ts';
+import { renderJunit, type JunitEntry } from '../../report/junit.ts';
+import { findReportPath, shortenPath } from '../../runner/run-directory.ts';
+import { firstErrorLine, type RejectedScenario } from './not-run.ts';
+import type { PlannedRunOutcome } from './run-cells.ts';
 
 /**
  * One JUnit document of everything that was asked for: runs, those that did not come to be, scenarios that were refused.
  * @param cwd what paths of runs start at: CI systems keep files by their path below it
  */
-export function junitOfAll(
-  outcomes: readonly CellOutcome[],
-  refused: readonly Refused[],
+export function formatBatchJunit(
+  outcomes: readonly PlannedRunOutcome[],
+  rejected: readonly RejectedScenario[],
   cwd: string,
 ): string {
-  const nameOf = ({ cell }: CellOutcome): string =>
-    [cell.inputs.plan.name, ...variantOf(cell)].join('\n');
+  const variantName = ({ cell: plannedRun }: PlannedRunOutcome): string =>
+    [plannedRun.inputs.plan.name, ...formatAssignments(plannedRun)].join('\n');
   const counts = new Map<string, number>();
   for (const outcome of outcomes) {
-    const name = nameOf(outcome);
+    const name = variantName(outcome);
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
-  return junitOf([
-    ...refused.map(({ scenario, file, said }): JunitEntry => ({
+  return renderJunit([
+    ...rejected.map(({ scenario, file, said: errorOutput }): JunitEntry => ({
       ...{ scenario, file, variant: [], seed: null, type: 'invalid' },
-      ...{ reason: reasonOf(said), details: said },
+      ...{ reason: firstErrorLine(errorOutput), details: errorOutput },
     })),
     ...outcomes.map((outcome): JunitEntry => {
-      const { cell, finished, note, said = '' } = outcome;
-      const namesSeed = (counts.get(nameOf(outcome)) ?? 0) > 1;
+      const { cell: plannedRun, finished, note, said: errorOutput = '' } = outcome;
+      const namesSeed = (counts.get(variantName(outcome)) ?? 0) > 1;
       if (finished !== undefined) {
         const { report, directory } = finished;
-        const path = shortPath(reportPathOf(directory), cwd);
+        const path = shortenPath(findReportPath(directory), cwd);
         const isBelow = !isAbsolute(path) && !path.startsWith('..');
         const place = {
-          directory: shortPath(directory, cwd),
+          directory: shortenPath(directory, cwd),
           report: path,
           artifact: isBelow ? path : undefined,
         };
-        return { report, namesSeed, place, kept: outcome.kept };
+        return { report, namesSeed, place, kept: outcome.reuseNote };
       }
-      const { name: scenario, file, seed } = cell.inputs.plan;
+      const { name: scenario, file, seed } = plannedRun.inputs.plan;
       return {
-        ...{ scenario, file, variant: variantOf(cell), seed, namesSeed },
-        type: said === '' ? 'not started' : 'did not run',
-        reason: said === '' ? note : reasonOf(said),
-        details: said,
+        ...{ scenario, file, variant: formatAssignments(plannedRun), seed, namesSeed },
+        type: errorOutput === '' ? 'not started' : 'did not run',
+        reason: errorOutput === '' ? note : firstErrorLine(errorOutput),
+        details: errorOutput,
       };
     }),
   ]);
 }
 
 /** name=value, as on the command line */
-export function variantOf({ set }: CellOutcome['cell']): readonly string[] {
+export function formatAssignments({ set }: PlannedRunOutcome['cell']): readonly string[] {
   return Object.entries(set).map(([name, value]) => `${name}=${value}`);
 }

@@ -1,8 +1,8 @@
 import type { Io } from '../io.ts';
-import { sayError } from '../say-error.ts';
+import { printError } from '../say-error.ts';
 
 /** A scenario that was asked for, of which no run could be made. */
-export interface Refused {
+export interface RejectedScenario {
   /** its name, or its file where that could not be read */
   readonly scenario: string;
   readonly file: string;
@@ -12,20 +12,20 @@ export interface Refused {
 }
 
 /** Say an error as `sayError` does, and keep what was said. */
-export function sayAndKeep(
+export function printAndCaptureError(
   error: unknown,
   io: Io,
 ): { readonly code: number; readonly said: string } {
-  let said = '';
+  let errorOutput = '';
   const err = (text: string): void => {
-    said += text;
+    errorOutput += text;
     io.err(text);
   };
-  const code = sayError(error, { ...io, err });
-  return { code, said: said.trimEnd() };
+  const code = printError(error, { ...io, err });
+  return { code, said: errorOutput.trimEnd() };
 }
 
 /** The first line of it, without the program's name. */
-export function reasonOf(said: string): string {
-  return (said.split('\n')[0] ?? '').replace(/^chaos: /, '');
+export function firstErrorLine(errorOutput: string): string {
+  return (errorOutput.split('\n')[0] ?? '').replace(/^chaos: /, '');
 }

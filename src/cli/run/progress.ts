@@ -1,22 +1,22 @@
 import type { EngineMessage } from '../../record/engine-message.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { silent, type Progress } from '../../runner/caller.ts';
-import { textOfMs } from '../duration-text.ts';
+import { silentProgress, type RunProgress } from '../../runner/caller.ts';
+import { formatElapsedMs } from '../duration-text.ts';
 import type { Io } from '../io.ts';
 import { describeEvent } from './describe-event.ts';
-import { holdText } from './hold-text.ts';
-import { introduction } from './introduction.ts';
-import { RunStory } from './run-story.ts';
+import { formatHoldMessage } from './hold-text.ts';
+import { formatIntroduction } from './introduction.ts';
+import { RunTracker } from './run-story.ts';
 import { openScreen, type Screen } from './screen.ts';
 import {
-  chapterLine,
-  clockText,
-  headLines,
-  howFar,
-  liveLines,
+  formatFinishedStep,
+  formatClockDuration,
+  formatRunHeader,
+  formatTimeProgress,
+  formatLiveLines,
   type WallTimes,
 } from './story-lines.ts';
-import { verboseProgress, type Shown } from './verbose-progress.ts';
+import { createVerboseProgress, type ProgressView } from './verbose-progress.ts';
 
 const HEARTBEAT_MS = 30_000;
 const REDRAW_MS = 250;
@@ -32,83 +32,88 @@ export async function startProgress(
   io: Io,
   { quiet, verbose }: ProgressOptions,
   nowMs: () => number = () => performance.now(),
-): Promise<Progress> {
+): Promise<RunProgress> {
   const enter = waitForEnter(run);
   if (quiet) {
-    const message = (each: EngineMessage): void => {
-      if (each.type === 'lab-open') io.err(`${holdText(each)}\n`);
+    const message = (engineMessage: EngineMessage): void => {
+      if (engineMessage.type === 'lab-open') io.err(`${formatHoldMessage(engineMessage)}\n`);
     };
-    return { ...silent, ...enter, message };
+    return { ...silentProgress, ...enter, message };
   }
   const screen = await openScreen(io);
-  if (verbose) screen.print(introduction(run));
-  else screen.print(`${headLines(run).join('\n')}\n`);
-  const shown = verbose ? verboseProgress(screen) : stepProgress(run, screen, nowMs);
+  if (verbose) screen.print(formatIntroduction(run));
+  else screen.print(`${formatRunHeader(run).join('\n')}\n`);
+  const view = verbose ? createVerboseProgress(screen) : createStepProgress(run, screen, nowMs);
   return {
-    ...shown,
+    ...view,
     offerResume: enter.offerResume,
     [Symbol.dispose]() {
       enter[Symbol.dispose]();
-      shown[Symbol.dispose]();
+      view[Symbol.dispose]();
       screen[Symbol.dispose]();
     },
   };
 }
 
 /** A line on standard input ends a hold. Lines that are typed before the hold are discarded. */
-function waitForEnter({ pauseAt }: RunFile): Pick<Progress, 'offerResume'> & Disposable {
+function waitForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & Disposable {
   const input = process.stdin;
   if (!input.isTTY) {
     // A replay of a paused run goes on at once. A kept lab waits for a signal or for `chaos lab down`.
-    const offerResume = pauseAt === null ? () => () => undefined : silent.offerResume;
+    const offerResume = pauseAt === null ? () => () => undefined : silentProgress.offerResume;
     return { offerResume, [Symbol.dispose]: () => undefined };
   }
-  let offered: (() => void) | undefined;
-  const entered = (): void => offered?.();
-  input.on('data', entered).resume();
+  let resumeRun: (() => void) | undefined;
+  const onEnter = (): void => resumeRun?.();
+  input.on('data', onEnter).resume();
   input.unref();
   return {
     offerResume(resume) {
-      offered = resume;
-      return () => (offered = undefined);
+      resumeRun = resume;
+      return () => (resumeRun = undefined);
     },
     [Symbol.dispose]() {
-      input.off('data', entered);
+      input.off('data', onEnter);
       input.pause();
     },
   };
 }
 
 /** A line for each step as it ends; in a terminal what goes on below them, elsewhere a sign of life now and then. */
-function stepProgress(run: RunFile, screen: Screen, nowMs: () => number): Shown {
-  const story = new RunStory(run.plan);
-  const wall = wallTimes(story, nowMs);
-  const draw = (): void => screen.draw(liveLines(story, wall(), screen.columns));
-  const beat = screen.isLive
+function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): ProgressView {
+  const tracker = new RunTracker(run.plan);
+  const getWallTimes = createWallClock(tracker, nowMs);
+  const draw = (): void => screen.draw(formatLiveLines(tracker, getWallTimes(), screen.columns));
+  const timer = screen.isLive
     ? setInterval(draw, REDRAW_MS)
-    : setInterval(() => screen.print(`   ... ${howFar(story, wall())}`), HEARTBEAT_MS);
-  beat.unref();
+    : setInterval(
+        () => screen.print(`   ... ${formatTimeProgress(tracker, getWallTimes())}`),
+        HEARTBEAT_MS,
+      );
+  timer.unref();
   const print = (line: string): void => {
     screen.print(line);
-    if (!screen.isLive) beat.refresh();
+    if (!screen.isLive) timer.refresh();
   };
-  const tellSteps = (all = false): void => {
-    for (const step of story.told(all)) print(chapterLine(story, step, screen.columns));
+  const printFinishedSteps = (all = false): void => {
+    for (const step of tracker.takeFinishedSteps(all))
+      print(formatFinishedStep(tracker, step, screen.columns));
   };
   return {
     message(message) {
-      const wasReady = story.isReady;
-      story.follow(message);
-      if (story.isReady && !wasReady) print(`•  ready after ${clockText(wall().gone)}`);
-      const urgent = urgentText(message);
-      if (message.type === 'lab-open') tellSteps(message.cause === 'end');
+      const wasReady = tracker.isReady;
+      tracker.update(message);
+      if (tracker.isReady && !wasReady)
+        print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)}`);
+      const urgent = formatUrgentMessage(message);
+      if (message.type === 'lab-open') printFinishedSteps(message.cause === 'end');
       if (urgent !== undefined) print(`!  ${urgent}`);
-      tellSteps(message.type === 'event' && message.event.type === 'run-ended');
+      printFinishedSteps(message.type === 'event' && message.event.type === 'run-ended');
     },
-    say: print,
+    print,
     [Symbol.dispose]() {
-      clearInterval(beat);
-      tellSteps(true);
+      clearInterval(timer);
+      printFinishedSteps(true);
       // what comes next is the answer
       screen.draw([]);
       screen.print('');
@@ -116,22 +121,22 @@ function stepProgress(run: RunFile, screen: Screen, nowMs: () => number): Shown 
   };
 }
 
-function wallTimes(story: RunStory, nowMs: () => number): () => WallTimes {
+function createWallClock(tracker: RunTracker, nowMs: () => number): () => WallTimes {
   const started = nowMs();
   let ready: number | null = null;
   return () => {
     const now = nowMs();
-    if (story.isReady) ready ??= now;
-    return { gone: now - started, sinceReady: ready === null ? null : now - ready };
+    if (tracker.isReady) ready ??= now;
+    return { elapsedMs: now - started, sinceReadyMs: ready === null ? null : now - ready };
   };
 }
 
 /** What nobody should have to find in the report: it changes what the run is, or asks for something. */
-export function urgentText(message: EngineMessage): string | undefined {
-  if (message.type === 'lab-open') return holdText(message);
+export function formatUrgentMessage(message: EngineMessage): string | undefined {
+  if (message.type === 'lab-open') return formatHoldMessage(message);
   if (message.type === 'stood-still') {
     // below a second it is in the verdict if it matters
-    return message.ms < 1000 ? undefined : `the engine stalled for ${textOfMs(message.ms)}`;
+    return message.ms < 1000 ? undefined : `the engine stalled for ${formatElapsedMs(message.ms)}`;
   }
   if (message.type !== 'event') return undefined;
   const { event } = message;

@@ -1,45 +1,45 @@
 import { join } from 'node:path';
-import { countText } from '../../check/words.ts';
-import { messageOf } from '../../errors.ts';
+import { formatCount } from '../../check/words.ts';
+import { errorMessage } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
-import { keepNights } from '../../runner/keep-nights.ts';
-import { shortPath } from '../../runner/run-directory.ts';
+import { pruneBatches } from '../../runner/keep-nights.ts';
+import { shortenPath } from '../../runner/run-directory.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { topOf } from './index-of-all.ts';
-import type { CellOutcome } from './run-cells.ts';
+import { findReportsRoot } from './index-of-all.ts';
+import type { PlannedRunOutcome } from './run-cells.ts';
 import type { RunSettings } from './run-settings.ts';
-import { tableFiles } from './table-files.ts';
+import { tableFileNames } from './table-files.ts';
 
 /**
  * `--keep`: old nights make room for the one that has just been. One that somebody has interrupted is none yet, and whole ones are
  * not removed for it.
  */
-export function removeNights(
-  outcomes: readonly CellOutcome[],
+export function removeOldBatches(
+  outcomes: readonly PlannedRunOutcome[],
   { keep, out }: RunSettings,
   io: Io,
 ): void {
   if (keep === undefined) return;
-  const wasInterrupted = outcomes.some(({ code }) => [EXIT.interrupted, EXIT.terminated].some((one) => one === code)); // prettier-ignore
-  const top = topOf(out, outcomes.length > 1, io.cwd);
-  if (top === undefined) {
+  const wasInterrupted = outcomes.some(({ code }) => [EXIT.interrupted, EXIT.terminated].some((interruptCode) => interruptCode === code)); // prettier-ignore
+  const root = findReportsRoot(out, outcomes.length > 1, io.cwd);
+  if (root === undefined) {
     io.err(`--keep: nothing was removed, because ${out ?? ''} contains only this run\n`);
     return;
   }
-  if (wasInterrupted || !exists(top)) return;
+  if (wasInterrupted || !exists(root)) return;
   try {
-    const { removed, left } = keepNights(top, keep, io.env, tableFiles);
-    const place = shortPath(top, io.cwd);
+    const { removed, retained: left } = pruneBatches(root, keep, io.env, tableFileNames);
+    const shortRoot = shortenPath(root, io.cwd);
     if (removed.length > 0) {
-      io.err(`--keep ${String(keep)}: removed ${countText(removed.length, 'run')} of older batches from ${place}\n`); // prettier-ignore
-      for (const directory of removed) io.err(`  ${join(place, directory)}\n`);
+      io.err(`--keep ${String(keep)}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`); // prettier-ignore
+      for (const directory of removed) io.err(`  ${join(shortRoot, directory)}\n`);
     }
-    for (const { directory, why } of left) {
-      io.err(`  ${join(place, directory)} was kept: ${why}\n`);
+    for (const { directory, why: reason } of left) {
+      io.err(`  ${join(shortRoot, directory)} was kept: ${reason}\n`);
     }
   } catch (error) {
     // the runs are done, and what came of them is to be told
-    io.err(`--keep: ${messageOf(error)}\n`);
+    io.err(`--keep: ${errorMessage(error)}\n`);
   }
 }

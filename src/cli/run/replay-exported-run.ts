@@ -3,19 +3,19 @@ import { replayArchive } from '../../archive/replay-archive.ts';
 import { requireArchive } from '../../archive/unpack.ts';
 import { UnpackedArchive } from '../../archive/unpacked-archive.ts';
 import { ChaosError } from '../../errors.ts';
-import { commandText } from '../../report/figures.ts';
+import { formatShellCommand } from '../../report/figures.ts';
 import {
-  newDirectoryUnder,
+  createUniqueDirectory,
   readRunFile,
   removeIfEmpty,
-  timeForName,
+  formatDirectoryTimestamp,
 } from '../../runner/run-directory.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { callerOf, ProcessSignals } from '../process-signals.ts';
-import { indexAt } from './index-of-all.ts';
+import { createCaller, ProcessSignals } from '../process-signals.ts';
+import { updateDashboard } from './index-of-all.ts';
 
-interface ReplayOptions {
+interface ArchiveReplayOptions {
   readonly out?: string | undefined;
   readonly trust: boolean;
   readonly quiet: boolean;
@@ -29,14 +29,16 @@ export function checkTrusted(file: string, trust: boolean): void {
   throw new ChaosError(
     'usage',
     `replaying ${file} runs the programs in it, including a Linux kernel, on this machine with your privileges. Nothing was unpacked or run`,
-    { hint: `if you trust its author: ${commandText(['chaos', 'replay', file, '--trust'])}` },
+    {
+      hint: `if you trust its author: ${formatShellCommand(['chaos', 'replay', file, '--trust'])}`,
+    },
   );
 }
 
 /** `chaos replay ARCHIVE`. Returns the exit code. */
 export async function replayExportedRun(
   file: string,
-  { out, trust, quiet, verbose }: ReplayOptions,
+  { out, trust, quiet, verbose }: ArchiveReplayOptions,
   io: Io,
 ): Promise<number> {
   checkTrusted(file, trust);
@@ -46,15 +48,18 @@ export async function replayExportedRun(
     using archive = await UnpackedArchive.open(file, signals.signal);
     const directory = out ?? newRunDirectory(archive);
     const flags = [...(quiet ? ['--quiet'] : []), ...(verbose ? ['--verbose'] : [])];
-    const replay = await replayArchive(archive, directory, flags, callerOf(io, signals)).finally(
-      () => {
-        if (out === undefined) removeIfEmpty(directory);
-      },
-    );
-    indexAt({ out, isLoop: false }, [], io);
+    const replay = await replayArchive(
+      archive,
+      directory,
+      flags,
+      createCaller(io, signals),
+    ).finally(() => {
+      if (out === undefined) removeIfEmpty(directory);
+    });
+    updateDashboard({ out, isBatch: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
     if ('exitCode' in replay) return replay.exitCode;
-    return sayReplayResult(file, resolve(directory), replay.differences, io);
+    return printReplayResult(file, resolve(directory), replay.differences, io);
   } catch (error) {
     if (signals.exitCode === undefined) throw error;
     return signals.exitCode;
@@ -64,12 +69,12 @@ export async function replayExportedRun(
 /** The name comes from the archive, so it must not be able to leave reports/. */
 function newRunDirectory(archive: UnpackedArchive): string {
   const { name, seed } = readRunFile(archive.runDirectory).plan;
-  const id = `${timeForName(new Date())}-replay-${name}-${String(seed)}`;
-  return newDirectoryUnder('reports', id.replaceAll('/', '-'));
+  const id = `${formatDirectoryTimestamp(new Date())}-replay-${name}-${String(seed)}`;
+  return createUniqueDirectory('reports', id.replaceAll('/', '-'));
 }
 
 /** Prints the result of any replay, and returns its exit code. */
-export function sayReplayResult(
+export function printReplayResult(
   original: string,
   replay: string,
   differences: readonly string[],

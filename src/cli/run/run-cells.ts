@@ -1,38 +1,47 @@
 import { join } from 'node:path';
-import { ChaosError, messageOf } from '../../errors.ts';
+import { ChaosError, errorMessage } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
-import { headline } from '../../report/terminal.ts';
-import { visibleTexts } from '../../report/visible-texts.ts';
-import { combineExitCodes, EXIT, exitCodeOfOutcome } from '../exit-code.ts';
+import { formatRunHeadline } from '../../report/terminal.ts';
+import { sanitizeStrings } from '../../report/visible-texts.ts';
+import { combineExitCodes, EXIT, exitCodeForOutcome } from '../exit-code.ts';
 import type { Io } from '../io.ts';
-import { sayError } from '../say-error.ts';
-import type { Cell } from '../../runner/read/cells.ts';
-import { finishedEarlier, finishLoop, markOfUnfinishedLoop, setAside } from './earlier-loop.ts';
+import { printError } from '../say-error.ts';
+import type { PlannedRun } from '../../runner/read/cells.ts';
+import {
+  findResumableRun,
+  finishBatch,
+  markAsResumable,
+  movePreviousBatch,
+} from './earlier-loop.ts';
 import { mayHold } from './hold-options.ts';
-import { sayAndKeep } from './not-run.ts';
+import { printAndCaptureError } from './not-run.ts';
 import type { ProcessSignals } from '../process-signals.ts';
-import { runCell, type CellContext } from './run-cell.ts';
+import { runWithRetries, type PlannedRunContext } from './run-cell.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
-import { reportPathOf, shortPath, UNFINISHED_LOOP } from '../../runner/run-directory.ts';
+import {
+  findReportPath,
+  shortenPath,
+  UNFINISHED_BATCH_MARKER,
+} from '../../runner/run-directory.ts';
 import type { FinishedRun, Runner } from '../../runner/run.ts';
 import type { RunSettings } from './run-settings.ts';
-import { openRunsBoard, type RunsBoard } from './runs-board.ts';
-import { startOrder } from './runs-at-once.ts';
-import { outcomeWord, sayReport } from './say-report.ts';
+import { openBatchProgress, type BatchProgress } from './runs-board.ts';
+import { chooseStartOrder } from './runs-at-once.ts';
+import { formatOutcomeWord, printReport } from './say-report.ts';
 
 /** What became of a cell. */
-export interface CellOutcome {
-  readonly cell: Cell;
+export interface PlannedRunOutcome {
+  readonly cell: PlannedRun;
   readonly code: number;
   readonly finished: FinishedRun | undefined;
   readonly note: string;
   /** why it did not run, as the terminal was told */
   readonly said?: string;
   /** why it is here though it did not run now */
-  readonly kept?: string;
+  readonly reuseNote?: string;
 }
 
-export interface CellsContext {
+export interface BatchContext {
   readonly settings: RunSettings;
   readonly runner: Runner;
   readonly io: Io;
@@ -46,108 +55,127 @@ export interface CellsContext {
 }
 
 /** Of all runs that a lost connection has taken; why is said once. */
-const LOST = 'no result';
+const CONNECTION_LOST_NOTE = 'no result';
 
 /** A plain loop over the cells, `jobs` at a time; an interrupt ends it after the runs at hand. */
-export async function runCells(
-  cells: readonly Cell[],
-  asked: CellsContext,
-): Promise<CellOutcome[]> {
-  const outcomes: CellOutcome[] = [];
-  const { settings, parent } = asked;
+export async function runQueue(
+  plannedRuns: readonly PlannedRun[],
+  initialContext: BatchContext,
+): Promise<PlannedRunOutcome[]> {
+  const outcomes: PlannedRunOutcome[] = [];
+  const { settings, parent } = initialContext;
   // where the user has named it, an earlier loop may have left runs
   const isRestart = parent !== undefined && settings.out !== undefined;
-  const kept = isRestart ? await keepAndSetAside(cells, parent, asked) : undefined;
+  const kept = isRestart
+    ? await prepareBatchDirectory(plannedRuns, parent, initialContext)
+    : undefined;
   // what goes on is one night
   const invokedAt = [...(kept?.values() ?? [])][0]?.report.run.invokedAt;
-  const context = { ...asked, invokedAt: invokedAt ?? asked.invokedAt };
-  using board = await boardFor(cells, context);
-  const each = { ...context, board, io: board?.io ?? context.io };
-  const waiting = startOrder(cells, context.jobs).values();
+  const context = { ...initialContext, invokedAt: invokedAt ?? initialContext.invokedAt };
+  using board = await openBoardIfNeeded(plannedRuns, context);
+  const runContext = { ...context, board, io: board?.io ?? context.io };
+  const queue = chooseStartOrder(plannedRuns, context.jobs).values();
   const worker = async (): Promise<void> => {
     // one iterator for all workers: each takes what is next
-    for (const place of waiting) {
-      const cell = cells[place];
-      if (cell !== undefined) outcomes[place] = await runOrKeep(cell, kept?.get(cell), each);
+    for (const index of queue) {
+      const plannedRun = plannedRuns[index];
+      if (plannedRun !== undefined)
+        outcomes[index] = await runOrReuse(plannedRun, kept?.get(plannedRun), runContext);
     }
   };
   await Promise.all(Array.from({ length: context.jobs }, worker));
   const { lost, isDetached } = context.runner;
   // what has not been fetched has not failed
   if (isDetached === true) lost?.throwIfAborted();
-  else if (outcomes.some(({ note }) => note === LOST)) sayError(lost?.reason, each.io);
-  if (parent !== undefined && context.interrupts.seen === undefined && lost?.aborted !== true) {
-    finishLoop(outcomes.flatMap(({ finished }) => finished ?? []));
+  else if (outcomes.some(({ note }) => note === CONNECTION_LOST_NOTE))
+    printError(lost?.reason, runContext.io);
+  if (parent !== undefined && context.interrupts.received === undefined && lost?.aborted !== true) {
+    finishBatch(outcomes.flatMap(({ finished }) => finished ?? []));
   }
   return outcomes;
 }
 
 /** Several runs get one line each, unless a run may be held and needs its prompt. */
-async function boardFor(
-  cells: readonly Cell[],
-  { parent, settings, io }: CellsContext,
-): Promise<RunsBoard | undefined> {
+async function openBoardIfNeeded(
+  plannedRuns: readonly PlannedRun[],
+  { parent, settings, io }: BatchContext,
+): Promise<BatchProgress | undefined> {
   const isAlone = parent === undefined || mayHold(settings);
-  return isAlone ? undefined : await openRunsBoard(cells.length, io, settings.quiet);
+  return isAlone ? undefined : await openBatchProgress(plannedRuns.length, io, settings.quiet);
 }
 
 /** What an interrupted loop has left goes on; what a finished one has left makes place. */
-async function keepAndSetAside(
-  cells: readonly Cell[],
+async function prepareBatchDirectory(
+  plannedRuns: readonly PlannedRun[],
   parent: string,
-  context: CellsContext,
-): Promise<ReadonlyMap<Cell, FinishedRun>> {
+  context: BatchContext,
+): Promise<ReadonlyMap<PlannedRun, FinishedRun>> {
   const { settings, io, interrupts } = context;
-  const kept = new Map<Cell, FinishedRun>();
-  for (const cell of cells) {
-    const run = await finishedEarlier(cell, join(parent, cell.name), context).catch(toldLater);
-    if (run !== undefined) kept.set(cell, run);
-    if (interrupts.seen !== undefined) return kept;
+  const kept = new Map<PlannedRun, FinishedRun>();
+  for (const plannedRun of plannedRuns) {
+    const run = await findResumableRun(plannedRun, join(parent, plannedRun.name), context).catch(
+      ignoreChaosError,
+    );
+    if (run !== undefined) kept.set(plannedRun, run);
+    if (interrupts.received !== undefined) return kept;
   }
   // only the lab host can say whether they still stand
-  const waits = ({ name }: Cell): boolean =>
-    context.runner.lost?.aborted === true && exists(join(parent, name, UNFINISHED_LOOP));
-  const replaced = cells.filter((cell) => !kept.has(cell) && !waits(cell));
-  const aside = setAside(replaced, parent, io);
+  const needsLabHost = ({ name }: PlannedRun): boolean =>
+    context.runner.lost?.aborted === true && exists(join(parent, name, UNFINISHED_BATCH_MARKER));
+  const replaced = plannedRuns.filter(
+    (plannedRun) => !kept.has(plannedRun) && !needsLabHost(plannedRun),
+  );
+  const previousDirectory = movePreviousBatch(replaced, parent, io);
   if (settings.quiet) return kept;
   if (kept.size > 0) {
     io.err(
-      `resuming an interrupted batch: ${String(kept.size)} of ${String(cells.length)} runs already finished\n`,
+      `resuming an interrupted batch: ${String(kept.size)} of ${String(plannedRuns.length)} runs already finished\n`,
     );
   }
-  if (aside !== undefined) {
-    io.err(`moved the previous batch to ${aside} until the new runs finish\n`);
+  if (previousDirectory !== undefined) {
+    io.err(`moved the previous batch to ${previousDirectory} until the new runs finish\n`);
   }
   return kept;
 }
 
 /** What keeps a run from being judged or prepared is said when the cell runs. */
-function toldLater(error: unknown): undefined {
+function ignoreChaosError(error: unknown): undefined {
   if (!(error instanceof ChaosError)) throw error;
 }
 
-async function runOrKeep(
-  cell: Cell,
+async function runOrReuse(
+  plannedRun: PlannedRun,
   kept: FinishedRun | undefined,
-  context: CellsContext & Pick<CellContext, 'board'>,
-): Promise<CellOutcome> {
+  context: BatchContext & Pick<PlannedRunContext, 'board'>,
+): Promise<PlannedRunOutcome> {
   const { settings, runner, io, interrupts, invokedAt, parent, board } = context;
-  const isLoop = parent !== undefined;
-  const out = isLoop ? join(parent, cell.name) : settings.out;
-  const interrupted = (): CellOutcome | undefined =>
+  const isBatch = parent !== undefined;
+  const out = isBatch ? join(parent, plannedRun.name) : settings.out;
+  const interrupted = (): PlannedRunOutcome | undefined =>
     interrupts.exitCode === undefined
       ? undefined
-      : { cell, code: interrupts.exitCode, finished: undefined, note: 'not started: interrupted' };
+      : {
+          cell: plannedRun,
+          code: interrupts.exitCode,
+          finished: undefined,
+          note: 'not started: interrupted',
+        };
   // a detached run may be done already
-  const before = runner.isDetached === true ? undefined : interrupted();
-  if (before !== undefined) return before;
+  const interruptedBefore = runner.isDetached === true ? undefined : interrupted();
+  if (interruptedBefore !== undefined) return interruptedBefore;
   if (kept !== undefined) {
     const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
-    board?.ended(`${outcomeWord(kept.report)}  ${cell.label}  ${note}`);
-    return { cell, code: codeOf(kept, context), finished: kept, note, kept: note };
+    board?.ended(`${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`);
+    return {
+      cell: plannedRun,
+      code: exitCodeForRun(kept, context),
+      finished: kept,
+      note,
+      reuseNote: note,
+    };
   }
   try {
-    const finished = await runCell(cell, {
+    const finished = await runWithRetries(plannedRun, {
       settings,
       runner,
       io,
@@ -156,26 +184,42 @@ async function runOrKeep(
       out,
       board,
     });
-    if (isLoop) markOfUnfinishedLoop(finished);
-    say(finished, cell, context);
-    if (isLoop) await compressEvents(finished.directory);
-    const code = codeOf(finished, context);
-    if (finished.unwritten === undefined) return { cell, code, finished, note: '' };
-    const codes = [code, sayError(finished.unwritten, io)];
-    return { cell, code: combineExitCodes(codes), finished, note: 'reports not written' };
+    if (isBatch) markAsResumable(finished);
+    printFinishedRun(finished, plannedRun, context);
+    if (isBatch) await compressEvents(finished.directory);
+    const code = exitCodeForRun(finished, context);
+    if (finished.writeError === undefined) return { cell: plannedRun, code, finished, note: '' };
+    const codes = [code, printError(finished.writeError, io)];
+    return {
+      cell: plannedRun,
+      code: combineExitCodes(codes),
+      finished,
+      note: 'reports not written',
+    };
   } catch (error) {
-    const meanwhile = interrupted();
-    if (meanwhile !== undefined) return meanwhile;
+    const interruptedDuring = interrupted();
+    if (interruptedDuring !== undefined) return interruptedDuring;
     if (runner.lost?.aborted === true) {
-      const said = messageOf(runner.lost.reason);
-      return { cell, code: EXIT.cannotRunHere, said, finished: undefined, note: LOST };
+      const errorOutput = errorMessage(runner.lost.reason);
+      return {
+        cell: plannedRun,
+        code: EXIT.cannotRunHere,
+        said: errorOutput,
+        finished: undefined,
+        note: CONNECTION_LOST_NOTE,
+      };
     }
-    if (isLoop) io.err(`${cell.label}:\n`);
-    return { cell, ...sayAndKeep(error, io), finished: undefined, note: 'did not run' };
+    if (isBatch) io.err(`${plannedRun.label}:\n`);
+    return {
+      cell: plannedRun,
+      ...printAndCaptureError(error, io),
+      finished: undefined,
+      note: 'did not run',
+    };
   }
 }
 
-function codeOf(finished: FinishedRun, { settings, interrupts }: CellsContext): number {
+function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchContext): number {
   if (finished.bug !== null) return EXIT.bug;
   const { exitCode } = interrupts;
   const { endReason } = finished.result;
@@ -183,22 +227,24 @@ function codeOf(finished: FinishedRun, { settings, interrupts }: CellsContext): 
   const wasKept = settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
   if (endReason !== 'completed' && !wasKept && exitCode !== undefined) return exitCode;
   const allowInconclusive = settings['allow-inconclusive'];
-  return exitCodeOfOutcome(finished.result.outcome, { allowInconclusive });
+  return exitCodeForOutcome(finished.result.outcome, { allowInconclusive });
 }
 
 /** One run: all that there is to say. Of several a line as each ends; tell-outcomes.ts says what they come to. */
-function say(
+function printFinishedRun(
   finished: FinishedRun,
-  cell: Cell,
-  { settings, io, parent, board }: CellsContext & Pick<CellContext, 'board'>,
+  plannedRun: PlannedRun,
+  { settings, io, parent, board }: BatchContext & Pick<PlannedRunContext, 'board'>,
 ): void {
   const { directory, report, bug } = finished;
   if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);
-  board?.ended(`${outcomeWord(report)}  ${cell.label}  ${headline(visibleTexts(report))}`);
+  board?.ended(
+    `${formatOutcomeWord(report)}  ${plannedRun.label}  ${formatRunHeadline(sanitizeStrings(report))}`,
+  );
   if (settings.json) return;
-  const isWhole = parent === undefined || mayHold(settings);
-  const isOpen = settings.verbose && report.verdict.outcome !== 'pass';
-  if (!isWhole && !isOpen) return;
-  const reportPath = shortPath(reportPathOf(directory), io.cwd);
-  sayReport(report, reportPath, settings, io);
+  const isShownInFull = parent === undefined || mayHold(settings);
+  const needsDetails = settings.verbose && report.verdict.outcome !== 'pass';
+  if (!isShownInFull && !needsDetails) return;
+  const reportPath = shortenPath(findReportPath(directory), io.cwd);
+  printReport(report, reportPath, settings, io);
 }

@@ -144,17 +144,17 @@ export const runOptions = {
 export type RunSettings = OptionValues<typeof runOptions> & { readonly file: readonly string[] };
 
 /** `--set a=1 --set b=2` as a map; the same name twice is an error. */
-export function readAssignments(
+export function parseAssignments(
   assignments: readonly string[],
   option = '--set',
 ): Readonly<Record<string, string>> {
   const values: Record<string, string> = {};
   for (const text of assignments) {
-    const at = text.indexOf('=');
-    const name = text.slice(0, at);
+    const separator = text.indexOf('=');
+    const name = text.slice(0, separator);
     if (Object.hasOwn(values, name))
       throw new ChaosError('usage', `${option} ${name} is given twice`);
-    values[name] = text.slice(at + 1);
+    values[name] = text.slice(separator + 1);
   }
   return values;
 }

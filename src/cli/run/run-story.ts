@@ -1,14 +1,14 @@
 import type { Plan, PlannedCondition } from '../../plan/plan.ts';
 import type { EngineMessage } from '../../record/engine-message.ts';
 import type { RunEvent } from '../../record/events.ts';
-import { evaluate, signalsOf } from '../../scenario/expression/evaluate.ts';
+import { evaluate, getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import { UnusualSignals } from './unusual-signals.ts';
 
 /** What happens between two moments of a run: before ready, in a step, after the last one. Times in ns since ready. */
-export interface Chapter {
+export interface TrackedStep {
   readonly name: string;
   /** how long it lasts at most, as far as that is planned */
-  readonly mostNs: number;
+  readonly maxDurationNs: number;
   fromNs: number | null;
   toNs: number | null;
   /** why it never was */
@@ -16,16 +16,16 @@ export interface Chapter {
 }
 
 /** Of a probe it is known later what became of what it sent. */
-const NEWS_NS = 3e9;
+const REPORT_DELAY_NS = 3e9;
 
 /** A run as it goes on, as far as its engine has told. Knows no terminal. */
-export class RunStory {
+export class RunTracker {
   readonly #plan: Plan;
-  readonly #steps: readonly Chapter[];
-  readonly #untold = new Set<Chapter>();
+  readonly #steps: readonly TrackedStep[];
+  readonly #unreported = new Set<TrackedStep>();
   readonly signals: UnusualSignals;
   /** how long it is about, with what is watched at the end */
-  readonly aboutNs: number;
+  readonly estimatedNs: number;
   phase = 'starting';
   /** before ready since the engine began, then since ready */
   labMs: number | null = null;
@@ -36,18 +36,18 @@ export class RunStory {
   constructor(plan: Plan) {
     this.#plan = plan;
     this.#steps = plan.steps.map(({ id, startNs, endNs }) => {
-      return { name: id, mostNs: endNs - startNs, fromNs: null, toNs: null };
+      return { name: id, maxDurationNs: endNs - startNs, fromNs: null, toNs: null };
     });
     this.signals = new UnusualSignals([
-      ...new Set(plan.checks.flatMap(({ expression }) => signalsOf(expression))),
+      ...new Set(plan.checks.flatMap(({ expression }) => getSignalPaths(expression))),
     ]);
     const { recovery } = plan;
     const lastNs = Math.max(0, ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs));
     const watchedNs = recovery.type === 'time' ? recovery.forNs : recovery.holdNs;
-    this.aboutNs = Math.max(lastNs + watchedNs, plan.watchUntilNs ?? 0);
+    this.estimatedNs = Math.max(lastNs + watchedNs, plan.watchUntilNs ?? 0);
   }
 
-  get steps(): readonly Chapter[] {
+  get steps(): readonly TrackedStep[] {
     return this.#steps;
   }
 
@@ -55,36 +55,36 @@ export class RunStory {
     return (this.labMs ?? 0) * 1e6;
   }
 
-  follow(message: EngineMessage): void {
+  update(message: EngineMessage): void {
     if (message.type === 'progress') this.phase = message.text;
     if (message.type === 'beat') this.labMs = message.labMs;
     if (message.type === 'lab-open') this.isHeld = true;
     if (message.type === 'lab-closed') this.isHeld = false;
     if (message.type !== 'event') return;
     const { event, shown } = message;
-    if (event.type === 'signal') this.signals.change(event, shown);
-    else this.#turn(event);
+    if (event.type === 'signal') this.signals.recordChange(event, shown);
+    else this.#applyEvent(event);
     if (this.isReady) this.labMs = event.t / 1e6;
   }
 
   /** What a person should hear of as soon as it is over. `all`: nothing more will be known. */
-  told(all = false): readonly Chapter[] {
-    if (this.#untold.size === 0) {
+  takeFinishedSteps(all = false): readonly TrackedStep[] {
+    if (this.#unreported.size === 0) {
       const runningNs = this.#steps.flatMap(({ fromNs, toNs }) =>
         fromNs !== null && toNs === null ? [fromNs] : [],
       );
-      this.signals.forget(Math.min(this.nowNs - NEWS_NS, ...runningNs));
+      this.signals.discardBefore(Math.min(this.nowNs - REPORT_DELAY_NS, ...runningNs));
     }
-    const ripe = [...this.#untold].filter(
+    const due = [...this.#unreported].filter(
       ({ toNs, skipped }) =>
-        all || skipped !== undefined || (toNs !== null && this.nowNs >= toNs + NEWS_NS),
+        all || skipped !== undefined || (toNs !== null && this.nowNs >= toNs + REPORT_DELAY_NS),
     );
-    for (const chapter of ripe) this.#untold.delete(chapter);
-    return ripe;
+    for (const step of due) this.#unreported.delete(step);
+    return due;
   }
 
   /** The conditions that do not hold yet, of ready or of recovery. */
-  awaited(): readonly string[] {
+  pendingConditions(): readonly string[] {
     const { ready, recovery } = this.#plan;
     const conditions: readonly PlannedCondition[] = !this.isReady
       ? ready.that
@@ -96,7 +96,7 @@ export class RunStory {
       .map(({ text }) => text);
   }
 
-  #turn(event: RunEvent): void {
+  #applyEvent(event: RunEvent): void {
     if (event.type === 'ready') {
       this.isReady = true;
       this.signals.ready();
@@ -112,6 +112,6 @@ export class RunStory {
     else if (event.edge === 'start') step.fromNs = event.t;
     else if (event.edge === 'end') step.toNs = event.t;
     else return;
-    if (step.toNs !== null || step.skipped !== undefined) this.#untold.add(step);
+    if (step.toNs !== null || step.skipped !== undefined) this.#unreported.add(step);
   }
 }

@@ -1,92 +1,101 @@
-import { kernelChoiceText } from '../../kernel/choice-text.ts';
+import { formatKernelChoice } from '../../kernel/choice-text.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { silent, type Progress } from '../../runner/caller.ts';
+import { silentProgress, type RunProgress } from '../../runner/caller.ts';
 import type { Io } from '../io.ts';
-import { urgentText } from './progress.ts';
-import { RunStory } from './run-story.ts';
-import { clipped, ioAbove, openScreen, type Screen } from './screen.ts';
-import { clockText } from './story-lines.ts';
+import { formatUrgentMessage } from './progress.ts';
+import { RunTracker } from './run-story.ts';
+import { truncateLine, createScreenIo, openScreen, type Screen } from './screen.ts';
+import { formatClockDuration } from './story-lines.ts';
 
 const HEARTBEAT_MS = 30_000;
 const REDRAW_MS = 250;
 
 /** Several runs: a line for each that is over, and in a terminal one for each at work. */
-export interface RunsBoard extends Disposable {
+export interface BatchProgress extends Disposable {
   /** for all that is said while runs are at work */
   readonly io: Io;
   /** who is told how a run goes on */
-  follow(label: string, run: RunFile): Progress;
+  follow(label: string, run: RunFile): RunProgress;
   /** a run is over, or will not be */
   ended(line: string): void;
 }
 
-export async function openRunsBoard(count: number, io: Io, quiet: boolean): Promise<RunsBoard> {
+export async function openBatchProgress(
+  count: number,
+  io: Io,
+  quiet: boolean,
+): Promise<BatchProgress> {
   if (quiet) {
     return {
-      ...{ io, follow: () => silent, ended: () => undefined },
+      ...{ io, follow: () => silentProgress, ended: () => undefined },
       [Symbol.dispose]: () => undefined,
     };
   }
-  return runsBoard(count, await openScreen(io), io);
+  return createBatchProgress(count, await openScreen(io), io);
 }
 
-function runsBoard(count: number, screen: Screen, io: Io): RunsBoard {
+function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgress {
   const started = performance.now();
-  const atWork = new Map<string, RunStory>();
+  const activeRuns = new Map<string, RunTracker>();
   const kernels = new Set<string>();
   let done = 0;
-  const howFar = (): string => {
-    const gone = performance.now() - started;
-    const toGo = done === 0 ? '' : `, about ${clockText((gone / done) * (count - done))} left`;
-    return `${String(done)} of ${String(count)} runs done; ${clockText(gone)} elapsed${toGo}`;
+  const formatTotals = (): string => {
+    const elapsedMs = performance.now() - started;
+    const remaining =
+      done === 0 ? '' : `, about ${formatClockDuration((elapsedMs / done) * (count - done))} left`;
+    return `${String(done)} of ${String(count)} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
   };
-  const lineOf = ([label, story]: readonly [string, RunStory]): string => {
-    const running = story.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
+  const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
+    const running = tracker.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
     const steps = running.map(({ name }) => name).join(', ');
-    const at = `${clockText(story.nowNs / 1e6)} of about ${clockText(story.aboutNs / 1e6)}`;
-    return story.isReady ? `${label}  ${at}  ${steps}`.trimEnd() : `${label}  ${story.phase}`;
+    const position = `${formatClockDuration(tracker.nowNs / 1e6)} of about ${formatClockDuration(tracker.estimatedNs / 1e6)}`;
+    return tracker.isReady
+      ? `${label}  ${position}  ${steps}`.trimEnd()
+      : `${label}  ${tracker.phase}`;
   };
   const draw = (): void => {
-    const lines = [...atWork].map((one) => `▸  ${lineOf(one)}`);
-    screen.draw([...lines, `   ${howFar()}`].map((line) => clipped(line, screen.columns)));
+    const lines = [...activeRuns].map((entry) => `▸  ${formatRunLine(entry)}`);
+    screen.draw(
+      [...lines, `   ${formatTotals()}`].map((line) => truncateLine(line, screen.columns)),
+    );
   };
-  const beat = screen.isLive
+  const timer = screen.isLive
     ? setInterval(draw, REDRAW_MS)
     : setInterval(() => {
-        const runs = [...atWork].map(lineOf).join('; ');
-        screen.print(`   ... ${howFar()}${runs === '' ? '' : ` (${runs})`}`);
+        const runs = [...activeRuns].map(formatRunLine).join('; ');
+        screen.print(`   ... ${formatTotals()}${runs === '' ? '' : ` (${runs})`}`);
       }, HEARTBEAT_MS);
-  beat.unref();
+  timer.unref();
   return {
-    io: ioAbove(screen, io),
+    io: createScreenIo(screen, io),
     follow(label, run) {
-      const story = new RunStory(run.plan);
-      atWork.set(label, story);
-      const kernel = kernelChoiceText(run);
+      const tracker = new RunTracker(run.plan);
+      activeRuns.set(label, tracker);
+      const kernel = formatKernelChoice(run);
       // nearly always the same for all
       if (!kernels.has(kernel)) screen.print(kernel);
       kernels.add(kernel);
       return {
-        ...silent,
+        ...silentProgress,
         message(message) {
-          story.follow(message);
+          tracker.update(message);
           // nobody asks for them here, and they would add up
-          story.told();
-          const urgent = urgentText(message);
+          tracker.takeFinishedSteps();
+          const urgent = formatUrgentMessage(message);
           if (urgent !== undefined) screen.print(`!  ${label}: ${urgent}`);
         },
-        say: (text) => screen.print(`${label}: ${text}`),
-        [Symbol.dispose]: () => void atWork.delete(label),
+        print: (text) => screen.print(`${label}: ${text}`),
+        [Symbol.dispose]: () => void activeRuns.delete(label),
       };
     },
     ended(line) {
       done += 1;
       // a log has room for the whole answer
-      screen.print(screen.isLive ? clipped(line, screen.columns) : line);
-      if (!screen.isLive) beat.refresh();
+      screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);
+      if (!screen.isLive) timer.refresh();
     },
     [Symbol.dispose]() {
-      clearInterval(beat);
+      clearInterval(timer);
       // what comes next is what they come to
       screen.draw([]);
       screen.print('');

@@ -1,26 +1,26 @@
-import { OUTCOME_WORDS } from '../../report/figures.ts';
+import { OUTCOME_LABELS } from '../../report/figures.ts';
 import type { Report } from '../../report/report.ts';
-import { terminalDetails } from '../../report/terminal-details.ts';
-import { terminalSummary } from '../../report/terminal.ts';
+import { renderTerminalDetails } from '../../report/terminal-details.ts';
+import { renderTerminalSummary } from '../../report/terminal.ts';
 import type { Io } from '../io.ts';
 
 /** What has come of a run, on standard output: on one screen, or all of it. */
-export function sayReport(
+export function printReport(
   report: Report,
   reportPath: string,
   { verbose }: { readonly verbose: boolean },
   io: Io,
 ): void {
-  const textOf = verbose ? terminalDetails : terminalSummary;
-  (io.raw ?? io.out)(textOf(report, { color: takesColor(io), reportPath }));
+  const format = verbose ? renderTerminalDetails : renderTerminalSummary;
+  (io.raw ?? io.out)(format(report, { color: supportsColor(io), reportPath }));
 }
 
-function takesColor({ outIsTty, env }: Io): boolean {
+function supportsColor({ outIsTty, env }: Io): boolean {
   return outIsTty && env['NO_COLOR'] === undefined && env['TERM'] !== 'dumb';
 }
 
 /** What passes is quiet among several, and what does not stands out: 'pass', 'FAIL' */
-export function outcomeWord({ verdict: { outcome } }: Report): string {
-  const word = OUTCOME_WORDS[outcome];
+export function formatOutcomeWord({ verdict: { outcome } }: Report): string {
+  const word = OUTCOME_LABELS[outcome];
   return outcome === 'pass' ? word.toLowerCase() : word.toUpperCase();
 }

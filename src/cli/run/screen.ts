@@ -1,4 +1,4 @@
-import { visibleText } from '../../errors.ts';
+import { replaceControlCharacters } from '../../errors.ts';
 import type { Io } from '../io.ts';
 
 /** Where it is shown how runs go on: lines that stay, and in a terminal a few below them that are drawn anew. */
@@ -11,35 +11,35 @@ export interface Screen extends Disposable {
   draw(lines: readonly string[]): void;
 }
 
-const USUAL_COLUMNS = 80;
+const DEFAULT_COLUMNS = 80;
 
 export async function openScreen(io: Io): Promise<Screen> {
   const live = io.errIsTty && io.env['CI'] === undefined && io.env['TERM'] !== 'dumb';
-  return live ? await drawnScreen(io) : plainScreen(io);
+  return live ? await createLiveScreen(io) : createPlainScreen(io);
 }
 
-function plainScreen(io: Io): Screen {
+function createPlainScreen(io: Io): Screen {
   return {
     isLive: false,
-    columns: USUAL_COLUMNS,
+    columns: DEFAULT_COLUMNS,
     print: (text) => io.err(`${text}\n`),
     draw: () => undefined,
     [Symbol.dispose]: () => undefined,
   };
 }
 
-async function drawnScreen(io: Io): Promise<Screen> {
+async function createLiveScreen(io: Io): Promise<Screen> {
   const { createLogUpdate } = await import('log-update');
   const terminal = io.terminal ?? process.stderr;
   const block = createLogUpdate(terminal, { showCursor: true });
   let drawn: readonly string[] = [];
-  const columns = (): number => (terminal.columns > 0 ? terminal.columns : USUAL_COLUMNS);
+  const columns = (): number => (terminal.columns > 0 ? terminal.columns : DEFAULT_COLUMNS);
   /** A terminal that became narrower has made several lines of one: as many above the block are still there. */
   const clear = (): void => {
     const rows = drawn.map((line) => Math.max(1, Math.ceil(line.length / columns())));
     block.clear();
-    const more = rows.reduce((sum, each) => sum + each - 1, 0);
-    if (more > 0) terminal.write('\u001b[1A\u001b[2K'.repeat(more));
+    const extraRows = rows.reduce((sum, rowCount) => sum + rowCount - 1, 0);
+    if (extraRows > 0) terminal.write('\u001b[1A\u001b[2K'.repeat(extraRows));
     drawn = [];
   };
   const draw = (lines: readonly string[]): void => {
@@ -49,8 +49,10 @@ async function drawnScreen(io: Io): Promise<Screen> {
       return;
     }
     // no line may wrap, nor the block be higher than the terminal
-    const most = terminal.rows > 1 ? terminal.rows - 1 : 1;
-    drawn = lines.slice(-most).map((line) => clipped(visibleText(line), columns() - 1));
+    const maxRows = terminal.rows > 1 ? terminal.rows - 1 : 1;
+    drawn = lines
+      .slice(-maxRows)
+      .map((line) => truncateLine(replaceControlCharacters(line), columns() - 1));
     block(drawn.join('\n'));
   };
   return {
@@ -59,10 +61,10 @@ async function drawnScreen(io: Io): Promise<Screen> {
       return columns();
     },
     print(text) {
-      const below = drawn;
+      const liveBlock = drawn;
       clear();
       io.err(`${text}\n`);
-      draw(below);
+      draw(liveBlock);
     },
     draw,
     [Symbol.dispose]: clear,
@@ -70,7 +72,7 @@ async function drawnScreen(io: Io): Promise<Screen> {
 }
 
 /** A line that is too long ends with a whole word and '…'. */
-export function clipped(line: string, columns: number): string {
+export function truncateLine(line: string, columns: number): string {
   if (line.length <= columns) return line;
   const cut = line.slice(0, Math.max(0, columns - 1));
   const end = cut.lastIndexOf(' ');
@@ -78,7 +80,7 @@ export function clipped(line: string, columns: number): string {
 }
 
 /** The same streams, for whoever writes while something is drawn. */
-export function ioAbove(screen: Screen, io: Io): Io {
+export function createScreenIo(screen: Screen, io: Io): Io {
   return {
     ...{ out: io.out, outIsTty: io.outIsTty, errIsTty: io.errIsTty, env: io.env },
     ...(io.raw !== undefined && { raw: io.raw }),

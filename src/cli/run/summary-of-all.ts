@@ -1,48 +1,60 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
-import { visibleText } from '../../errors.ts';
-import { nightMarkdown, type NightEntry } from '../../report/night-md.ts';
-import { MOST_SUMMARY_BYTES } from '../../report/summary-md.ts';
-import { visibleTexts } from '../../report/visible-texts.ts';
-import { reportPathOf, shortPath } from '../../runner/run-directory.ts';
+import { replaceControlCharacters } from '../../errors.ts';
+import { renderBatchMarkdown, type BatchSummaryEntry } from '../../report/night-md.ts';
+import { MAX_SUMMARY_BYTES } from '../../report/summary-md.ts';
+import { sanitizeStrings } from '../../report/visible-texts.ts';
+import { findReportPath, shortenPath } from '../../runner/run-directory.ts';
 import type { Io } from '../io.ts';
-import { reasonOf } from './not-run.ts';
-import type { Told } from './outcome-lines.ts';
+import { firstErrorLine } from './not-run.ts';
+import type { BatchResults } from './outcome-lines.ts';
 import type { RunSettings } from './run-settings.ts';
 import { checkWritable } from './writable-file.ts';
 
 /** Whether `--summary FILE` can be written, asked before the first run and not after the last. */
 export function prepareSummary({ summary: path }: RunSettings, io: Io): void {
   if (path === undefined) return;
-  const found = checkWritable('--summary', path, 'summary.md');
+  const stats = checkWritable('--summary', path, 'summary.md');
   // if this command is killed, nobody takes what an earlier one has written for its results
-  if (found?.isFile() === true && !isOfStep(path, io)) writeFileSync(path, '');
+  if (stats?.isFile() === true && !isGithubStepSummary(path, io)) writeFileSync(path, '');
 }
 
 /** One summary of all that was asked for. The file that GitHub gives to a step may have words of others in it, which stay. */
-export function writeSummary(told: Told, { summary: path }: RunSettings, io: Io): void {
+export function writeSummary(results: BatchResults, { summary: path }: RunSettings, io: Io): void {
   if (path === undefined) return;
-  const entries = visibleTexts(entriesOf(told, io.cwd));
-  if (!isOfStep(path, io)) {
-    writeFileSync(path, nightMarkdown(entries));
+  const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
+  if (!isGithubStepSummary(path, io)) {
+    writeFileSync(path, renderBatchMarkdown(entries));
     return;
   }
-  const written = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  appendFileSync(path, `\n${nightMarkdown(entries, Math.max(0, MOST_SUMMARY_BYTES - written))}`);
+  const existingBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  appendFileSync(
+    path,
+    `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes))}`,
+  );
 }
 
-function isOfStep(path: string, { env }: Io): boolean {
+function isGithubStepSummary(path: string, { env }: Io): boolean {
   return path === env['GITHUB_STEP_SUMMARY'];
 }
 
-function entriesOf({ outcomes, refused }: Told, cwd: string): readonly NightEntry[] {
-  const withoutName = (said: string): string =>
-    [reasonOf(said), ...said.split('\n').slice(1)].map(visibleText).join('\n');
+function toSummaryEntries(
+  { outcomes, rejected }: BatchResults,
+  cwd: string,
+): readonly BatchSummaryEntry[] {
+  const stripProgramName = (errorOutput: string): string =>
+    [firstErrorLine(errorOutput), ...errorOutput.split('\n').slice(1)]
+      .map(replaceControlCharacters)
+      .join('\n');
   return [
-    ...refused.map(({ file, said }) => ({ label: file, said: withoutName(said) })),
-    ...outcomes.map(({ cell: { label }, finished, note, said = '' }) => {
-      if (finished === undefined) return { label, said: said === '' ? note : withoutName(said) };
+    ...rejected.map(({ file, said: errorOutput }) => ({
+      label: file,
+      message: stripProgramName(errorOutput),
+    })),
+    ...outcomes.map(({ cell: { label }, finished, note, said: errorOutput = '' }) => {
+      if (finished === undefined)
+        return { label, message: errorOutput === '' ? note : stripProgramName(errorOutput) };
       const { report, directory } = finished;
-      return { label, report, path: shortPath(reportPathOf(directory), cwd) };
+      return { label, report, path: shortenPath(findReportPath(directory), cwd) };
     }),
   ];
 }

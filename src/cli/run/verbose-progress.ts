@@ -1,55 +1,55 @@
 import type { EngineMessage } from '../../record/engine-message.ts';
-import { textOfMs, labTime } from '../duration-text.ts';
+import { formatElapsedMs, formatLabTimestamp } from '../duration-text.ts';
 import { describeEvent } from './describe-event.ts';
-import { holdText } from './hold-text.ts';
-import type { Progress } from '../../runner/caller.ts';
-import { RestlessSignals } from './restless-signals.ts';
+import { formatHoldMessage } from './hold-text.ts';
+import type { RunProgress } from '../../runner/caller.ts';
+import { SignalThrottle } from './restless-signals.ts';
 import type { Screen } from './screen.ts';
 
 const HEARTBEAT_MS = 10_000;
 const REDRAW_MS = 250;
 
-export type Shown = Omit<Progress, 'offerResume'>;
+export type ProgressView = Omit<RunProgress, 'offerResume'>;
 
 /** What changes the status line. */
-interface Status {
+interface StatusLineState {
   labMs: number | null;
   phase: string;
   readonly activeSteps: Set<string>;
-  readonly restless: RestlessSignals;
+  readonly throttle: SignalThrottle;
 }
 
 /** Every transition as a line, with its times; in a terminal a status line below them. */
-export function verboseProgress(screen: Screen): Shown {
+export function createVerboseProgress(screen: Screen): ProgressView {
   const started = performance.now();
-  const wall = (): string => textOfMs(performance.now() - started);
+  const elapsed = (): string => formatElapsedMs(performance.now() - started);
   const status = newStatus();
-  const draw = (): void => screen.draw([`  ${statusText(status, wall())}`]);
-  const beat = screen.isLive
+  const draw = (): void => screen.draw([`  ${formatStatus(status, elapsed())}`]);
+  const timer = screen.isLive
     ? setInterval(draw, REDRAW_MS)
-    : setInterval(() => screen.print(`  ... ${statusText(status, wall())}`), HEARTBEAT_MS);
-  beat.unref();
+    : setInterval(() => screen.print(`  ... ${formatStatus(status, elapsed())}`), HEARTBEAT_MS);
+  timer.unref();
   return {
     message(message) {
-      const lines = linesOf(status, message, wall());
+      const lines = formatMessage(status, message, elapsed());
       for (const line of lines) screen.print(line);
-      if (lines.length > 0 && !screen.isLive) beat.refresh();
+      if (lines.length > 0 && !screen.isLive) timer.refresh();
     },
-    say: (text) => screen.print(text),
-    [Symbol.dispose]: () => clearInterval(beat),
+    print: (text) => screen.print(text),
+    [Symbol.dispose]: () => clearInterval(timer),
   };
 }
 
-function newStatus(): Status {
+function newStatus(): StatusLineState {
   return {
     labMs: null,
     phase: 'starting',
     activeSteps: new Set(),
-    restless: new RestlessSignals(),
+    throttle: new SignalThrottle(),
   };
 }
 
-function follow(status: Status, message: EngineMessage): string | undefined {
+function applyMessage(status: StatusLineState, message: EngineMessage): string | undefined {
   switch (message.type) {
     case 'beat':
       status.labMs = message.labMs;
@@ -59,9 +59,11 @@ function follow(status: Status, message: EngineMessage): string | undefined {
       return message.text;
     case 'stood-still':
       // below a second it is in the verdict if it matters
-      return message.ms < 1000 ? undefined : `the engine stalled for ${textOfMs(message.ms)}`;
+      return message.ms < 1000
+        ? undefined
+        : `the engine stalled for ${formatElapsedMs(message.ms)}`;
     case 'lab-open':
-      return holdText(message);
+      return formatHoldMessage(message);
     case 'lab-closed':
     case 'held':
     case 'late':
@@ -85,28 +87,34 @@ function follow(status: Status, message: EngineMessage): string | undefined {
 }
 
 /** What a message is worth: nothing, a line, or several where signals were summed up before. */
-function linesOf(status: Status, message: EngineMessage, wall: string): readonly string[] {
-  const text = follow(status, message);
-  const { restless } = status;
+function formatMessage(
+  status: StatusLineState,
+  message: EngineMessage,
+  elapsed: string,
+): readonly string[] {
+  const text = applyMessage(status, message);
+  const { throttle } = status;
   const event = message.type === 'event' ? message.event : undefined;
-  const isLeftOut =
-    event?.type === 'signal' && text !== undefined && restless.leavesOut(event, text);
+  const isSuppressed =
+    event?.type === 'signal' && text !== undefined && throttle.suppress(event, text);
   // whoever reads that a step begins or ends sees what was there before
-  const isTurn =
+  const isBoundary =
     event?.type === 'run-ended' ||
     (event?.type === 'edge' && (event.edge === 'start' || event.edge === 'end'));
-  const nowNs = isTurn ? undefined : (status.labMs ?? -Infinity) * 1e6;
-  const own = text === undefined || isLeftOut ? [] : [text];
-  return [...restless.summedUp(nowNs), ...own].map((line) => prefix(status, message, wall) + line);
+  const nowNs = isBoundary ? undefined : (status.labMs ?? -Infinity) * 1e6;
+  const messageLines = text === undefined || isSuppressed ? [] : [text];
+  return [...throttle.takeSummaries(nowNs), ...messageLines].map(
+    (line) => formatPrefix(status, message, elapsed) + line,
+  );
 }
 
-function prefix(status: Status, message: EngineMessage, wall: string): string {
-  const at = message.type === 'event' ? message.event.t / 1e6 : status.labMs;
-  return `  ${(at === null ? '' : labTime(at)).padStart(11)}  ${wall.padStart(10)}  `;
+function formatPrefix(status: StatusLineState, message: EngineMessage, elapsed: string): string {
+  const labMs = message.type === 'event' ? message.event.t / 1e6 : status.labMs;
+  return `  ${(labMs === null ? '' : formatLabTimestamp(labMs)).padStart(11)}  ${elapsed.padStart(10)}  `;
 }
 
-function statusText(status: Status, wall: string): string {
+function formatStatus(status: StatusLineState, elapsed: string): string {
   const steps = [...status.activeSteps].join(', ');
-  const lab = status.labMs === null ? '' : `lab time ${labTime(status.labMs)}, `;
-  return `${lab}elapsed ${wall}: ${status.phase}${steps === '' ? '' : ` (${steps})`}`;
+  const lab = status.labMs === null ? '' : `lab time ${formatLabTimestamp(status.labMs)}, `;
+  return `${lab}elapsed ${elapsed}: ${status.phase}${steps === '' ? '' : ` (${steps})`}`;
 }

@@ -8,15 +8,19 @@ import { makeDirectory } from '../../host/make-directory.ts';
  * @param usualName what it is called where only a directory was given
  * @returns what is there; undefined: nothing yet
  */
-export function checkWritable(option: string, path: string, usualName: string): Stats | undefined {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found?.isDirectory() === true) {
+export function checkWritable(
+  option: string,
+  path: string,
+  defaultName: string,
+): Stats | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isDirectory() === true) {
     throw new ChaosError('usage', `${option}: ${path} is a directory`, {
-      hint: `${option} ${join(path, usualName)}`,
+      hint: `${option} ${join(path, defaultName)}`,
     });
   }
-  if (found === undefined) makeDirectory(dirname(path));
+  if (stats === undefined) makeDirectory(dirname(path));
   // what it refuses names the path
-  accessSync(found === undefined ? dirname(path) : path, constants.W_OK);
-  return found;
+  accessSync(stats === undefined ? dirname(path) : path, constants.W_OK);
+  return stats;
 }

@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { ifThere } from '../../host/absent.ts';
-import { backgroundOutput } from '../../host/background-output.ts';
-import { pathInRoot } from '../../host/path-in-root.ts';
-import { procLink } from '../../host/process-details.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import { getBackgroundOutput } from '../../host/background-output.ts';
+import { resolveInRoot } from '../../host/path-in-root.ts';
+import { readProcLink } from '../../host/process-details.ts';
 
 const TAIL_BYTES = 4096;
 const MAX_LINES = 5;
@@ -12,35 +12,36 @@ const MAX_LINE_CHARS = 200;
 /** Returns the end of one output stream of a program, or undefined if it cannot be read. */
 export type OutputSource = () => string | undefined;
 
-export function logFile(path: string): OutputSource {
-  return () => ifThere('', () => tailOf(path));
+export function logFileSource(path: string): OutputSource {
+  return () => readOrDefault('', () => readTail(path));
 }
 
 /**
  * Finds out where a running process writes its stdout and stderr, so that they can be read after it has exited.
  * @param logs the node's log files in the run directory
  */
-export function outputSources(
+export function findOutputSources(
   pid: number,
   initPid: number,
   logs: readonly string[],
 ): readonly OutputSource[] {
-  const targets = new Map([1, 2].map((fd) => [procLink(pid, `fd/${fd}`), fd]));
+  const targets = new Map([1, 2].map((fd) => [readProcLink(pid, `fd/${fd}`), fd]));
   return [...targets].map(([target, fd]): OutputSource => {
-    if (!target.startsWith('/')) return () => backgroundOutput(target);
-    const file = ifThere(undefined, () => statSync(`/proc/${pid}/fd/${fd}`));
+    if (!target.startsWith('/')) return () => getBackgroundOutput(target);
+    const file = readOrDefault(undefined, () => statSync(`/proc/${pid}/fd/${fd}`));
     if (file?.isFile() !== true) return () => undefined;
     const log = logs.find((path) => {
       const status = statSync(path, { throwIfNoEntry: false });
       return status?.ino === file.ino && status.dev === file.dev;
     });
-    if (log !== undefined) return logFile(log);
-    return () => ifThere(undefined, () => tailOf(pathInRoot(`/proc/${initPid}/root`, target)));
+    if (log !== undefined) return logFileSource(log);
+    return () =>
+      readOrDefault(undefined, () => readTail(resolveInRoot(`/proc/${initPid}/root`, target)));
   });
 }
 
 /** Returns the last lines that a program wrote, or null if none of its streams can be read. */
-export function lastLines(sources: readonly OutputSource[]): readonly string[] | null {
+export function readLastOutputLines(sources: readonly OutputSource[]): readonly string[] | null {
   const texts = sources.map((read) => read()).filter((text) => text !== undefined);
   if (texts.length === 0) return null;
   return stripVTControlCharacters(texts.join('\n'))
@@ -51,7 +52,7 @@ export function lastLines(sources: readonly OutputSource[]): readonly string[] |
     .map((line) => (line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}…` : line));
 }
 
-function tailOf(path: string): string | undefined {
+function readTail(path: string): string | undefined {
   // Opening a FIFO would block.
   if (!statSync(path).isFile()) return undefined;
   const fd = openSync(path, 'r');

@@ -1,17 +1,22 @@
 import { join } from 'node:path';
-import { isShell, procLink, statField, statusField } from '../../host/process-details.ts';
+import {
+  isShell,
+  readProcLink,
+  readStatField,
+  readStatusField,
+} from '../../host/process-details.ts';
 import {
   isAlive,
   lastPid,
   listProcesses,
   processesBetween,
   readProcess,
-  type ProcessSeen,
+  type ProcessInfo,
 } from '../../host/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
 import type { ProgramRole } from '../../record/exit-events.ts';
-import { outputSources, type OutputSource } from './last-output.ts';
+import { findOutputSources, type OutputSource } from './last-output.ts';
 
 /** SIGINT and SIGQUIT in a signal mask of /proc/<pid>/status. */
 const KEYBOARD_SIGNALS = 0b110n;
@@ -28,8 +33,8 @@ const HELPER_LIFETIME_MS = 10_000;
 /** A process in a node that is not the main process of a service. */
 export interface FoundProgram {
   readonly node: StartedNode;
-  readonly init: ProcessSeen;
-  readonly process: ProcessSeen;
+  readonly init: ProcessInfo;
+  readonly process: ProcessInfo;
   readonly role: Exclude<ProgramRole, 'service'>;
   readonly output: readonly OutputSource[];
   /** until this value of performance.now(), it may be a short-lived helper of a daemon and counts as a child */
@@ -45,7 +50,7 @@ export class ProgramFinder {
   readonly #logDirectory: string;
   readonly #found = new Map<number, FoundProgram>();
   /** Processes of running commands. They become background programs if their command exits before they do. */
-  #ofCommands: readonly ProcessSeen[] = [];
+  #commandProcesses: readonly ProcessInfo[] = [];
   #lastPid: number | undefined;
 
   constructor(nodes: readonly StartedNode[], logDirectory: string) {
@@ -57,11 +62,11 @@ export class ProgramFinder {
   findNew(): readonly FoundProgram[] {
     const isFromSetUp = this.#lastPid === undefined;
     const candidates = this.#candidates();
-    this.#ofCommands = [];
+    this.#commandProcesses = [];
     if (candidates.length === 0) return [];
     const added: FoundProgram[] = [];
     const parents = this.#roots();
-    const others: ProcessSeen[] = [];
+    const others: ProcessInfo[] = [];
     // Parents come before their children.
     for (const process of candidates.toSorted(
       (a, b) => Number(a.startTicks) - Number(b.startTicks),
@@ -77,8 +82,8 @@ export class ProgramFinder {
       }
     }
     // Only a process in a nested pid namespace can be in a node.
-    this.#ofCommands = others.filter(
-      ({ pid, parent }) => parent !== process.pid && statusField(pid, 'NSpid').length > 1,
+    this.#commandProcesses = others.filter(
+      ({ pid, parent }) => parent !== process.pid && readStatusField(pid, 'NSpid').length > 1,
     );
     return added;
   }
@@ -97,53 +102,65 @@ export class ProgramFinder {
     );
   }
 
-  #candidates(): readonly ProcessSeen[] {
-    const [before, now] = [this.#lastPid, lastPid()];
-    this.#lastPid = now;
-    if (before === undefined) return listProcesses();
-    const earlier = this.#ofCommands.flatMap(({ pid }) => readProcess(pid) ?? []);
-    return now === before ? earlier : [...earlier, ...processesBetween(before, now)];
+  #candidates(): readonly ProcessInfo[] {
+    const [previousPid, currentPid] = [this.#lastPid, lastPid()];
+    this.#lastPid = currentPid;
+    if (previousPid === undefined) return listProcesses();
+    const earlier = this.#commandProcesses.flatMap(({ pid }) => readProcess(pid) ?? []);
+    return currentPid === previousPid
+      ? earlier
+      : [...earlier, ...processesBetween(previousPid, currentPid)];
   }
 
-  #describe(node: StartedNode, seen: ProcessSeen, isFromSetUp: boolean): FoundProgram | undefined {
+  #describe(
+    node: StartedNode,
+    candidate: ProcessInfo,
+    isFromSetUp: boolean,
+  ): FoundProgram | undefined {
     const init = node.initPid === null ? undefined : readProcess(node.initPid);
     if (init === undefined || !isAlive(init)) return undefined;
     const logs = [
       join(this.#logDirectory, node.name, 'exec.log'),
       ...node.services.flatMap(({ logPath }) => logPath ?? []),
     ];
-    const isBackground = seen.parent === init.pid ? isOrphan(node, init, seen) : isShellJob(seen);
-    const output = outputSources(seen.pid, init.pid, logs);
+    const isBackground =
+      candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
+    const output = findOutputSources(candidate.pid, init.pid, logs);
     const mayBeHelper = !isFromSetUp && node.services.some(({ name }) => name !== COMMAND_SERVICE);
     const helperUntilMs = mayBeHelper ? performance.now() + HELPER_LIFETIME_MS : 0;
     const role = isBackground ? 'background' : 'child';
-    return { node, init, process: seen, role, output, helperUntilMs };
+    return { node, init, process: candidate, role, output, helperUntilMs };
   }
 }
 
 /** The init of chaos starts nothing, so its children are orphans. The init of another container may have workers of its own. */
-function isOrphan(node: StartedNode, init: ProcessSeen, child: ProcessSeen): boolean {
+function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boolean {
   if (node.container === undefined || init.command === 'sleep') return true;
   if (isShellJob(child)) return true;
-  return child.session !== init.session && procLink(child.pid, 'exe') !== procLink(init.pid, 'exe');
+  return (
+    child.session !== init.session &&
+    readProcLink(child.pid, 'exe') !== readProcLink(init.pid, 'exe')
+  );
 }
 
 /**
  * A non-interactive shell starts a command that ends in `&` with SIGINT and SIGQUIT ignored (POSIX).
  * The shell may have replaced itself with `exec` since then.
  */
-function isShellJob({ pid, parent }: ProcessSeen): boolean {
-  const ignored = (of: number): bigint =>
-    BigInt(`0x${statusField(of, 'SigIgn')[0] ?? '0'}`) & KEYBOARD_SIGNALS;
+function isShellJob({ pid, parent }: ProcessInfo): boolean {
+  const ignoredSignals = (targetPid: number): bigint =>
+    BigInt(`0x${readStatusField(targetPid, 'SigIgn')[0] ?? '0'}`) & KEYBOARD_SIGNALS;
   if (IDLE_PROGRAMS.includes(readProcess(parent)?.command ?? '')) return true;
-  if (ignored(parent) === KEYBOARD_SIGNALS) return false;
+  if (ignoredSignals(parent) === KEYBOARD_SIGNALS) return false;
   // A worker may ignore these signals too: it inherits that from its server, or it is a fork that sets its own handlers.
-  if (!isShell(parent) && (ignored(parent) !== 0n || isForkOf(parent, pid))) return false;
+  if (!isShell(parent) && (ignoredSignals(parent) !== 0n || isForkOf(parent, pid))) return false;
   // Servers install a handler for SIGINT, and bash always ignores SIGQUIT.
-  return ignored(pid) === KEYBOARD_SIGNALS || (ignored(pid) === SIGQUIT && !isShell(pid));
+  return (
+    ignoredSignals(pid) === KEYBOARD_SIGNALS || (ignoredSignals(pid) === SIGQUIT && !isShell(pid))
+  );
 }
 
 function isForkOf(parent: number, pid: number): boolean {
-  const isFork = (Number(statField(pid, STAT_FLAGS)) & PF_FORKNOEXEC) !== 0;
-  return isFork && procLink(pid, 'exe') === procLink(parent, 'exe');
+  const isFork = (Number(readStatField(pid, STAT_FLAGS)) & PF_FORKNOEXEC) !== 0;
+  return isFork && readProcLink(pid, 'exe') === readProcLink(parent, 'exe');
 }

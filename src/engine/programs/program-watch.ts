@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { crashSignal, type ExitStatus } from '../../exit-status.ts';
-import { ExitMonitor, type Exit } from '../../host/exit-monitor.ts';
+import { ExitMonitor, type MonitoredExit } from '../../host/exit-monitor.ts';
 import { wasKilled } from '../../host/kill-tree.ts';
-import { isAlive, isEnding, readProcess, type ProcessSeen } from '../../host/processes.ts';
+import { isAlive, isExiting, readProcess, type ProcessInfo } from '../../host/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
-import { exitText, type ProgramExited } from '../../record/exit-events.ts';
-import { lastLines, logFile, type OutputSource } from './last-output.ts';
+import { formatProgramExit, type ProgramExited } from '../../record/exit-events.ts';
+import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
 import { ProgramFinder, type FoundProgram } from './program-finder.ts';
 
 const POLL_MS = 1000;
@@ -18,7 +18,7 @@ export class ProgramWatch {
   readonly #logDirectory: string;
   readonly #emit: (event: LabEvent) => void;
   readonly #monitor = new ExitMonitor<FoundProgram>();
-  readonly #inits = new Map<string, ProcessSeen>();
+  readonly #inits = new Map<string, ProcessInfo>();
   readonly #delayed = new Set<() => void>();
   #nodes: readonly StartedNode[] = [];
   #finder: ProgramFinder | undefined;
@@ -77,7 +77,13 @@ export class ProgramWatch {
     if (process !== undefined && wasKilled(process, status)) return;
     const init = node.initPid === null ? undefined : readProcess(node.initPid);
     if (endedWithNode(init, status)) return;
-    this.#report(node, name, 'service', status, logPath === undefined ? [] : [logFile(logPath)]);
+    this.#report(
+      node,
+      name,
+      'service',
+      status,
+      logPath === undefined ? [] : [logFileSource(logPath)],
+    );
   }
 
   /** In a container of a third-party image, the first process is the image's command. */
@@ -85,12 +91,12 @@ export class ProgramWatch {
     const init = this.#inits.get(node.name);
     if (init !== undefined && wasKilled(init, status)) return;
     const isCommand = node.container !== undefined && node.topology.foreign !== undefined;
-    const log = logFile(join(this.#logDirectory, node.name, 'container.log'));
+    const log = logFileSource(join(this.#logDirectory, node.name, 'container.log'));
     const name = isCommand ? COMMAND_SERVICE : (init?.command ?? 'init');
     this.#report(node, name, 'service', status, isCommand ? [log] : []);
   }
 
-  #processExited({ subject, end }: Exit<FoundProgram>): void {
+  #processExited({ subject, end }: MonitoredExit<FoundProgram>): void {
     this.#finder?.forget(subject);
     const { node, init, process, output, helperUntilMs } = subject;
     const role = performance.now() < helperUntilMs ? 'child' : subject.role;
@@ -110,9 +116,9 @@ export class ProgramWatch {
   ): void {
     const send = (): void => {
       if (!this.#delayed.delete(send)) return;
-      const output = lastLines(sources);
+      const output = readLastOutputLines(sources);
       const exit = { type: 'program-exited', node, program, role, code, signal, output } as const;
-      const message = exitText(exit).replace(`${node}: `, '');
+      const message = formatProgramExit(exit).replace(`${node}: `, '');
       this.#emit(code === 0 ? { type: 'notice', node, message } : exit);
     };
     this.#delayed.add(send);
@@ -122,7 +128,7 @@ export class ProgramWatch {
 }
 
 /** The kernel sends SIGKILL to every process of a node whose init exits. */
-function endedWithNode(init: ProcessSeen | undefined, { code, signal }: ExitStatus): boolean {
+function endedWithNode(init: ProcessInfo | undefined, { code, signal }: ExitStatus): boolean {
   if (code !== null || (signal !== null && signal !== 'SIGKILL')) return false;
-  return init === undefined || !isAlive(init) || isEnding(init);
+  return init === undefined || !isAlive(init) || isExiting(init);
 }

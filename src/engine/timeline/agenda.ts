@@ -3,7 +3,7 @@ export interface AgendaItem<T> {
   readonly key: string;
   /** ns since ready */
   readonly atNs: number;
-  readonly what: T;
+  readonly task: T;
 }
 
 /** Sleep until a moment (ns since ready), or until woken. */
@@ -12,22 +12,22 @@ export type SleepUntil = (atNs: number, signal: AbortSignal) => Promise<void>;
 /** Things that begin at their moments, however long others take, while what is still to come may be replaced. */
 export class Agenda<T> {
   readonly #sleepUntil: SleepUntil;
-  readonly #ended: () => void;
-  readonly #begun = new Set<string>();
-  readonly #acting = new Set<Promise<void>>();
+  readonly #onTaskEnd: () => void;
+  readonly #startedKeys = new Set<string>();
+  readonly #running = new Set<Promise<void>>();
   #items: readonly AgendaItem<T>[] = [];
-  #isLast = false;
+  #isFinal = false;
   #wake = new AbortController();
 
   /** @param ended one of them is over: look whether all is done */
-  constructor(sleepUntil: SleepUntil, ended: () => void = () => undefined) {
+  constructor(sleepUntil: SleepUntil, onTaskEnd: () => void = () => undefined) {
     this.#sleepUntil = sleepUntil;
-    this.#ended = ended;
+    this.#onTaskEnd = onTaskEnd;
   }
 
   /** Nothing of what is planned is left, and nothing goes on. */
   get isDone(): boolean {
-    return this.#acting.size === 0 && this.#items.every(({ key }) => this.#begun.has(key));
+    return this.#running.size === 0 && this.#items.every(({ key }) => this.#startedKeys.has(key));
   }
 
   /** These from now on, in order of time; what was begun of them is not done again. */
@@ -38,45 +38,45 @@ export class Agenda<T> {
 
   /** Nothing comes after what is planned. */
   finish(): void {
-    this.#isLast = true;
+    this.#isFinal = true;
     this.#wake.abort();
   }
 
   /** Resolves when all is done. @throws what the first that fails throws, and when aborted, without waiting for others */
-  async run(act: (what: T, atNs: number) => Promise<void>, signal: AbortSignal): Promise<void> {
+  async run(execute: (task: T, atNs: number) => Promise<void>, signal: AbortSignal): Promise<void> {
     const failure = new AbortController();
-    const over = AbortSignal.any([signal, failure.signal]);
+    const stopped = AbortSignal.any([signal, failure.signal]);
     for (;;) {
-      over.throwIfAborted();
-      const next = this.#items.find(({ key }) => !this.#begun.has(key));
-      if (this.#isLast && this.isDone) return;
+      stopped.throwIfAborted();
+      const next = this.#items.find(({ key }) => !this.#startedKeys.has(key));
+      if (this.#isFinal && this.isDone) return;
       this.#wake = new AbortController();
       const { signal: woken } = this.#wake;
       try {
-        await this.#sleepUntil(next?.atNs ?? Infinity, AbortSignal.any([over, woken]));
+        await this.#sleepUntil(next?.atNs ?? Infinity, AbortSignal.any([stopped, woken]));
       } catch (error) {
         if ((woken.aborted || failure.signal.aborted) && !signal.aborted) continue;
         throw error;
       }
-      if (next !== undefined) this.#begin(next, act, failure);
+      if (next !== undefined) this.#start(next, execute, failure);
     }
   }
 
-  #begin(
-    { key, what, atNs }: AgendaItem<T>,
-    act: (what: T, atNs: number) => Promise<void>,
+  #start(
+    { key, task, atNs }: AgendaItem<T>,
+    execute: (task: T, atNs: number) => Promise<void>,
     failure: AbortController,
   ): void {
-    this.#begun.add(key);
-    const acting = act(what, atNs)
+    this.#startedKeys.add(key);
+    const running = execute(task, atNs)
       .catch((error: unknown) => {
         failure.abort(error);
       })
       .finally(() => {
-        this.#acting.delete(acting);
+        this.#running.delete(running);
         this.#wake.abort();
-        this.#ended();
+        this.#onTaskEnd();
       });
-    this.#acting.add(acting);
+    this.#running.add(running);
   }
 }

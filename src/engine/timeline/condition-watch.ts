@@ -24,7 +24,7 @@ export class ConditionWatch {
     if (holds === (this.#trueSinceNs !== null)) return false;
     if (holds) this.#trueSinceNs = atNs;
     else {
-      const firesNs = this.#fires();
+      const firesNs = this.#computeFireNs();
       if (firesNs !== null && firesNs <= atNs) this.#firedNs ??= firesNs;
       else this.#sinceNs.clear();
       this.#trueSinceNs = null;
@@ -40,7 +40,7 @@ export class ConditionWatch {
     if (fromNs !== this.#fromNs) this.#firedNs = null;
     this.#fromNs = fromNs;
     if (this.#firedNs !== null) return this.#firedNs;
-    return this.#fires() ?? undefined;
+    return this.#computeFireNs() ?? undefined;
   }
 
   /** Since when they held, for a moment that firesNs gave. */
@@ -48,7 +48,7 @@ export class ConditionWatch {
     return this.#sinceNs.get(firesNs) ?? firesNs - this.#holdNs;
   }
 
-  #fires(): number | null {
+  #computeFireNs(): number | null {
     if (this.#trueSinceNs === null || this.#fromNs === null) return null;
     if (this.#trueSinceNs >= this.#fromNs) return this.#trueSinceNs + this.#holdNs;
     const firesNs = this.#fromNs + Math.max(this.#holdNs, this.#leftoverNs);

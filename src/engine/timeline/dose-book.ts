@@ -1,72 +1,72 @@
 import type { FaultSpan } from '../../fault/fault.ts';
 import { faultKinds } from '../../fault/registry.ts';
-import { faultName, parseFaultName } from '../../fault/fault-name.ts';
+import { formatFaultName, parseFaultName } from '../../fault/fault-name.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { doseFigure } from '../../want/dose.ts';
-import type { AskedDose } from '../../want/want.ts';
-import type { DoseReport } from '../../wire/room.ts';
-import type { FaultDose } from '../../record/events.ts';
-import type { Heeding } from './heeding.ts';
+import { computeMeasuredEffect } from '../../want/dose.ts';
+import type { ExpectedEffect } from '../../want/want.ts';
+import type { VerificationReport } from '../../wire/room.ts';
+import type { FaultVerificationEvent } from '../../record/events.ts';
+import type { ReactionMonitor } from './heeding.ts';
 
 /** The last counters of every fault on every direction, and what was asked of it. */
-export class DoseBook {
-  readonly #reports = new Map<string, DoseReport>();
-  readonly #asked = new Map<string, readonly AskedDose[]>();
-  readonly #heeding: Heeding;
+export class VerificationCollector {
+  readonly #reports = new Map<string, VerificationReport>();
+  readonly #expectedEffects = new Map<string, readonly ExpectedEffect[]>();
+  readonly #reactions: ReactionMonitor;
 
-  constructor({ steps }: Pick<Plan, 'steps'>, heeding: Heeding) {
-    this.#heeding = heeding;
+  constructor({ steps }: Pick<Plan, 'steps'>, reactions: ReactionMonitor) {
+    this.#reactions = reactions;
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
-        const asks = faultKinds[fault.kind]?.asks?.(fault.params) ?? [];
-        this.#asked.set(faultName(step, index), asks);
+        const effects = faultKinds[fault.kind]?.asks?.(fault.params) ?? [];
+        this.#expectedEffects.set(formatFaultName(step, index), effects);
       }
     }
   }
 
   /** Counters only grow while a step lasts: a later report stands for the earlier ones. */
-  add(report: DoseReport): void {
+  add(report: VerificationReport): void {
     const { fault, link, direction, quantity } = report;
     this.#reports.set(`${fault} ${quantity} ${link} ${direction}`, report);
   }
 
   /** @param active when its faults were in force, lab ns */
-  ofStep(step: string, active: readonly FaultSpan[]): readonly FaultDose[] {
+  getStepEvents(step: string, active: readonly FaultSpan[]): readonly FaultVerificationEvent[] {
     const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
     const last = active.at(-1);
     return [...this.#reports.values()]
       .filter((report) => parseFaultName(report.fault).step === step)
       .flatMap((report) => {
-        const dose = this.#dose(report, activeNs);
-        const heeded = last && this.#heeded(report, dose, last);
-        return heeded === undefined ? [dose] : [dose, heeded];
+        const verification = this.#toVerificationEvent(report, activeNs);
+        const reaction = last && this.#toReactionEvent(report, verification, last);
+        return reaction === undefined ? [verification] : [verification, reaction];
       });
   }
 
   /** Beside what was sent: whether anybody took notice. */
-  #heeded(
-    { fault: name, quantity }: DoseReport,
-    { type, step, fault, link, direction }: FaultDose,
+  #toReactionEvent(
+    { fault: name, quantity }: VerificationReport,
+    { type, step, fault, link, direction }: FaultVerificationEvent,
     span: FaultSpan,
-  ): FaultDose | undefined {
+  ): FaultVerificationEvent | undefined {
     if (quantity !== 'sent') return undefined;
-    const heeded = this.#heeding.of(name, { link, direction }, span);
-    if (heeded === null) return undefined;
-    const figures = {
+    const reaction = this.#reactions.measure(name, { link, direction }, span);
+    if (reaction === null) return undefined;
+    const values = {
       quantity: 'heeded',
       asked: 1,
-      measured: heeded.hit / Math.max(1, heeded.seen),
+      measured: reaction.hit / Math.max(1, reaction.seen),
     };
-    return { type, step, fault, link, direction, ...figures, ...heeded };
+    return { type, step, fault, link, direction, ...values, ...reaction };
   }
 
-  #dose(report: DoseReport, activeNs: number): FaultDose {
+  #toVerificationEvent(report: VerificationReport, activeNs: number): FaultVerificationEvent {
     const { fault, link, direction, quantity, seen, hit, near } = report;
     const { step, index } = parseFaultName(fault);
-    const asked = this.#asked.get(fault)?.find((a) => a.quantity === quantity);
-    const figure = doseFigure(asked, { seen, hit }, activeNs);
-    const measured = report.measured === undefined ? figure.measured : report.measured;
-    const interval = report.interval ?? figure.interval;
+    const asked = this.#expectedEffects.get(fault)?.find((effect) => effect.quantity === quantity);
+    const estimate = computeMeasuredEffect(asked, { seen, hit }, activeNs);
+    const measured = report.measured === undefined ? estimate.measured : report.measured;
+    const interval = report.interval ?? estimate.interval;
     return {
       type: 'dose',
       step,
@@ -74,7 +74,7 @@ export class DoseBook {
       link,
       direction,
       quantity,
-      asked: report.asked ?? figure.asked,
+      asked: report.asked ?? estimate.asked,
       measured,
       ...(interval !== null && { interval }),
       seen,

@@ -1,17 +1,17 @@
-import type { WireWant } from '../../want/want.ts';
+import type { DesiredEffect } from '../../want/want.ts';
 import type { FaultKind, FaultPhase, FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
-import { faultName } from '../../fault/fault-name.ts';
-import { randomStream } from '../../fault/random.ts';
+import { formatFaultName } from '../../fault/fault-name.ts';
+import { createRandomStream } from '../../fault/random.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import type { PlacedStep } from './place-steps.ts';
 
 /** A moment at which something changes. */
-export interface TimelineEdge {
+export interface TimelineBoundary {
   /** ns since ready */
   readonly atNs: number;
   /** all that is wanted of all wires from here to the next edge: Room.schedule takes it as it is */
-  readonly wants: readonly WireWant[];
+  readonly wants: readonly DesiredEffect[];
   /** what this means for steps, in order: off, end, start, on. None: a fault changes while it is in force (a burst) */
   readonly changes: readonly StepChange[];
   /** faults that act in nodes: heal (`on` false) first, then inject */
@@ -40,47 +40,50 @@ export interface NodeChange {
  * Every edge of a timeline, in order of time. Edges without a step's start, end, on or off are those of a fault that
  * changes while it is in force (a burst begins or ends).
  */
-export function edgesOf(steps: readonly PlacedStep[], seed: number): readonly TimelineEdge[] {
-  const moments = new Moments();
+export function computeBoundaries(
+  steps: readonly PlacedStep[],
+  seed: number,
+): readonly TimelineBoundary[] {
+  const builder = new BoundaryBuilder();
   for (const step of steps) {
-    moments.change(step.startNs, { step: step.id, edge: 'start', placed: step });
-    moments.change(step.endNs, { step: step.id, edge: 'end' });
+    builder.addStepChange(step.startNs, { step: step.id, edge: 'start', placed: step });
+    builder.addStepChange(step.endNs, { step: step.id, edge: 'end' });
     for (const span of step.active.filter(({ fromNs, toNs }) => toNs > fromNs)) {
-      moments.change(span.fromNs, { step: step.id, edge: 'on' });
-      moments.change(span.toNs, { step: step.id, edge: 'off' });
+      builder.addStepChange(span.fromNs, { step: step.id, edge: 'on' });
+      builder.addStepChange(span.toNs, { step: step.id, edge: 'off' });
     }
     if (step.nothing !== undefined) continue;
     for (const [index, fault] of step.faults.entries()) {
-      addFault(moments, step, fault, index, seed);
+      addFault(builder, step, fault, index, seed);
     }
   }
-  return moments.edges();
+  return builder.build();
 }
 
 function addFault(
-  moments: Moments,
+  builder: BoundaryBuilder,
   step: PlacedStep,
   planned: PlannedFault,
   index: number,
   seed: number,
 ): void {
-  const kind = kindOf(planned);
-  const fault = faultName(step, index);
+  const kind = getFaultKind(planned);
+  const fault = formatFaultName(step, index);
   const spans = step.active.filter(({ fromNs, toNs }) => toNs > fromNs);
   if (kind.acts === 'node') {
     for (const { fromNs, toNs } of spans) {
-      moments.node(fromNs, { id: fault, fault: planned, on: true });
-      moments.node(toNs, { id: fault, fault: planned, on: false });
+      builder.node(fromNs, { id: fault, fault: planned, on: true });
+      builder.node(toNs, { id: fault, fault: planned, on: false });
       for (const direction of planned.target.directions) {
         const wants = kind.wants?.(planned.params, direction, fault) ?? [];
-        moments.want({ fromNs, toNs, wants });
+        builder.addPhase({ fromNs, toNs, wants });
       }
     }
     return;
   }
   const drawn = planned.drawnAs ?? { seed, index };
   for (const direction of planned.target.directions) {
-    const random = randomStream(
+    const random = createRandomStream(
       drawn.seed,
       step.id,
       String(drawn.index),
@@ -89,95 +92,96 @@ function addFault(
     );
     for (const span of spans) {
       const phases = kind.phases?.(planned.params, direction, fault, span, random);
-      const steady = kind.wants(planned.params, direction, fault);
-      for (const part of withGaps(span, phases ?? [], steady)) {
-        moments.want(part);
-        if (part.row !== undefined) moments.row(part.fromNs, step.id, index, part.row);
+      const regularStates = kind.wants(planned.params, direction, fault);
+      for (const part of fillGaps(span, phases ?? [], regularStates)) {
+        builder.addPhase(part);
+        if (part.row !== undefined) builder.row(part.fromNs, step.id, index, part.row);
       }
     }
   }
 }
 
-function kindOf(planned: PlannedFault): FaultKind<unknown> {
+function getFaultKind(planned: PlannedFault): FaultKind<unknown> {
   const kind = Object.hasOwn(faultKinds, planned.kind) ? faultKinds[planned.kind] : undefined;
   if (kind === undefined) throw new Error(`no fault kind ${planned.kind}`);
   return kind;
 }
 
 /** The span, cut into its phases and what is between them. */
-function withGaps(
+function fillGaps(
   span: FaultSpan,
   phases: readonly FaultPhase[],
-  between: readonly WireWant[],
+  between: readonly DesiredEffect[],
 ): readonly FaultPhase[] {
   const parts: FaultPhase[] = [];
-  let at = span.fromNs;
+  let cursorNs = span.fromNs;
   for (const phase of phases) {
-    if (phase.fromNs > at) parts.push({ fromNs: at, toNs: phase.fromNs, wants: between });
+    if (phase.fromNs > cursorNs)
+      parts.push({ fromNs: cursorNs, toNs: phase.fromNs, wants: between });
     parts.push(phase);
-    at = phase.toNs;
+    cursorNs = phase.toNs;
   }
-  if (at < span.toNs) parts.push({ fromNs: at, toNs: span.toNs, wants: between });
+  if (cursorNs < span.toNs) parts.push({ fromNs: cursorNs, toNs: span.toNs, wants: between });
   return parts;
 }
 
-interface Moment {
+interface BoundaryDraft {
   readonly changes: StepChange[];
   readonly node: NodeChange[];
   /** parts that begin and that end here */
-  readonly begin: FaultPhase[];
-  readonly over: FaultPhase[];
+  readonly starting: FaultPhase[];
+  readonly ending: FaultPhase[];
 }
 
 const ORDER: readonly StepChange['edge'][] = ['off', 'end', 'start', 'on', 'row'];
 
 /** What begins, ends and changes at which moment, collected step by step. */
-class Moments {
-  readonly #byNs = new Map<number, Moment>();
+class BoundaryBuilder {
+  readonly #byNs = new Map<number, BoundaryDraft>();
 
-  change(ns: number, change: StepChange): void {
-    this.#at(ns).changes.push(change);
+  addStepChange(ns: number, change: StepChange): void {
+    this.#getDraft(ns).changes.push(change);
   }
 
   /** The same row in several directions is one change. */
   row(ns: number, step: string, fault: number, row: number): void {
-    const { changes } = this.#at(ns);
-    const isThere = changes.some((each) => each.step === step && each.fault === fault);
-    if (!isThere) changes.push({ step, edge: 'row', row, fault });
+    const { changes } = this.#getDraft(ns);
+    const isDuplicate = changes.some((each) => each.step === step && each.fault === fault);
+    if (!isDuplicate) changes.push({ step, edge: 'row', row, fault });
   }
 
   node(ns: number, change: NodeChange): void {
-    this.#at(ns).node.push(change);
+    this.#getDraft(ns).node.push(change);
   }
 
-  want(part: FaultPhase): void {
-    this.#at(part.fromNs).begin.push(part);
-    this.#at(part.toNs).over.push(part);
+  addPhase(part: FaultPhase): void {
+    this.#getDraft(part.fromNs).starting.push(part);
+    this.#getDraft(part.toNs).ending.push(part);
   }
 
-  edges(): readonly TimelineEdge[] {
-    const inForce = new Set<FaultPhase>();
-    const edges: TimelineEdge[] = [];
+  build(): readonly TimelineBoundary[] {
+    const activePhases = new Set<FaultPhase>();
+    const boundaries: TimelineBoundary[] = [];
     for (const atNs of [...this.#byNs.keys()].sort((a, b) => a - b)) {
-      const { changes, node, begin, over } = this.#at(atNs);
-      for (const part of over) inForce.delete(part);
-      for (const part of begin) inForce.add(part);
-      edges.push({
+      const { changes, node, starting, ending } = this.#getDraft(atNs);
+      for (const part of ending) activePhases.delete(part);
+      for (const part of starting) activePhases.add(part);
+      boundaries.push({
         atNs,
-        wants: [...inForce].flatMap((part) => part.wants),
+        wants: [...activePhases].flatMap((part) => part.wants),
         changes: changes.sort((a, b) => ORDER.indexOf(a.edge) - ORDER.indexOf(b.edge)),
         node: node.sort((a, b) => Number(a.on) - Number(b.on)),
       });
     }
-    return edges;
+    return boundaries;
   }
 
-  #at(ns: number): Moment {
-    let moment = this.#byNs.get(ns);
-    if (moment === undefined) {
-      moment = { changes: [], node: [], begin: [], over: [] };
-      this.#byNs.set(ns, moment);
+  #getDraft(ns: number): BoundaryDraft {
+    let draft = this.#byNs.get(ns);
+    if (draft === undefined) {
+      draft = { changes: [], node: [], starting: [], ending: [] };
+      this.#byNs.set(ns, draft);
     }
-    return moment;
+    return draft;
   }
 }

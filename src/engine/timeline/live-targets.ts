@@ -17,10 +17,10 @@ export function resolveFaults({ faults }: PlannedStep, board: SignalBoard): Reso
     const value = board.get(live.signal);
     const target = typeof value === 'string' ? live.choices[value] : undefined;
     if (target === undefined) {
-      const was = value === null ? 'unknown' : String(value);
+      const valueLabel = value === null ? 'unknown' : String(value);
       return {
         faults,
-        nothing: `${live.signal} was ${was}, which does not name a target in the lab`,
+        nothing: `${live.signal} was ${valueLabel}, which does not name a target in the lab`,
       };
     }
     resolved.push({ ...fault, target });

@@ -1,22 +1,22 @@
 import type { FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
-import type { PlannedStep, WindowEdge } from '../../plan/plan.ts';
+import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
 
 /** All times here are ns since ready. */
-export interface StepFacts {
+export interface StepPlacementInputs {
   readonly nowNs: number;
   /** when the trigger of a step fires, if nothing changes; undefined: as it stands, it does not */
-  fires(step: PlannedStep, armedNs: number): number | undefined;
+  triggerNs(step: PlannedStep, armedNs: number): number | undefined;
   /** when something other than its time ends a step that starts then, if nothing changes: SHORTEST_NS later or more */
-  ends(step: PlannedStep, startNs: number): number | undefined;
+  earlyEndNs(step: PlannedStep, startNs: number): number | undefined;
   /** no step starts from then on, and none goes on */
-  readonly stop: Stop | null;
+  readonly stop: GuardStop | null;
   /** the faults of a step with the targets that they would have now, or why there are none */
   faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'nothing'>;
   /** what has become of steps: nothing changes it any more */
   readonly started: ReadonlyMap<string, number>;
   readonly ended: ReadonlyMap<string, number>;
-  readonly skipped: ReadonlyMap<string, Skipped>;
+  readonly skipped: ReadonlyMap<string, SkippedStepInfo>;
 }
 
 /** A step at its moments. */
@@ -32,14 +32,14 @@ export interface PlacedStep {
 }
 
 /** A guard has stopped the timeline, or will, if nothing changes. */
-export interface Stop {
+export interface GuardStop {
   readonly atNs: number;
   readonly guard: string;
   /** it has tripped; else its condition may still break */
-  readonly isSure: boolean;
+  readonly hasTripped: boolean;
 }
 
-export interface Skipped {
+export interface SkippedStepInfo {
   readonly reason: string;
   /** when that was decided */
   readonly atNs: number;
@@ -54,115 +54,119 @@ export type StepPlacement =
   | { readonly type: 'placed'; readonly step: PlacedStep }
   /** untilNs: when it is looked at again, though nothing happens (Infinity: never) */
   | { readonly type: 'waiting'; readonly untilNs: number }
-  | ({ readonly type: 'skipped' } & Skipped);
+  | ({ readonly type: 'skipped' } & SkippedStepInfo);
 
-export type Placement = ReadonlyMap<string, StepPlacement>;
+export type TimelinePlacement = ReadonlyMap<string, StepPlacement>;
 
 /** A window of no length would have no edges. */
-export const SHORTEST_NS = 1000;
+export const MIN_STEP_NS = 1000;
 
 /** Every step of the plan in time: pure, and asked again whenever a fact has changed. */
-export function placeSteps(steps: readonly PlannedStep[], facts: StepFacts): Placement {
-  return new Placer(steps, facts).all();
+export function placeSteps(
+  steps: readonly PlannedStep[],
+  inputs: StepPlacementInputs,
+): TimelinePlacement {
+  return new StepPlacer(steps, inputs).placeAll();
 }
 
-type Found =
+type ResolvedStepTime =
   | { readonly type: 'at'; readonly ns: number }
   | Exclude<StepPlacement, { readonly type: 'placed' }>;
 
-class Placer {
+class StepPlacer {
   readonly #steps: ReadonlyMap<string, PlannedStep>;
-  readonly #facts: StepFacts;
+  readonly #inputs: StepPlacementInputs;
   readonly #placed = new Map<string, StepPlacement>();
 
-  constructor(steps: readonly PlannedStep[], facts: StepFacts) {
+  constructor(steps: readonly PlannedStep[], inputs: StepPlacementInputs) {
     this.#steps = new Map(steps.map((step) => [step.id, step]));
-    this.#facts = facts;
+    this.#inputs = inputs;
   }
 
-  all(): Placement {
+  placeAll(): TimelinePlacement {
     // in the order of the plan, whoever was asked for first
     return new Map([...this.#steps].map(([id, step]) => [id, this.#place(step)]));
   }
 
   #place(step: PlannedStep): StepPlacement {
-    const before = this.#placed.get(step.id);
-    if (before !== undefined) return before;
+    const existing = this.#placed.get(step.id);
+    if (existing !== undefined) return existing;
     const placed = this.#placeNew(step);
     this.#placed.set(step.id, placed);
     return placed;
   }
 
   #placeNew(step: PlannedStep): StepPlacement {
-    const { started, skipped, stop } = this.#facts;
-    const before = skipped.get(step.id);
-    if (before !== undefined) return { type: 'skipped', ...before };
-    const begun = started.get(step.id);
-    const start: Found = begun === undefined ? this.#start(step) : { type: 'at', ns: begun };
-    if (begun === undefined && stop !== null) {
+    const { started, skipped, stop } = this.#inputs;
+    const existing = skipped.get(step.id);
+    if (existing !== undefined) return { type: 'skipped', ...existing };
+    const startedNs = started.get(step.id);
+    const start: ResolvedStepTime =
+      startedNs === undefined ? this.#findStart(step) : { type: 'at', ns: startedNs };
+    if (startedNs === undefined && stop !== null) {
       const from = start.type === 'at' ? start.ns : Infinity;
       // the edge of its guard, or its condition when it breaks, is news: until then there is nothing to look at
-      if (start.type === 'at' && from >= stop.atNs && !stop.isSure) {
+      if (start.type === 'at' && from >= stop.atNs && !stop.hasTripped) {
         return { type: 'waiting', untilNs: Infinity };
       }
-      if (from >= stop.atNs && stop.isSure) {
+      if (from >= stop.atNs && stop.hasTripped) {
         const reason = `guard '${stop.guard}' stopped the timeline`;
         return { ...this.#skip(reason), guard: stop.guard };
       }
     }
     if (start.type !== 'at') return start;
-    const endNs = this.#end(step, start.ns);
-    const byNs = start.ns - step.startNs;
+    const endNs = this.#findEnd(step, start.ns);
+    const shiftNs = start.ns - step.startNs;
     const active = step.active
       .map(({ fromNs, toNs }): FaultSpan => {
-        return { fromNs: fromNs + byNs, toNs: Math.min(toNs + byNs, endNs) };
+        return { fromNs: fromNs + shiftNs, toNs: Math.min(toNs + shiftNs, endNs) };
       })
       .filter(({ fromNs }) => fromNs < endNs);
-    const faults = this.#facts.faults(step);
+    const faults = this.#inputs.faults(step);
     return { type: 'placed', step: { id: step.id, startNs: start.ns, endNs, active, ...faults } };
   }
 
-  #start(step: PlannedStep): Found {
+  #findStart(step: PlannedStep): ResolvedStepTime {
     const { starts, startNs } = step;
     if (starts === undefined) return { type: 'at', ns: startNs };
     if (starts.type === 'edge') {
-      const edge = this.#edge(starts);
+      const edge = this.#resolveBoundary(starts);
       return edge.type === 'at' ? { type: 'at', ns: edge.ns + startNs } : edge;
     }
-    const armed = this.#edge(starts.armed);
+    const armed = this.#resolveBoundary(starts.armed);
     if (armed.type !== 'at') return armed;
     const deadlineNs = armed.ns + starts.atMostNs;
-    const firesNs = this.#facts.fires(step, armed.ns);
+    const firesNs = this.#inputs.triggerNs(step, armed.ns);
     if (firesNs !== undefined && firesNs <= deadlineNs)
       return { type: 'at', ns: firesNs + startNs };
-    if (this.#facts.nowNs <= deadlineNs) return { type: 'waiting', untilNs: deadlineNs };
+    if (this.#inputs.nowNs <= deadlineNs) return { type: 'waiting', untilNs: deadlineNs };
     return this.#skip('its trigger did not fire in time');
   }
 
-  #end(step: PlannedStep, startNs: number): number {
-    const { ended, stop } = this.#facts;
-    const over = ended.get(step.id);
-    if (over !== undefined) return over;
+  #findEnd(step: PlannedStep, startNs: number): number {
+    const { ended, stop } = this.#inputs;
+    const endedNs = ended.get(step.id);
+    if (endedNs !== undefined) return endedNs;
     const lengthNs = step.endNs - step.startNs;
-    const ends = [startNs + lengthNs, this.#facts.ends(step, startNs)];
-    if (step.ends?.type === 'edge') ends.push(this.#endingEdge(step.ends));
+    const ends = [startNs + lengthNs, this.#inputs.earlyEndNs(step, startNs)];
+    if (step.ends?.type === 'edge') ends.push(this.#resolveEndBoundary(step.ends));
     if (stop !== null) ends.push(stop.atNs);
     const endNs = Math.min(...ends.map((ns) => ns ?? Infinity));
-    return Math.max(endNs, startNs + SHORTEST_NS);
+    return Math.max(endNs, startNs + MIN_STEP_NS);
   }
 
   /** An edge that never comes ends what waits for it when that is known. */
-  #endingEdge(edge: WindowEdge): number | undefined {
-    const found = this.#edge(edge);
-    if (found.type === 'at') return found.ns;
-    return found.type === 'skipped' ? found.atNs : undefined;
+  #resolveEndBoundary(edge: WindowBoundary): number | undefined {
+    const resolved = this.#resolveBoundary(edge);
+    if (resolved.type === 'at') return resolved.ns;
+    return resolved.type === 'skipped' ? resolved.atNs : undefined;
   }
 
-  #skip(reason: string): { type: 'skipped' } & Skipped {
-    return { type: 'skipped', reason, atNs: this.#facts.nowNs };
+  #skip(reason: string): { type: 'skipped' } & SkippedStepInfo {
+    return { type: 'skipped', reason, atNs: this.#inputs.nowNs };
   }
 
-  #edge({ of, edge, offsetNs }: WindowEdge): Found {
+  #resolveBoundary({ of, edge, offsetNs }: WindowBoundary): ResolvedStepTime {
     if (of === 'ready') return { type: 'at', ns: offsetNs };
     const step = this.#steps.get(of);
     if (step === undefined) throw new Error(`no step '${of}' in the plan`);

@@ -1,15 +1,15 @@
 import { parseFaultName } from '../../fault/fault-name.ts';
-import type { NodeChange, TimelineEdge } from './edges.ts';
+import type { NodeChange, TimelineBoundary } from './edges.ts';
 import type { PlannedCondition, PlannedGuard, PlannedStep } from '../../plan/plan.ts';
 import { ConditionWatch } from './condition-watch.ts';
-import { allHold, conditionStates } from '../conditions.ts';
+import { areAllConditionsTrue, getConditionStates } from '../conditions.ts';
 import type { ConditionState } from '../../record/events.ts';
-import { placeSteps, SHORTEST_NS } from './place-steps.ts';
-import type { PlacedStep, Placement, Skipped, Stop } from './place-steps.ts';
+import { placeSteps, MIN_STEP_NS } from './place-steps.ts';
+import type { PlacedStep, TimelinePlacement, SkippedStepInfo, GuardStop } from './place-steps.ts';
 import type { SignalBoard } from '../signal-board.ts';
 import { hasLiveTarget, resolveFaults, type ResolvedFaults } from './live-targets.ts';
 
-interface Watched {
+interface WatchedConditions {
   readonly watch: ConditionWatch;
   readonly conditions: readonly PlannedCondition[];
 }
@@ -22,56 +22,57 @@ interface Watched {
 export class StepTracker {
   readonly #steps: readonly PlannedStep[];
   readonly #board: SignalBoard;
-  readonly #starts = new Map<string, Watched>();
-  readonly #ends = new Map<string, Watched>();
-  readonly #guards = new Map<string, Watched & { readonly guard: PlannedGuard }>();
+  readonly #starts = new Map<string, WatchedConditions>();
+  readonly #ends = new Map<string, WatchedConditions>();
+  readonly #guards = new Map<string, WatchedConditions & { readonly guard: PlannedGuard }>();
   readonly #started = new Map<string, number>();
   readonly #ended = new Map<string, number>();
-  readonly #skipped = new Map<string, Skipped>();
+  readonly #skipped = new Map<string, SkippedStepInfo>();
   /** with the targets that they were injected with */
   readonly #injected = new Map<string, ResolvedFaults>();
-  #stop: Stop | null = null;
-  readonly #named: readonly PlannedStep[];
-  #names = '';
+  #stop: GuardStop | null = null;
+  readonly #liveTargetSteps: readonly PlannedStep[];
+  #lastTargetValues = '';
 
   constructor(steps: readonly PlannedStep[], board: SignalBoard) {
     this.#steps = steps;
     this.#board = board;
-    this.#named = steps.filter(hasLiveTarget);
+    this.#liveTargetSteps = steps.filter(hasLiveTarget);
     for (const { id, starts, ends, guard } of steps) {
-      if (guard) this.#guards.set(id, { ...watched(guard.conditions, guard.holdNs), guard });
+      if (guard)
+        this.#guards.set(id, { ...watchConditions(guard.conditions, guard.holdNs), guard });
       if (starts?.type === 'when') {
-        this.#starts.set(id, watched(starts.conditions, starts.holdNs, starts.leftoverNs));
+        this.#starts.set(id, watchConditions(starts.conditions, starts.holdNs, starts.leftoverNs));
       }
       if (ends?.type === 'condition') {
-        this.#ends.set(id, watched(ends.conditions, ends.holdNs, ends.leftoverNs));
+        this.#ends.set(id, watchConditions(ends.conditions, ends.holdNs, ends.leftoverNs));
       }
     }
   }
 
   /** Is there anything that a signal can move? */
-  get isLive(): boolean {
-    return this.#all().length + this.#named.length > 0;
+  get dependsOnSignals(): boolean {
+    return this.#allWatches().length + this.#liveTargetSteps.length > 0;
   }
 
   /** The signals have had their values from `atNs` on. Gives whether a trigger or a target has changed. */
   settle(atNs: number): boolean {
-    const signals = this.#named.flatMap(({ faults }) =>
+    const signals = this.#liveTargetSteps.flatMap(({ faults }) =>
       faults.map(({ live }) => live?.signal ?? ''),
     );
-    const names = signals.map((signal) => String(this.#board.get(signal))).join(' ');
-    let news = names !== this.#names;
-    this.#names = names;
-    for (const { watch, conditions } of this.#all()) {
-      if (watch.settle(allHold(conditions, this.#board), atNs)) news = true;
+    const targetValues = signals.map((signal) => String(this.#board.get(signal))).join(' ');
+    let hasChanged = targetValues !== this.#lastTargetValues;
+    this.#lastTargetValues = targetValues;
+    for (const { watch, conditions } of this.#allWatches()) {
+      if (watch.settle(areAllConditionsTrue(conditions, this.#board), atNs)) hasChanged = true;
     }
-    return news;
+    return hasChanged;
   }
 
   /** Where every step stands. What is skipped now stays so. */
-  place(nowNs: number): Placement {
+  place(nowNs: number): TimelinePlacement {
     let placement = this.#place(nowNs, this.#stop);
-    const stop = this.#stop ?? this.#stopOf(placement);
+    const stop = this.#stop ?? this.#predictStop(placement);
     if (stop !== this.#stop) placement = this.#place(nowNs, stop);
     for (const [id, placed] of placement) {
       if (placed.type === 'skipped') this.#skipped.set(id, placed);
@@ -80,9 +81,9 @@ export class StepTracker {
   }
 
   /** The step has begun as it was placed. Gives false when there was nothing to inject: it has not. */
-  begun({ id, startNs, faults, nothing }: PlacedStep): boolean {
-    if (nothing !== undefined) {
-      this.#skipped.set(id, { reason: nothing, atNs: startNs, hasFired: true });
+  markStarted({ id, startNs, faults, nothing: skipReason }: PlacedStep): boolean {
+    if (skipReason !== undefined) {
+      this.#skipped.set(id, { reason: skipReason, atNs: startNs, hasFired: true });
       return false;
     }
     this.#started.set(id, startNs);
@@ -91,19 +92,19 @@ export class StepTracker {
   }
 
   /** The step has ended, at the moment for which that was placed. */
-  over(step: string, atNs: number): void {
+  markEnded(step: string, atNs: number): void {
     this.#ended.set(step, atNs);
   }
 
   /** The guard that ends a step at that moment, if it is one. */
   trippedAt(step: string, atNs: number): GuardTrip | undefined {
-    const found = this.#guards.get(step);
-    if (found === undefined || endOf(found, this.#started.get(step) ?? 0) !== atNs) {
+    const entry = this.#guards.get(step);
+    if (entry === undefined || getConditionEndNs(entry, this.#started.get(step) ?? 0) !== atNs) {
       return undefined;
     }
-    const { guard, watch, conditions } = found;
-    if (guard.then === 'stop') this.#stop ??= { atNs, guard: guard.name, isSure: true };
-    return { guard, sinceNs: watch.heldSinceNs(atNs), text: textOf(conditions) };
+    const { guard, watch, conditions } = entry;
+    if (guard.then === 'stop') this.#stop ??= { atNs, guard: guard.name, hasTripped: true };
+    return { guard, sinceNs: watch.heldSinceNs(atNs), text: joinConditionTexts(conditions) };
   }
 
   isInjected(step: string): boolean {
@@ -111,34 +112,37 @@ export class StepTracker {
   }
 
   /** What is to be done in nodes: not of a step that the room began, and that had nothing to inject. */
-  toAct({ node }: TimelineEdge): readonly NodeChange[] {
+  selectNodeChanges({ node }: TimelineBoundary): readonly NodeChange[] {
     return node.filter(({ id, on }) => !on || this.isInjected(parseFaultName(id).step));
   }
 
   /** Why a step starts or ends at that moment; undefined: because it was its time. */
-  because(
+  getTrigger(
     step: string,
     edge: 'start' | 'end',
     atNs: number,
   ): { readonly text: string; readonly sinceNs: number } | undefined {
-    const found = (edge === 'start' ? this.#starts : this.#ends).get(step);
-    if (found === undefined) return undefined;
-    if (edge === 'end' && endOf(found, this.#started.get(step) ?? 0) !== atNs) return undefined;
-    return { text: textOf(found.conditions), sinceNs: found.watch.heldSinceNs(atNs) };
+    const entry = (edge === 'start' ? this.#starts : this.#ends).get(step);
+    if (entry === undefined) return undefined;
+    if (edge === 'end' && getConditionEndNs(entry, this.#started.get(step) ?? 0) !== atNs)
+      return undefined;
+    return { text: joinConditionTexts(entry.conditions), sinceNs: entry.watch.heldSinceNs(atNs) };
   }
 
   /** What a step that was not triggered waited for. */
-  waitedFor(step: string): readonly ConditionState[] | undefined {
-    const found = this.#starts.get(step);
-    return found && conditionStates(found.conditions, this.#board);
+  getTriggerConditions(step: string): readonly ConditionState[] | undefined {
+    const entry = this.#starts.get(step);
+    return entry && getConditionStates(entry.conditions, this.#board);
   }
 
-  #place(nowNs: number, stop: Stop | null): Placement {
+  #place(nowNs: number, stop: GuardStop | null): TimelinePlacement {
     return placeSteps(this.#steps, {
       nowNs,
-      fires: ({ id }, armedNs) => this.#starts.get(id)?.watch.firesNs(armedNs),
-      ends: ({ id }, startNs) => {
-        const ends = [this.#ends, this.#guards].map((all) => endOf(all.get(id), startNs));
+      triggerNs: ({ id }, armedNs) => this.#starts.get(id)?.watch.firesNs(armedNs),
+      earlyEndNs: ({ id }, startNs) => {
+        const ends = [this.#ends, this.#guards].map((all) =>
+          getConditionEndNs(all.get(id), startNs),
+        );
         const known = ends.filter((ns) => ns !== undefined);
         return known.length === 0 ? undefined : Math.min(...known);
       },
@@ -151,20 +155,21 @@ export class StepTracker {
   }
 
   /** The first guard that will stop the timeline, as the steps stand. */
-  #stopOf(placement: Placement): Stop | null {
-    let first: Stop | null = null;
-    for (const [id, found] of this.#guards) {
-      const { guard } = found;
+  #predictStop(placement: TimelinePlacement): GuardStop | null {
+    let first: GuardStop | null = null;
+    for (const [id, entry] of this.#guards) {
+      const { guard } = entry;
       const placed = placement.get(id);
       if (guard.then !== 'stop' || placed?.type !== 'placed' || this.#ended.has(id)) continue;
-      const atNs = endOf(found, placed.step.startNs);
+      const atNs = getConditionEndNs(entry, placed.step.startNs);
       if (atNs === undefined || atNs > placed.step.endNs) continue;
-      if (first === null || atNs < first.atNs) first = { atNs, guard: guard.name, isSure: false };
+      if (first === null || atNs < first.atNs)
+        first = { atNs, guard: guard.name, hasTripped: false };
     }
     return first;
   }
 
-  #all(): readonly Watched[] {
+  #allWatches(): readonly WatchedConditions[] {
     return [...this.#starts.values(), ...this.#ends.values(), ...this.#guards.values()];
   }
 }
@@ -175,16 +180,23 @@ export interface GuardTrip {
   readonly text: string;
 }
 
-function textOf(conditions: readonly PlannedCondition[]): string {
+function joinConditionTexts(conditions: readonly PlannedCondition[]): string {
   return conditions.map((condition) => condition.text).join(', ');
 }
 
 /** When its condition ends a step that starts then; one that holds at the start leaves it the shortest window there is. */
-function endOf(found: Watched | undefined, startNs: number): number | undefined {
-  const firesNs = found?.watch.firesNs(startNs);
-  return firesNs === undefined ? undefined : Math.max(firesNs, startNs + SHORTEST_NS);
+function getConditionEndNs(
+  entry: WatchedConditions | undefined,
+  startNs: number,
+): number | undefined {
+  const firesNs = entry?.watch.firesNs(startNs);
+  return firesNs === undefined ? undefined : Math.max(firesNs, startNs + MIN_STEP_NS);
 }
 
-function watched(conditions: readonly PlannedCondition[], holdNs: number, leftoverNs = 0): Watched {
+function watchConditions(
+  conditions: readonly PlannedCondition[],
+  holdNs: number,
+  leftoverNs = 0,
+): WatchedConditions {
   return { watch: new ConditionWatch(holdNs, leftoverNs), conditions };
 }

@@ -1,52 +1,56 @@
 import { parseFaultName } from '../../fault/fault-name.ts';
-import type { TimelineEdge } from './edges.ts';
+import type { TimelineBoundary } from './edges.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
-import type { RoomReport } from '../../wire/room.ts';
-import type { DoseBook } from './dose-book.ts';
+import type { LinkNamespaceReport } from '../../wire/room.ts';
+import type { VerificationCollector } from './dose-book.ts';
 import type { EventLog } from '../event-log.ts';
 import type { GuardTrip, StepTracker } from './step-tracker.ts';
-import type { PlacedStep, Placement } from './place-steps.ts';
+import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 
-type EdgeReport = Extract<RoomReport, { type: 'edge' }>;
+type AppliedBoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 
 /** What the timeline did, as events. */
-export class TimelineRecord {
-  readonly doses: DoseBook;
+export class TimelineRecorder {
+  readonly verifications: VerificationCollector;
   /** lab ns of t = 0 */
   originNs = 0;
   readonly #log: EventLog;
   readonly #tracker: StepTracker;
   readonly #skipped = new Set<string>();
 
-  constructor(log: EventLog, tracker: StepTracker, doses: DoseBook) {
+  constructor(log: EventLog, tracker: StepTracker, verifications: VerificationCollector) {
     this.#log = log;
     this.#tracker = tracker;
-    this.doses = doses;
+    this.verifications = verifications;
   }
 
   /** @param activeOf when the faults of a step were in force */
   edge(
-    edge: TimelineEdge,
-    report: EdgeReport,
-    activeOf: (step: string) => readonly FaultSpan[],
+    boundary: TimelineBoundary,
+    report: AppliedBoundaryReport,
+    getActivePeriods: (step: string) => readonly FaultSpan[],
   ): void {
     const { fromNs, toNs, scheduledNs: scheduled } = report;
-    for (const { step, edge: kind, placed, row, fault } of edge.changes) {
+    for (const { step, edge: kind, placed, row, fault } of boundary.changes) {
       if (!this.#tracker.isInjected(step)) continue;
-      if (placed !== undefined) this.#targets(placed, fromNs);
-      if (kind === 'start' || kind === 'end') this.#trigger(edge.atNs, step, kind, fromNs);
-      const rowOf = { ...(row !== undefined && { row }), ...(fault !== undefined && { fault }) };
+      if (placed !== undefined) this.#logTargets(placed, fromNs);
+      if (kind === 'start' || kind === 'end') this.#logTrigger(boundary.atNs, step, kind, fromNs);
+      const rowFields = {
+        ...(row !== undefined && { row }),
+        ...(fault !== undefined && { fault }),
+      };
       const times = { scheduled, from: fromNs, to: toNs };
-      this.#log.add(fromNs, { type: 'edge', step, edge: kind, ...rowOf, ...times });
+      this.#log.add(fromNs, { type: 'edge', step, edge: kind, ...rowFields, ...times });
       if (kind !== 'end') continue;
-      const active = activeOf(step).map((span) => ({
+      const active = getActivePeriods(step).map((span) => ({
         fromNs: this.originNs + span.fromNs,
         toNs: this.originNs + span.toNs,
       }));
-      for (const dose of this.doses.ofStep(step, active)) this.#log.add(toNs, dose);
+      for (const verification of this.verifications.getStepEvents(step, active))
+        this.#log.add(toNs, verification);
     }
     // within a burst fault wires change hundreds of times; the read-back is worth its lines when a step changes
-    const changed = edge.changes.filter((change) => this.#tracker.isInjected(change.step));
+    const changed = boundary.changes.filter((change) => this.#tracker.isInjected(change.step));
     const step = [...new Set(changed.map((change) => change.step))].join(' ');
     if (step === '') return;
     for (const { link, direction, readBack } of report.inForce) {
@@ -54,14 +58,14 @@ export class TimelineRecord {
     }
   }
 
-  stormAborted(report: Extract<RoomReport, { type: 'storm-aborted' }>): void {
+  logStormAborted(report: Extract<LinkNamespaceReport, { type: 'storm-aborted' }>): void {
     const { tNs, fault, link, direction, segment, amplification, most } = report;
     const { step, index } = parseFaultName(fault);
-    const where = { step, fault: index, link, direction, segment };
-    this.#log.add(tNs, { type: 'storm-aborted', ...where, amplification, most });
+    const location = { step, fault: index, link, direction, segment };
+    this.#log.add(tNs, { type: 'storm-aborted', ...location, amplification, most });
   }
 
-  #targets({ id, faults }: PlacedStep, labNs: number): void {
+  #logTargets({ id, faults }: PlacedStep, labNs: number): void {
     for (const [fault, { target, live, picked = [] }] of faults.entries()) {
       const base = { type: 'target', step: id, fault, ...target } as const;
       for (const { key, names, of } of picked) {
@@ -85,26 +89,26 @@ export class TimelineRecord {
   }
 
   /** Steps that will not be injected, each once. */
-  skipped(placement: Placement): void {
+  skipped(placement: TimelinePlacement): void {
     for (const [step, placed] of placement) {
       if (placed.type !== 'skipped' || this.#skipped.has(step)) continue;
       this.#skipped.add(step);
       const { reason, atNs, hasFired, guard } = placed;
-      const conditions = hasFired === true ? undefined : this.#tracker.waitedFor(step);
-      const why = {
+      const conditions = hasFired === true ? undefined : this.#tracker.getTriggerConditions(step);
+      const details = {
         reason,
         ...(guard !== undefined && { guard }),
         ...(conditions && { conditions }),
       };
-      const event = { type: 'skipped', step, ...why } as const;
+      const event = { type: 'skipped', step, ...details } as const;
       this.#log.add(this.originNs + atNs, event);
     }
   }
 
-  #trigger(atNs: number, step: string, edge: 'start' | 'end', labNs: number): void {
-    const because = this.#tracker.because(step, edge, atNs);
-    if (because === undefined) return;
-    const since = this.originNs + because.sinceNs;
-    this.#log.add(labNs, { type: 'triggered', step, edge, text: because.text, since });
+  #logTrigger(atNs: number, step: string, edge: 'start' | 'end', labNs: number): void {
+    const trigger = this.#tracker.getTrigger(step, edge, atNs);
+    if (trigger === undefined) return;
+    const since = this.originNs + trigger.sinceNs;
+    this.#log.add(labNs, { type: 'triggered', step, edge, text: trigger.text, since });
   }
 }

@@ -1,36 +1,36 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { edgesOf } from './edges.ts';
+import { computeBoundaries } from './edges.ts';
 import type { StartedLab } from '../../lab/lab.ts';
-import type { Frame } from '../../observe/decode/frame.ts';
-import type { PlannedStep, WindowEdge } from '../../plan/plan.ts';
-import { knownPauseTimeNs } from '../../plan/pause-time.ts';
-import { lastWatchedNs } from '../../plan/watch-until.ts';
-import type { Room, RoomReport } from '../../wire/room.ts';
-import { DoseBook } from './dose-book.ts';
-import { EdgeSender, warmUp } from './edge-sender.ts';
+import type { ControlFrame } from '../../observe/decode/frame.ts';
+import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
+import { getPauseTimeNs } from '../../plan/pause-time.ts';
+import { getObservationEndNs } from '../../plan/watch-until.ts';
+import type { LinkNamespace, LinkNamespaceReport } from '../../wire/room.ts';
+import { VerificationCollector } from './dose-book.ts';
+import { BoundarySender, warmUpDesiredStates } from './edge-sender.ts';
 import type { EventLog } from '../event-log.ts';
-import { Heeding } from './heeding.ts';
+import { ReactionMonitor } from './heeding.ts';
 import { guardSignals } from '../../observe/signals.ts';
 import { StepTracker } from './step-tracker.ts';
-import { NodeActs } from './node-acts.ts';
-import type { NodeFaults } from '../node-faults.ts';
-import { OperatorActs } from './operator-acts.ts';
-import { plannedNs, shifted, shiftedNs, type Pause } from './pause.ts';
-import type { PlacedStep, Placement } from './place-steps.ts';
+import { NodeChangeRunner } from './node-acts.ts';
+import type { NodeFaultInjector } from '../node-faults.ts';
+import { ActionRunner } from './operator-acts.ts';
+import { toPlannedNs, shiftByPause, toActualNs, type TimelinePause } from './pause.ts';
+import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 import type { EngineFile } from '../../record/engine-file.ts';
 import type { SignalBoard } from '../signal-board.ts';
-import { TimelineRecord } from './timeline-record.ts';
+import { TimelineRecorder } from './timeline-record.ts';
 
-export interface TimelineContext {
+export interface TimelinePlayerContext {
   readonly file: EngineFile;
-  readonly room: Room;
+  readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly board: SignalBoard;
-  readonly nodeFaults: NodeFaults;
+  readonly nodeFaults: NodeFaultInjector;
 }
 
 /** Timers of Node take no more, and are whole milliseconds. */
-const LONGEST_SLEEP_NS = 2 ** 30 * 1e6;
+const MAX_SLEEP_NS = 2 ** 30 * 1e6;
 
 /** After a pause, the wire room needs this long to get the next edge before it is due. */
 const RESUME_LEAD_NS = 100e6;
@@ -46,50 +46,50 @@ const RESUME_LEAD_NS = 100e6;
  * All of it is done anew whenever a signal moves a step (`#refresh`). Moments are ns since ready, unless they are called
  * lab ns.
  */
-export class Timeline {
-  readonly #context: TimelineContext;
+export class TimelinePlayer {
+  readonly #context: TimelinePlayerContext;
   readonly #steps: readonly PlannedStep[];
   readonly #tracker: StepTracker;
-  readonly #heeding = new Heeding();
-  readonly #record: TimelineRecord;
-  readonly #acts: NodeActs;
-  readonly #operator: OperatorActs;
-  #sender: EdgeSender | null = null;
-  #placement: Placement = new Map();
-  #pause: Pause | null = null;
+  readonly #reactions = new ReactionMonitor();
+  readonly #recorder: TimelineRecorder;
+  readonly #nodeChanges: NodeChangeRunner;
+  readonly #actions: ActionRunner;
+  #sender: BoundarySender | null = null;
+  #placement: TimelinePlacement = new Map();
+  #pause: TimelinePause | null = null;
   #isFrozen = false;
   #originNs: number | null = null;
   #recoveryFromNs: number | undefined;
-  #whenChanged: (() => void) | undefined;
+  #onChange: (() => void) | undefined;
 
-  constructor(context: TimelineContext) {
+  constructor(context: TimelinePlayerContext) {
     this.#context = context;
     const { plan, noFaults } = context.file;
     this.#steps = noFaults ? [] : plan.steps;
     this.#tracker = new StepTracker(this.#steps, context.board);
-    this.#record = new TimelineRecord(
+    this.#recorder = new TimelineRecorder(
       context.log,
       this.#tracker,
-      new DoseBook(plan, this.#heeding),
+      new VerificationCollector(plan, this.#reactions),
     );
-    this.#acts = new NodeActs(context.nodeFaults);
-    this.#operator = new OperatorActs({
-      ...{ steps: this.#steps, room: context.room, log: context.log },
+    this.#nodeChanges = new NodeChangeRunner(context.nodeFaults);
+    this.#actions = new ActionRunner({
+      ...{ steps: this.#steps, linkNamespace: context.linkNamespace, log: context.log },
       sleepUntil: (atNs, signal) => this.sleepUntil(atNs, signal),
-      labNs: (atNs) => (this.#originNs ?? 0) + atNs,
-      begun: (id, atNs) => {
-        const startNs = plannedNs(atNs, this.#pause);
-        this.#tracker.begun({ id, startNs, endNs: startNs, active: [], faults: [] });
+      toLabNs: (atNs) => (this.#originNs ?? 0) + atNs,
+      onStepStart: (id, atNs) => {
+        const startNs = toPlannedNs(atNs, this.#pause);
+        this.#tracker.markStarted({ id, startNs, endNs: startNs, active: [], faults: [] });
       },
-      over: (id, labNs) => {
+      onStepEnd: (id, labNs) => {
         const node = this.#steps.find((step) => step.id === id)?.act?.node;
         if (node !== undefined) context.nodeFaults.commandEnded(node);
-        this.#tracker.over(id, plannedNs(labNs - (this.#originNs ?? 0), this.#pause));
+        this.#tracker.markEnded(id, toPlannedNs(labNs - (this.#originNs ?? 0), this.#pause));
         this.#refresh();
       },
-      ended: () => this.#whenChanged?.(),
+      onProgress: () => this.#onChange?.(),
     });
-    if (!this.#tracker.isLive) return;
+    if (!this.#tracker.dependsOnSignals) return;
     context.board.onSettled((labNs) => {
       if (this.#sender === null) return;
       if (this.#tracker.settle(labNs - (this.#originNs ?? 0))) this.#refresh();
@@ -99,17 +99,20 @@ export class Timeline {
   /** Before the lab is raised. */
   async prepare(): Promise<void> {
     const { topology } = this.#context.file.plan;
-    await this.#heeding.prepare({ steps: this.#steps, topology });
+    await this.#reactions.prepare({ steps: this.#steps, topology });
   }
 
   /** t = 0 */
   startAt(originNs: number): void {
-    const { room, log } = this.#context;
+    const { linkNamespace, log } = this.#context;
     this.#originNs = originNs;
-    this.#record.originNs = originNs;
-    this.#sender = new EdgeSender(room, originNs);
+    this.#recorder.originNs = originNs;
+    this.#sender = new BoundarySender(linkNamespace, originNs);
     log.add(originNs, { type: 'phase', phase: 'timeline' });
-    warmUp(room, edgesOf(this.#steps, this.#context.file.plan.seed));
+    warmUpDesiredStates(
+      linkNamespace,
+      computeBoundaries(this.#steps, this.#context.file.plan.seed),
+    );
     for (const { path } of guardSignals(this.#context.file.plan.steps)) {
       this.#context.board.set(path, false, originNs);
     }
@@ -118,7 +121,7 @@ export class Timeline {
 
   /** for the live display: since ready, or (negative) until it */
   labMs(): number {
-    const nowNs = this.#context.room.now();
+    const nowNs = this.#context.linkNamespace.now();
     return Math.round((this.#originNs === null ? nowNs : nowNs - this.#originNs) / 1e6);
   }
 
@@ -128,18 +131,21 @@ export class Timeline {
    */
   async play(lab: StartedLab, signal: AbortSignal, pause: () => Promise<void>): Promise<void> {
     const { pauseAt, plan } = this.#context.file;
-    const pauseNs = pauseAt === null ? undefined : knownPauseTimeNs(plan.steps, pauseAt);
+    const pauseNs = pauseAt === null ? undefined : getPauseTimeNs(plan.steps, pauseAt);
     if (pauseNs !== undefined) this.#pause = { fromNs: pauseNs, byNs: null };
-    this.#heeding.onReady(lab, () => this.#context.room.now());
-    const failed = this.#acts.run(lab, signal);
-    const operated = this.#operator.run(lab, signal);
+    this.#reactions.onReady(lab, () => this.#context.linkNamespace.now());
+    const nodeFailure = this.#nodeChanges.run(lab, signal);
+    const actionsDone = this.#actions.run(lab, signal);
     // failures are seen where they are waited for
-    for (const each of [failed, operated]) each.catch(() => undefined);
+    for (const each of [nodeFailure, actionsDone]) each.catch(() => undefined);
     this.#refresh();
-    if (pauseNs !== undefined) await this.#waitAt(pauseNs, pause, signal);
-    await Promise.race([this.#allApplied(signal), operated, failed]);
-    this.#operator.finish();
-    await Promise.race([Promise.all([operated, this.#acts.over()]), failed]);
+    if (pauseNs !== undefined) await this.#pauseAt(pauseNs, pause, signal);
+    await Promise.race([this.#waitUntilAllApplied(signal), actionsDone, nodeFailure]);
+    this.#actions.finish();
+    await Promise.race([
+      Promise.all([actionsDone, this.#nodeChanges.waitForPending()]),
+      nodeFailure,
+    ]);
     await this.sleepUntil(this.#lastEndNs(), signal);
   }
 
@@ -147,50 +153,50 @@ export class Timeline {
   freeze(): void {
     this.#isFrozen = true;
     this.#sender?.replace([]);
-    this.#operator.plan(new Map());
+    this.#actions.plan(new Map());
   }
 
   /** a control frame, on any wire */
-  frame(frame: Frame): void {
-    this.#heeding.onFrame(frame);
+  onFrame(frame: ControlFrame): void {
+    this.#reactions.onFrame(frame);
   }
 
-  report(report: RoomReport): void {
-    this.#heeding.onReport(report);
-    if (report.type === 'dose') this.#record.doses.add(report);
-    if (report.type === 'storm-aborted') this.#record.stormAborted(report);
+  report(report: LinkNamespaceReport): void {
+    this.#reactions.onReport(report);
+    if (report.type === 'dose') this.#recorder.verifications.add(report);
+    if (report.type === 'storm-aborted') this.#recorder.logStormAborted(report);
     if (report.type !== 'edge') return;
-    const found = this.#sender?.report(report);
-    if (found === undefined) return;
-    let isAsPlaced = found.isExpected;
-    const atNs = plannedNs(found.edge.atNs, this.#pause);
-    for (const { step, edge, placed } of found.edge.changes) {
-      if (edge === 'end' && this.#hasTripped(step, atNs, report.fromNs)) isAsPlaced = false;
-      if (edge === 'end') this.#tracker.over(step, atNs);
-      if (placed !== undefined && !this.#tracker.begun(placed)) isAsPlaced = false;
+    const applied = this.#sender?.report(report);
+    if (applied === undefined) return;
+    let isAsPlaced = applied.isExpected;
+    const atNs = toPlannedNs(applied.edge.atNs, this.#pause);
+    for (const { step, edge, placed } of applied.edge.changes) {
+      if (edge === 'end' && this.#handleGuardTrip(step, atNs, report.fromNs)) isAsPlaced = false;
+      if (edge === 'end') this.#tracker.markEnded(step, atNs);
+      if (placed !== undefined && !this.#tracker.markStarted(placed)) isAsPlaced = false;
     }
-    this.#acts.begin(this.#tracker.toAct(found.edge), report.scheduledNs);
-    this.#record.edge(found.edge, report, (step) =>
-      (this.#stepInTime(step)?.active ?? []).map(({ fromNs, toNs }) => ({
-        fromNs: shiftedNs(fromNs, this.#pause),
-        toNs: shiftedNs(toNs, this.#pause),
+    this.#nodeChanges.apply(this.#tracker.selectNodeChanges(applied.edge), report.scheduledNs);
+    this.#recorder.edge(applied.edge, report, (step) =>
+      (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
+        fromNs: toActualNs(fromNs, this.#pause),
+        toNs: toActualNs(toNs, this.#pause),
       })),
     );
     // the room was faster than the news that this was not to be: now it is; or there was nothing to inject
     if (!isAsPlaced) this.#refresh();
-    this.#whenChanged?.();
+    this.#onChange?.();
   }
 
   /** Not before; timers of Node are early by up to a millisecond. */
   async sleepUntil(atNs: number, signal: AbortSignal): Promise<void> {
-    for (let leftNs = Infinity; leftNs > 0;) {
-      leftNs = atNs - this.#nowNs();
-      if (leftNs > 0) await this.sleep(leftNs, signal);
+    for (let remainingNs = Infinity; remainingNs > 0;) {
+      remainingNs = atNs - this.#nowNs();
+      if (remainingNs > 0) await this.sleep(remainingNs, signal);
     }
   }
 
   async sleep(forNs: number, signal: AbortSignal): Promise<void> {
-    await wait(Math.ceil(Math.min(forNs, LONGEST_SLEEP_NS) / 1e6), undefined, { signal });
+    await wait(Math.ceil(Math.min(forNs, MAX_SLEEP_NS) / 1e6), undefined, { signal });
   }
 
   recoverFrom(labNs: number): void {
@@ -199,20 +205,20 @@ export class Timeline {
   }
 
   /** Until the last window and deadline of a check is over, which may be later than the lab has recovered. */
-  async watchOn(signal: AbortSignal): Promise<void> {
-    const untilNs = lastWatchedNs(this.#context.file.plan, (edge) => this.#edgeNs(edge));
+  async waitForCheckWindows(signal: AbortSignal): Promise<void> {
+    const untilNs = getObservationEndNs(this.#context.file.plan, (edge) => this.#boundaryNs(edge));
     await this.sleepUntil(untilNs, signal);
   }
 
-  #edgeNs({ of, edge, offsetNs }: WindowEdge): number | undefined {
+  #boundaryNs({ of, edge, offsetNs }: WindowBoundary): number | undefined {
     if (of === 'ready' || (of === 'run' && edge === 'start')) return offsetNs;
     if (of === 'recovery' && edge === 'start') return (this.#recoveryFromNs ?? 0) + offsetNs;
-    const step = this.#stepInTime(of);
-    return step && shiftedNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
+    const step = this.#getPlacedStep(of);
+    return step && toActualNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
   }
 
   /** In a control run as planned, where the plan knows it. */
-  #stepInTime(id: string): PlacedStep | undefined {
+  #getPlacedStep(id: string): PlacedStep | undefined {
     const placed = this.#placement.get(id);
     if (placed !== undefined) return placed.type === 'placed' ? placed.step : undefined;
     const { noFaults, plan } = this.#context.file;
@@ -220,44 +226,44 @@ export class Timeline {
   }
 
   #lastEndNs(): number {
-    const ends = this.#context.file.plan.steps.map(({ id }) => this.#stepInTime(id)?.endNs ?? 0);
-    return shiftedNs(Math.max(0, ...ends), this.#pause);
+    const ends = this.#context.file.plan.steps.map(({ id }) => this.#getPlacedStep(id)?.endNs ?? 0);
+    return toActualNs(Math.max(0, ...ends), this.#pause);
   }
 
   /** Everything anew: where the steps stand, and what that means for the room. */
   #refresh(): void {
     this.#placement = this.#tracker.place(this.#nowNs());
     if (this.#isFrozen) return;
-    this.#record.skipped(this.#placement);
-    this.#operator.plan(this.#placement, this.#pause);
+    this.#recorder.skipped(this.#placement);
+    this.#actions.plan(this.#placement, this.#pause);
     const withFaults = this.#steps.filter(({ act }) => act === undefined);
     const placed = withFaults.flatMap(({ id }) => {
       const each = this.#placement.get(id);
       return each?.type === 'placed' ? [each.step] : [];
     });
-    const edges = edgesOf(placed, this.#context.file.plan.seed).flatMap((edge) =>
-      shifted(edge, this.#pause),
+    const boundaries = computeBoundaries(placed, this.#context.file.plan.seed).flatMap((edge) =>
+      shiftByPause(edge, this.#pause),
     );
-    this.#sender?.replace(edges);
-    this.#whenChanged?.();
+    this.#sender?.replace(boundaries);
+    this.#onChange?.();
   }
 
   /** Was it a guard that ended the step? Then it is said, and its signal is true. */
-  #hasTripped(step: string, atNs: number, labNs: number): boolean {
+  #handleGuardTrip(step: string, atNs: number, labNs: number): boolean {
     const trip = this.#tracker.trippedAt(step, atNs);
     if (trip === undefined) return false;
-    this.#record.guard(step, trip, labNs);
+    this.#recorder.guard(step, trip, labNs);
     this.#context.board.set(`guard.${trip.guard.name}`, true, labNs, (this.#originNs ?? 0) + atNs);
     return true;
   }
 
   /** Everything is applied, and no trigger is waited for; looks again when a trigger has waited for too long. */
-  async #allApplied(signal: AbortSignal): Promise<void> {
-    signal.addEventListener('abort', () => this.#whenChanged?.(), { once: true });
+  async #waitUntilAllApplied(signal: AbortSignal): Promise<void> {
+    signal.addEventListener('abort', () => this.#onChange?.(), { once: true });
     for (;;) {
       signal.throwIfAborted();
       const waiting = [...this.#placement.values()].filter(({ type }) => type === 'waiting');
-      const isDone = this.#sender?.isDone === true && this.#operator.isDone;
+      const isDone = this.#sender?.isDone === true && this.#actions.isDone;
       if (waiting.length === 0 && isDone) return;
       const untilNs = Math.min(
         ...waiting.map((each) => (each.type === 'waiting' ? each.untilNs : Infinity)),
@@ -266,16 +272,16 @@ export class Timeline {
         this.#refresh();
         continue;
       }
-      await this.#changedOr(untilNs + 1);
+      await this.#waitForChange(untilNs + 1);
     }
   }
 
   /** There are thousands of edges: an aborted signal each would cost more than the edge. */
-  #changedOr(atNs: number): Promise<void> {
-    const waitNs = Math.min(atNs - this.#nowNs(), LONGEST_SLEEP_NS);
+  #waitForChange(atNs: number): Promise<void> {
+    const waitNs = Math.min(atNs - this.#nowNs(), MAX_SLEEP_NS);
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, Math.ceil(waitNs / 1e6));
-      this.#whenChanged = () => {
+      this.#onChange = () => {
         clearTimeout(timer);
         resolve();
       };
@@ -283,7 +289,7 @@ export class Timeline {
   }
 
   /** Nothing that comes at that moment or later happens before somebody says so; it comes later by the pause. */
-  async #waitAt(pauseNs: number, pause: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  async #pauseAt(pauseNs: number, pause: () => Promise<void>, signal: AbortSignal): Promise<void> {
     await this.sleepUntil(pauseNs, signal);
     await pause();
     signal.throwIfAborted();
@@ -292,6 +298,6 @@ export class Timeline {
   }
 
   #nowNs(): number {
-    return this.#context.room.now() - (this.#originNs ?? 0);
+    return this.#context.linkNamespace.now() - (this.#originNs ?? 0);
   }
 }

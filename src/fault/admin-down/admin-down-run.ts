@@ -1,9 +1,9 @@
 import { decodeLink, dumpLinks, setLinkUp } from '../../host/rtnetlink-link.ts';
 import type { LinkMessage } from '../../host/rtnetlink-link.ts';
-import { isOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
-import { markOf } from '../../undo/mark.ts';
+import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/mark.ts';
 import { saveInterface } from '../../undo/network-state/save.ts';
-import { withSocket } from '../../undo/network.ts';
+import { withNodeNetlink } from '../../undo/network.ts';
 import type { InjectNodeFault } from '../inject.ts';
 
 /**
@@ -14,35 +14,35 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, heede
   const { endpoints } = fault.target;
   const alreadyDown: string[] = [];
   for (const endpoint of endpoints) {
-    const at = endpoint.indexOf(':');
-    const node = lab.node(endpoint.slice(0, at));
-    const name = endpoint.slice(at + 1);
+    const colon = endpoint.indexOf(':');
+    const node = lab.node(endpoint.slice(0, colon));
+    const name = endpoint.slice(colon + 1);
     const link = findLink(node, name);
     if (link === undefined) throw new Error(`interface ${endpoint} does not exist`);
     const { index, adminUp: wasUp } = link;
     if (!wasUp) alreadyDown.push(endpoint);
     await undo.step({
       about: `${endpoint}: bring the interface up`,
-      act: () => {
-        withSocket(node, (socket) => {
+      apply: () => {
+        withNodeNetlink(node, (socket) => {
           socket.request([setLinkUp(index, false, endpoint)]);
         });
         if (findLink(node, name)?.adminUp !== false) throw new Error(`${endpoint} is still up`);
       },
       undo: {
-        ...{ do: 'interface-up', node: markOf(node), interface: name, index, wasUp },
-        ...withSocket(node, (socket) => saveInterface(socket, index)),
+        ...{ do: 'interface-up', node: toNodeRef(node), interface: name, index, wasUp },
+        ...withNodeNetlink(node, (socket) => saveInterface(socket, index)),
       },
     });
     heeded(() =>
-      !isOff(node) && findLink(node, name)?.adminUp === true
+      !isPoweredOff(node) && findLink(node, name)?.adminUp === true
         ? `${endpoint} came up again before the fault ended`
         : undefined,
     );
   }
-  const wasDead = (endpoint: string): boolean =>
+  const wasAlreadyDown = (endpoint: string): boolean =>
     alreadyDown.some((down) => down === endpoint || areLinked(lab, down, endpoint));
-  if (alreadyDown.length > 0 && endpoints.every(wasDead)) {
+  if (alreadyDown.length > 0 && endpoints.every(wasAlreadyDown)) {
     heeded(
       () => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`,
     );
@@ -57,7 +57,7 @@ function areLinked({ topology }: StartedLab, ...endpoints: readonly string[]): b
 }
 
 function findLink(node: StartedNode, name: string): LinkMessage | undefined {
-  return withSocket(node, (socket) => socket.dump(dumpLinks(), decodeLink)).find(
+  return withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).find(
     (link) => link.name === name,
   );
 }

@@ -11,10 +11,10 @@ const schema = z.strictObject({
 export type ClockSkewParams = Readonly<z.output<typeof schema>>;
 
 /** How old what libfaketime knows of the file may be: reading it at every look at the clock slows a daemon down tenfold. */
-export const SKEW_TAKES_MS = 1000;
+export const SKEW_CACHE_MS = 1000;
 
 /** Where the file is that says the skew of a daemon, in its node. */
-export function skewFile(service: string): string {
+export function skewFilePath(service: string): string {
   return `/run/chaos-clock-${service}`;
 }
 
@@ -49,12 +49,12 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
       : undefined;
   },
   environmentOf: (params, service) => (params.service === service ? skewEnvironment(service) : {}),
-  needs: () => [{ path: skewLibrary(), package: 'libfaketime', inNode: true }],
+  needs: () => [{ path: faketimeLibraryPath(), package: 'libfaketime', inNode: true }],
   load: async () => (await import('./clock-skew-run.ts')).injectClockSkew,
 };
 
 /** The one for programs with threads, where Debian puts it: /usr/lib/<multiarch triplet>/faketime */
-export function skewLibrary(): string {
+export function faketimeLibraryPath(): string {
   const machine = { x64: 'x86_64', arm64: 'aarch64' }[process.arch as string] ?? process.arch;
   return `/usr/lib/${machine}-linux-gnu/faketime/libfaketimeMT.so.1`;
 }
@@ -63,9 +63,9 @@ export function skewLibrary(): string {
 function skewEnvironment(service: string): Readonly<Record<string, string>> {
   return {
     // jemalloc, which Redis has, asks for the time before libfaketime can tell it: malloc is libc's here
-    LD_PRELOAD: `${skewLibrary()}:libc.so.6`,
-    FAKETIME_TIMESTAMP_FILE: skewFile(service),
-    FAKETIME_CACHE_DURATION: (SKEW_TAKES_MS / 1000).toString(),
+    LD_PRELOAD: `${faketimeLibraryPath()}:libc.so.6`,
+    FAKETIME_TIMESTAMP_FILE: skewFilePath(service),
+    FAKETIME_CACHE_DURATION: (SKEW_CACHE_MS / 1000).toString(),
     // The lab creates these objects before the daemon starts, so that they still work after a change of user.
     FAKETIME_SHARED: `/chaos-clock-${service} /chaos-clock-${service}`,
     FAKETIME_DONT_FAKE_MONOTONIC: '1',

@@ -1,27 +1,27 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { nodePath } from '../../host/node-path.ts';
-import { processesIn, readProcess } from '../../host/processes.ts';
+import { resolveNodePath } from '../../host/node-path.ts';
+import { processesInNetns, readProcess } from '../../host/processes.ts';
 import { watchReads } from '../../host/read-watch.ts';
 import { decodeLink, dumpLinks } from '../../host/rtnetlink-link.ts';
-import { isOff, type StartedNode } from '../../lab/lab.ts';
-import { markOf, processMark } from '../../undo/mark.ts';
-import { digestText, readIfThere } from '../../undo/in-node.ts';
-import { withSocket } from '../../undo/network.ts';
-import type { UndoActOf } from '../../undo/undo-act.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef, toProcessRef } from '../../undo/mark.ts';
+import { formatFileChecksum, readFileOrNull } from '../../undo/in-node.ts';
+import { withNodeNetlink } from '../../undo/network.ts';
+import type { UndoActionOf } from '../../undo/undo-act.ts';
 import type { ConfigParams } from './config.ts';
-import { changeConfig, checkLines } from '../node/frr-config-run.ts';
+import { changeFrrConfig, validateFrrCommands } from '../node/frr-config-run.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
-import { inEachNode } from '../node/in-each-node-run.ts';
-import { serviceOf } from '../node/process-run.ts';
+import { injectInEachNode } from '../node/in-each-node-run.ts';
+import { getNodeService } from '../node/process-run.ts';
 
-export const injectConfig: InjectNodeFault = inEachNode(async (node, context) => {
+export const injectConfig: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { vtysh, undo = [] } = context.fault.params as ConfigParams;
-  if (vtysh === undefined) return pushFile(node, context);
+  if (vtysh === undefined) return replaceFile(node, context);
   // all of them, or none where FRR does not know one, or could not take them back
-  for (const lines of [vtysh, undo]) await checkLines(node, lines);
-  if (vtysh.some((line) => SAVES_CONFIG.test(line))) await keepSavedConfig(node, context);
-  const change = await changeConfig(node, context, vtysh, undo);
+  for (const lines of [vtysh, undo]) await validateFrrCommands(node, lines);
+  if (vtysh.some((line) => SAVES_CONFIG.test(line))) await backUpSavedConfig(node, context);
+  const change = await changeFrrConfig(node, context, vtysh, undo);
   checkInterfaces(node, vtysh, context);
   return change;
 });
@@ -36,8 +36,8 @@ function checkInterfaces(
   { heeded }: NodeFaultContext,
 ): void {
   const exists = (name: string): boolean =>
-    !isOff(node) &&
-    withSocket(node, (socket) => socket.dump(dumpLinks(), decodeLink)).some(
+    !isPoweredOff(node) &&
+    withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).some(
       (link) => link.name === name,
     );
   const names = [...lines.join('\n').matchAll(INTERFACE_LINE)].map(([, name = '']) => name);
@@ -52,76 +52,84 @@ const SAVES_CONFIG = /^\s*(?:do\s+)?(?:wr\w*|copy?)(?:\s|$)/mu;
 const FRR_DIRECTORY = '/etc/frr';
 
 /** Lines that save the configuration would outlive the fault: a daemon that restarts later would load them. */
-async function keepSavedConfig(node: StartedNode, { undo }: NodeFaultContext): Promise<void> {
+async function backUpSavedConfig(node: StartedNode, { undo }: NodeFaultContext): Promise<void> {
   // FRR writes frr.conf or one file for each daemon, and keeps the previous version of each as .sav
-  const names = readdirSync(nodePath(node, FRR_DIRECTORY)).filter(
+  const names = readdirSync(resolveNodePath(node, FRR_DIRECTORY)).filter(
     (name) => name.endsWith('.conf') && name !== 'vtysh.conf',
   );
   for (const name of new Set(['frr.conf', ...names])) {
     for (const path of [`${FRR_DIRECTORY}/${name}`, `${FRR_DIRECTORY}/${name}.sav`]) {
-      const base64 = readIfThere(nodePath(node, path))?.toString('base64') ?? null;
+      const base64 = readFileOrNull(resolveNodePath(node, path))?.toString('base64') ?? null;
       await undo.step({
         about: `${node.name}: restore ${path}`,
-        act: () => undefined,
-        undo: { do: 'file', node: markOf(node), path, base64, made: [] },
+        apply: () => undefined,
+        undo: { do: 'file', node: toNodeRef(node), path, base64, made: [] },
       });
     }
   }
 }
 
-async function pushFile(node: StartedNode, context: NodeFaultContext): Promise<string> {
+async function replaceFile(node: StartedNode, context: NodeFaultContext): Promise<string> {
   const { file = '', text = '', reload } = context.fault.params as ConfigParams;
-  const path = nodePath(node, file);
-  const before = readIfThere(path);
+  const path = resolveNodePath(node, file);
+  const before = readFileOrNull(path);
   let wasRead: (() => boolean) | undefined;
-  let now = '';
+  let newChecksum = '';
   await context.undo.step({
     about: `${node.name}: ${before === null ? 'remove' : 'restore'} ${file}`,
-    act: () => {
+    apply: () => {
       mkdirSync(dirname(path), { recursive: true });
       // what exists keeps its owner and its mode
       writeFileSync(path, text);
-      now = digestText(readIfThere(path));
+      newChecksum = formatFileChecksum(readFileOrNull(path));
       wasRead = watchReads(path);
-      const pid = reload === undefined ? null : serviceOf(node, reload).pid;
+      const pid = reload === undefined ? null : getNodeService(node, reload).pid;
       if (pid !== null) process.kill(pid, 'SIGHUP');
     },
     undo: {
       do: 'file',
-      node: markOf(node),
+      node: toNodeRef(node),
       path: file,
       base64: before === null ? null : before.toString('base64'),
-      made: missingDirectories(node, file),
-      ...(reload !== undefined && { reload: readerOf(node, reload) }),
+      made: findMissingDirectories(node, file),
+      ...(reload !== undefined && { reload: getReloadTarget(node, reload) }),
     },
   });
-  if (reload !== undefined || runsAnything(node)) {
+  if (reload !== undefined || hasProcesses(node)) {
     context.heeded(() => {
       if (wasRead?.() !== false) return undefined;
-      const how =
+      const hint =
         reload === undefined
           ? "set 'reload' to the daemon that should read it"
           : `${reload} does not reread it on SIGHUP`;
-      return `no process in ${node.name} read ${file} during the fault (${how})`;
+      return `no process in ${node.name} read ${file} during the fault (${hint})`;
     });
   }
-  return `${node.name}: ${file} ${now}, was ${digestText(before)}`;
+  return `${node.name}: ${file} ${newChecksum}, was ${formatFileChecksum(before)}`;
 }
 
 /** Beside its init, which reads nothing: in a node without, a file is for whoever looks. */
-function runsAnything({ netnsFd, initPid, container }: StartedNode): boolean {
-  return container !== undefined || processesIn(netnsFd).some(({ pid }) => pid !== initPid);
+function hasProcesses({ netnsFd, initPid, container }: StartedNode): boolean {
+  return container !== undefined || processesInNetns(netnsFd).some(({ pid }) => pid !== initPid);
 }
 
 /** Those that a file needs and that are not there, the innermost first. */
-function missingDirectories(node: StartedNode, file: string): readonly string[] {
+function findMissingDirectories(node: StartedNode, file: string): readonly string[] {
   const missing: string[] = [];
-  for (let at = dirname(file); !existsSync(nodePath(node, at)); at = dirname(at)) missing.push(at);
+  for (
+    let directory = dirname(file);
+    !existsSync(resolveNodePath(node, directory));
+    directory = dirname(directory)
+  )
+    missing.push(directory);
   return missing;
 }
 
-function readerOf(node: StartedNode, service: string): NonNullable<UndoActOf<'file'>['reload']> {
-  const { pid } = serviceOf(node, service);
-  const seen = pid === null ? undefined : readProcess(pid);
-  return { service, process: seen === undefined ? null : processMark(seen) };
+function getReloadTarget(
+  node: StartedNode,
+  service: string,
+): NonNullable<UndoActionOf<'file'>['reload']> {
+  const { pid } = getNodeService(node, service);
+  const daemon = pid === null ? undefined : readProcess(pid);
+  return { service, process: daemon === undefined ? null : toProcessRef(daemon) };
 }

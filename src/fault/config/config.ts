@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { pathInNode } from '../node/path-in-node.ts';
+import { nodePathSchema } from '../node/path-in-node.ts';
 
 const schema = z.strictObject({
-  file: pathInNode
+  file: nodePathSchema
     .optional()
     .describe(
       'path of the file to replace in the node; the original is restored when the fault ends',
@@ -32,7 +32,13 @@ const schema = z.strictObject({
 
 export type ConfigParams = Readonly<z.output<typeof schema>>;
 
-function refuse({ file, text, reload, vtysh, undo }: ConfigParams): Refusal | undefined {
+function validateParams({
+  file,
+  text,
+  reload,
+  vtysh,
+  undo,
+}: ConfigParams): ParamRejection | undefined {
   if ((file === undefined) === (vtysh === undefined)) {
     return { message: "config needs either 'file' with 'text', or 'vtysh' with 'undo'" };
   }
@@ -65,7 +71,7 @@ export const config: NodeFaultKind<ConfigParams> = {
   knownBy:
     'with `vtysh`, the running configuration must change. With `file`, a process in the node must read the file; otherwise the run is inconclusive',
   describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `replace ${file}`),
-  refuse,
+  refuse: validateParams,
   services: ({ reload, vtysh }) => [
     ...(reload === undefined ? [] : [reload]),
     ...(vtysh === undefined ? [] : ['zebra']),

@@ -1,32 +1,34 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { processesIn } from '../../host/processes.ts';
+import { processesInNetns } from '../../host/processes.ts';
 import type { CpuPressureParams } from './cpu-pressure.ts';
-import { makeFreezer, type Freezer } from '../node/freezer-run.ts';
+import { createFreezer, type Freezer } from '../node/freezer-run.ts';
 import type { InjectNodeFault } from '../inject.ts';
-import { inEachNode } from '../node/in-each-node-run.ts';
-import { processTrees } from '../node/process-run.ts';
+import { injectInEachNode } from '../node/in-each-node-run.ts';
+import { findProcessTrees } from '../node/process-run.ts';
 
-export const injectCpuPressure: InjectNodeFault = inEachNode(async (node, { fault, undo, now }) => {
-  const { service, share, period } = fault.params as CpuPressureParams;
-  const processes =
-    service === undefined ? processesIn(node.netnsFd) : processTrees(node, { service });
-  const [first] = processes;
-  if (first === undefined) throw new Error(`${node.name} has no processes`);
-  const freezer = makeFreezer(`cpu-${node.name}-${first.pid}`, processes);
-  const slices = new Slices(freezer, share, period, now);
-  await undo.step({
-    about: `${node.name}: stop throttling ${processes.length} processes`,
-    act: () => slices.start(),
-    undo: freezer.undo,
-    letGo: () => slices.stop(),
-    tell: () =>
-      `${node.name}: throttled for ${slices.percent.toFixed(1)} % of the time, in ${slices.count} periods`,
-  });
-  return `${node.name}: ${processes.length} processes are throttled (${freezer.how})`;
-});
+export const injectCpuPressure: InjectNodeFault = injectInEachNode(
+  async (node, { fault, undo, now }) => {
+    const { service, share, period } = fault.params as CpuPressureParams;
+    const processes =
+      service === undefined ? processesInNetns(node.netnsFd) : findProcessTrees(node, { service });
+    const [first] = processes;
+    if (first === undefined) throw new Error(`${node.name} has no processes`);
+    const freezer = createFreezer(`cpu-${node.name}-${first.pid}`, processes);
+    const throttle = new CpuThrottle(freezer, share, period, now);
+    await undo.step({
+      about: `${node.name}: stop throttling ${processes.length} processes`,
+      apply: () => throttle.start(),
+      undo: freezer.undo,
+      release: () => throttle.stop(),
+      describeUndo: () =>
+        `${node.name}: throttled for ${throttle.frozenPercent.toFixed(1)} % of the time, in ${throttle.periodCount} periods`,
+    });
+    return `${node.name}: ${processes.length} processes are throttled (${freezer.method})`;
+  },
+);
 
 /** Frozen for the first part of each period, at absolute times, so that slices do not drift. */
-class Slices {
+class CpuThrottle {
   readonly #freezer: Freezer;
   readonly #frozenNs: number;
   readonly #periodNs: number;
@@ -36,8 +38,8 @@ class Slices {
   #failure: Error | undefined;
   #fromNs = 0;
   #toNs = 0;
-  #stoodStillNs = 0;
-  count = 0;
+  #totalFrozenNs = 0;
+  periodCount = 0;
 
   constructor(freezer: Freezer, share: number, periodNs: number, now: () => number) {
     this.#freezer = freezer;
@@ -64,27 +66,27 @@ class Slices {
   }
 
   /** How much of the time they stood still. */
-  get percent(): number {
+  get frozenPercent(): number {
     if (this.#failure !== undefined) throw this.#failure;
-    return (100 * this.#stoodStillNs) / Math.max(1, this.#toNs - this.#fromNs);
+    return (100 * this.#totalFrozenNs) / Math.max(1, this.#toNs - this.#fromNs);
   }
 
   async #run(): Promise<void> {
-    for (; ; this.count++) {
-      const atNs = this.#fromNs + this.count * this.#periodNs;
+    for (; ; this.periodCount++) {
+      const atNs = this.#fromNs + this.periodCount * this.#periodNs;
       const frozenFromNs = this.#now();
       try {
-        await this.#until(atNs + this.#frozenNs);
+        await this.#waitUntil(atNs + this.#frozenNs);
       } finally {
-        this.#freezer.hold(false);
-        this.#stoodStillNs += this.#now() - frozenFromNs;
+        this.#freezer.setFrozen(false);
+        this.#totalFrozenNs += this.#now() - frozenFromNs;
       }
-      await this.#until(atNs + this.#periodNs);
-      this.#freezer.hold(true);
+      await this.#waitUntil(atNs + this.#periodNs);
+      this.#freezer.setFrozen(true);
     }
   }
 
-  async #until(atNs: number): Promise<void> {
+  async #waitUntil(atNs: number): Promise<void> {
     const ms = Math.max(0, Math.round((atNs - this.#now()) / 1e6));
     await wait(ms, undefined, { signal: this.#stopped.signal });
   }

@@ -27,11 +27,11 @@ export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   example: 'cpu-pressure: { node: r1, share: 10% }',
   knownBy: 'chaos measures how long the processes were frozen',
   describe: ({ service, share, period }) => {
-    const [part, of] = [
+    const [shareLabel, periodLabel] = [
       formatQuantity({ dimension: 'ratio', value: share }),
       formatQuantity({ dimension: 'duration', value: period }),
     ];
-    return `${service ?? 'all processes'}: throttled to ${part} of each ${of}`;
+    return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${periodLabel}`;
   },
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./cpu-pressure-run.ts')).injectCpuPressure,

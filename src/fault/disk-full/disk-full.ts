@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { pathInNode } from '../node/path-in-node.ts';
+import { nodePathSchema } from '../node/path-in-node.ts';
 
 const schema = z.strictObject({
-  path: pathInNode.describe(
+  path: nodePathSchema.describe(
     'a directory in the node; the fault affects the whole filesystem that contains it',
   ),
   free: size({ min: 0 })

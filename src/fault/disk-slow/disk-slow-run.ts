@@ -1,87 +1,93 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { spawn, type ChildProcess } from 'node:child_process';
-import { dieWithUs } from '../../host/die-with-us.ts';
-import type { ProcessSeen } from '../../host/processes.ts';
-import { processMark } from '../../undo/mark.ts';
-import { processName, TRACED_CALLS, tracerOf } from '../../undo/processes.ts';
+import { dieWithParent } from '../../host/die-with-us.ts';
+import type { ProcessInfo } from '../../host/processes.ts';
+import { toProcessRef } from '../../undo/mark.ts';
+import { formatProcessName, TRACED_CALLS, readTracerPid } from '../../undo/processes.ts';
 import type { DiskSlowParams } from './disk-slow.ts';
 import type { InjectNodeFault } from '../inject.ts';
-import { inEachNode } from '../node/in-each-node-run.ts';
-import { processTrees } from '../node/process-run.ts';
-import { processText } from '../node/process-target.ts';
+import { injectInEachNode } from '../node/in-each-node-run.ts';
+import { findProcessTrees } from '../node/process-run.ts';
+import { formatProcessTarget } from '../node/process-target.ts';
 
-const ATTACHED_WITHIN_MS = 5000;
-const LOOK_EVERY_MS = 2;
+const ATTACH_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 2;
 
-export const injectDiskSlow: InjectNodeFault = inEachNode(async (node, context) => {
+export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { delay, ...target } = context.fault.params as DiskSlowParams;
-  const processes = processTrees(node, target);
-  let tracer: Tracer | undefined;
+  const processes = findProcessTrees(node, target);
+  let tracer: SyncDelayTracer | undefined;
   await context.undo.step({
-    about: `${node.name}: detach strace from ${processes.map(processName).join(', ')}`,
-    act: async () => {
-      tracer = new Tracer(processes, Math.round(delay / 1e3));
-      await tracer.attached(context.signal);
+    about: `${node.name}: detach strace from ${processes.map(formatProcessName).join(', ')}`,
+    apply: async () => {
+      tracer = new SyncDelayTracer(processes, Math.round(delay / 1e3));
+      await tracer.waitUntilAttached(context.signal);
     },
-    undo: { do: 'untrace', processes: processes.map(processMark) },
-    letGo: () => tracer?.end(),
-    tell: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were delayed`,
+    undo: { do: 'untrace', processes: processes.map(toProcessRef) },
+    release: () => tracer?.stop(),
+    describeUndo: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were delayed`,
   });
   context.heeded(() => {
     if (tracer?.calls !== 0) return undefined;
-    return `${processText(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
+    return `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
   });
-  return `${node.name}: strace delays the sync calls of ${processes.map(processName).join(', ')}`;
+  return `${node.name}: strace delays the sync calls of ${processes.map(formatProcessName).join(', ')}`;
 });
 
 /** strace(1): of the engine's own pid namespace, so that it is no process of the node. */
-class Tracer {
+class SyncDelayTracer {
   readonly #child: ChildProcess;
-  readonly #traced: readonly ProcessSeen[];
-  readonly #gone: Promise<unknown>;
-  #said = '';
+  readonly #traced: readonly ProcessInfo[];
+  readonly #exited: Promise<unknown>;
+  #stderrTail = '';
   calls = 0;
 
-  constructor(processes: readonly ProcessSeen[], delayUs: number) {
+  constructor(processes: readonly ProcessInfo[], delayUs: number) {
     this.#traced = processes;
-    const which = processes.flatMap(({ pid }) => ['-p', pid.toString()]);
-    const what = [
+    const pidArguments = processes.flatMap(({ pid }) => ['-p', pid.toString()]);
+    const expressions = [
       `trace=${TRACED_CALLS}`,
       `inject=${TRACED_CALLS}:delay_exit=${delayUs}`,
       'signal=none',
     ];
-    const strace = ['strace', '-f', '-qqq', ...what.flatMap((each) => ['-e', each]), ...which];
+    const strace = [
+      'strace',
+      '-f',
+      '-qqq',
+      ...expressions.flatMap((each) => ['-e', each]),
+      ...pidArguments,
+    ];
     // it ends with the engine, and lets go then
-    const [program, ...argv] = dieWithUs(strace);
+    const [program, ...argv] = dieWithParent(strace);
     this.#child = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
-    this.#gone = new Promise((resolve) => {
+    this.#exited = new Promise((resolve) => {
       this.#child.once('exit', resolve);
       this.#child.once('error', resolve);
     });
     this.#child.stderr?.on('data', (data: Buffer) => {
       const text = data.toString('utf8');
       this.calls += text.split('(DELAYED)').length - 1;
-      this.#said = (this.#said + text).slice(-500);
+      this.#stderrTail = (this.#stderrTail + text).slice(-500);
     });
   }
 
-  async attached(signal: AbortSignal): Promise<void> {
+  async waitUntilAttached(signal: AbortSignal): Promise<void> {
     for (
       let waitedMs = 0;
-      this.#traced.some((one) => tracerOf(one) === 0);
-      waitedMs += LOOK_EVERY_MS
+      this.#traced.some((traced) => readTracerPid(traced) === 0);
+      waitedMs += POLL_INTERVAL_MS
     ) {
       const { exitCode } = this.#child;
-      if (exitCode !== null || waitedMs >= ATTACHED_WITHIN_MS) {
-        throw new Error(`strace failed to attach: ${this.#said.trim()}`);
+      if (exitCode !== null || waitedMs >= ATTACH_TIMEOUT_MS) {
+        throw new Error(`strace failed to attach: ${this.#stderrTail.trim()}`);
       }
-      await wait(LOOK_EVERY_MS, undefined, { signal });
+      await wait(POLL_INTERVAL_MS, undefined, { signal });
     }
   }
 
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     // it detaches from what it traces
     this.#child.kill('SIGTERM');
-    await this.#gone;
+    await this.#exited;
   }
 }

@@ -1,10 +1,14 @@
 import { z } from 'zod';
 import { duration, formatQuantity } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 
 const schema = z.strictObject({
-  ...processKeys,
+  ...processTargetKeys,
   delay: duration({ min: 1e6, max: 60e9 }).describe(
     'delay added to each `fsync`, `fdatasync`, `sync_file_range`, `msync` and `sync` call',
   ),
@@ -22,8 +26,8 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   example: 'disk-slow: { node: db1, process: etcd, delay: 50ms }',
   knownBy: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
   describe: (params) =>
-    `${processText(params)}: sync calls take ${formatQuantity({ dimension: 'duration', value: params.delay })} longer`,
-  refuse: refuseProcessTarget,
+    `${formatProcessTarget(params)}: sync calls take ${formatQuantity({ dimension: 'duration', value: params.delay })} longer`,
+  refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   needs: () => [
     { path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] },

@@ -1,16 +1,19 @@
 import { addressBytes } from '../../ip-address.ts';
 import {
-  answerData,
+  readAnswerData,
   RCODE,
   readAddress,
   readHeader,
   readQuestion,
   withTtl,
 } from '../../observe/decode/dns-message.ts';
-import type { DnsParams } from './dns.ts';
+import type { DnsFaultParams } from './dns.ts';
 
 /** Whether the fault's answer differs from the daemon's `reply` to the same query. */
-export function changesAnswer({ answer, address = '', ttl }: DnsParams, reply: Buffer): boolean {
+export function changesAnswer(
+  { answer, address = '', ttl }: DnsFaultParams,
+  reply: Buffer,
+): boolean {
   const header = readHeader(reply);
   if (header === undefined) return false;
   const ttlS = ttl === undefined ? undefined : Math.round(ttl / 1e9);
@@ -30,7 +33,7 @@ export function changesAnswer({ answer, address = '', ttl }: DnsParams, reply: B
       if (question === undefined || real === undefined) return true;
       // The default TTL is not part of the requested fault, so only an explicit TTL counts.
       if (ttlS !== undefined && ttlS !== real.ttlS) return true;
-      return answerData(reply, question).some((data) => !data.equals(addressBytes(address)));
+      return readAnswerData(reply, question).some((data) => !data.equals(addressBytes(address)));
     }
     default:
       return answer satisfies never;

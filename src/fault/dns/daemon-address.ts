@@ -6,7 +6,7 @@ const LOOPBACK = '127.0.0.1';
  * on the loopback is found if it has exactly one address.
  * @throws if the node listens on port 53, but only at other addresses
  */
-export function daemonAddress(resolver: string, udpTable: string): string {
+export function findDnsDaemonAddress(resolver: string, udpTable: string): string {
   const bound = [...udpTable.matchAll(/^\s*\d+: ([0-9A-F]{8}):0035 /gmu)].map(([, hex = '']) =>
     Buffer.from(hex, 'hex').reverse().join('.'),
   );

@@ -4,28 +4,28 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { deleteRedirectedUdp } from '../../host/ctnetlink.ts';
 import { libc, SystemCallError } from '../../host/libc.ts';
 import { AF, SOCK } from '../../host/socket.ts';
-import { isOff, type StartedNode } from '../../lab/lab.ts';
-import { markOf } from '../../undo/mark.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/mark.ts';
 import { runNft } from '../../undo/network.ts';
 import {
-  addressAnswer,
-  errorAnswer,
-  isWithin,
+  buildAddressAnswer,
+  buildErrorAnswer,
+  isInDnsZone,
   RCODE,
   readQuestion,
   withTtl,
   type DnsQuestion,
 } from '../../observe/decode/dns-message.ts';
 import { changesAnswer } from './changes-answer.ts';
-import { daemonAddress } from './daemon-address.ts';
-import type { DnsParams } from './dns.ts';
+import { findDnsDaemonAddress } from './daemon-address.ts';
+import type { DnsFaultParams } from './dns.ts';
 import type { InjectNodeFault } from '../inject.ts';
-import { inEachNode } from '../node/in-each-node-run.ts';
+import { injectInEachNode } from '../node/in-each-node-run.ts';
 
 const DNS_PORT = 53;
 /** the first that is free from here on */
 const FIRST_PORT = 53_053;
-const PORTS = 100;
+const PORT_RANGE = 100;
 const DEFAULT_TTL_S = 60;
 /** How long the end of the fault waits for the daemon to answer the queries that it still has. */
 const DRAIN_MS = 1000;
@@ -33,29 +33,29 @@ const DRAIN_POLL_MS = 5;
 /** How long the verification waits for a query in flight, if nothing has shown an effect yet. */
 const VERIFY_MS = 100;
 
-export const injectDns: InjectNodeFault = inEachNode(
+export const injectDns: InjectNodeFault = injectInEachNode(
   async (node, { fault, undo, heeded, notice }) => {
-    const written = fault.params as DnsParams;
+    const configured = fault.params as DnsFaultParams;
     const sockets = node.inNet(() => readFileSync('/proc/thread-self/net/udp', 'utf8'));
-    const params = { ...written, resolver: daemonAddress(written.resolver, sockets) };
-    const { fd, port } = openIn(node);
+    const params = { ...configured, resolver: findDnsDaemonAddress(configured.resolver, sockets) };
+    const { fd, port } = bindUdpInNode(node);
     const table = `inet chaos-dns-${port}`;
-    const proxy = new Proxy(params, fd, openIn(node).fd, () => {
+    const proxy = new DnsFaultProxy(params, fd, bindUdpInNode(node).fd, () => {
       notice?.(
         node.name,
         "during the fault, the name server sees the proxy's address instead of the client's. Answers that depend on the client address (GeoDNS, views, ACLs) can change for any name.",
       );
     });
-    const lead = `table ${table} { chain in { type nat hook prerouting priority -110; udp dport ${DNS_PORT} fib daddr type local redirect to :${port}; }; }`;
+    const redirectRules = `table ${table} { chain in { type nat hook prerouting priority -110; udp dport ${DNS_PORT} fib daddr type local redirect to :${port}; }; }`;
     await undo.step({
       about: `${node.name}: nft delete table ${table}`,
-      act: () => {
-        runNft(node, lead);
+      apply: () => {
+        runNft(node, redirectRules);
       },
-      undo: { do: 'remove-table', node: markOf(node), table },
-      letGo: async () => {
+      undo: { do: 'remove-table', node: toNodeRef(node), table },
+      release: async () => {
         try {
-          if (isOff(node)) return;
+          if (isPoweredOff(node)) return;
           // New queries go to the daemon again. The last answers still need NAT, which the chain and a `ct` rule keep on.
           runNft(
             node,
@@ -70,7 +70,7 @@ export const injectDns: InjectNodeFault = inEachNode(
           proxy.close();
         }
       },
-      tell: () =>
+      describeUndo: () =>
         `${node.name}: the fault changed the answer to ${proxy.changed} of ${proxy.queries} queries`,
     });
     heeded(async () => {
@@ -87,7 +87,7 @@ export const injectDns: InjectNodeFault = inEachNode(
 );
 
 /** A UDP socket in the node's network namespace, of both families: Node cannot bind one there by itself. */
-function openIn(node: StartedNode): { readonly fd: number; readonly port: number } {
+function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port: number } {
   return node.inNet(() => {
     const fd = libc.socket(AF.INET6, SOCK.DGRAM | SOCK.CLOEXEC, 0);
     for (let port = FIRST_PORT; ; port++) {
@@ -98,14 +98,14 @@ function openIn(node: StartedNode): { readonly fd: number; readonly port: number
         libc.bind(fd, address, address.length);
         return { fd, port };
       } catch (error) {
-        const taken = error instanceof SystemCallError && error.code === 'EADDRINUSE';
-        if (!taken || port >= FIRST_PORT + PORTS) throw error;
+        const isInUse = error instanceof SystemCallError && error.code === 'EADDRINUSE';
+        if (!isInUse || port >= FIRST_PORT + PORT_RANGE) throw error;
       }
     }
   });
 }
 
-interface Asked {
+interface PendingDnsQuery {
   readonly from: RemoteInfo;
   readonly question: DnsQuestion;
   readonly isHit: boolean;
@@ -114,13 +114,13 @@ interface Asked {
 }
 
 /** Between those who ask and the daemon that knows. */
-class Proxy {
-  readonly #params: DnsParams;
+class DnsFaultProxy {
+  readonly #params: DnsFaultParams;
   readonly #clients: Socket;
   readonly #daemon: Socket;
-  readonly #asked = new Map<number, Asked>();
+  readonly #pending = new Map<number, PendingDnsQuery>();
   /** Sends a delayed answer, by its timer. */
-  readonly #held = new Map<NodeJS.Timeout, () => void>();
+  readonly #delayed = new Map<NodeJS.Timeout, () => void>();
   #isDraining = false;
   #lastId = 0;
   /** Called before the first reply of the daemon is passed on to a client. */
@@ -131,38 +131,47 @@ class Proxy {
   replies = 0;
   changed = 0;
 
-  constructor(params: DnsParams, clientsFd: number, daemonFd: number, onFirstRelay: () => void) {
+  constructor(
+    params: DnsFaultParams,
+    clientsFd: number,
+    daemonFd: number,
+    onFirstRelay: () => void,
+  ) {
     this.#onFirstRelay = onFirstRelay;
     this.#params = params;
-    this.#clients = open(clientsFd);
-    this.#daemon = open(daemonFd);
+    this.#clients = createUdpSocket(clientsFd);
+    this.#daemon = createUdpSocket(daemonFd);
     this.#clients.on('message', (query, from) => {
-      this.#query(query, from);
+      this.#handleQuery(query, from);
     });
     this.#daemon.on('message', (reply) => {
-      this.#reply(reply);
+      this.#handleReply(reply);
     });
   }
 
   /** Sends the delayed answers at once, and waits for the answers that the daemon still owes. */
   async drain(): Promise<void> {
     this.#isDraining = true;
-    for (const send of this.#held.values()) send();
+    for (const send of this.#delayed.values()) send();
     // at least once, because sending is asynchronous and queries may be waiting in the socket
     for (let waitedMs = 0; waitedMs < DRAIN_MS; waitedMs += DRAIN_POLL_MS) {
       await wait(DRAIN_POLL_MS);
-      if ([...this.#asked.values()].every(({ isAnswered }) => isAnswered)) return;
+      if ([...this.#pending.values()].every(({ isAnswered }) => isAnswered)) return;
     }
   }
 
-  async awaitReplies(atMostMs: number): Promise<void> {
-    for (let waitedMs = 0; waitedMs < atMostMs && this.#asked.size > 0; waitedMs += DRAIN_POLL_MS) {
+  async awaitReplies(timeoutMs: number): Promise<void> {
+    for (
+      let waitedMs = 0;
+      waitedMs < timeoutMs && this.#pending.size > 0;
+      waitedMs += DRAIN_POLL_MS
+    ) {
       await wait(DRAIN_POLL_MS);
     }
   }
 
   close(): void {
-    for (const timer of this.#held.keys()) clearTimeout(timer);
+    for (const timer of this.#delayed.keys()) clearTimeout(timer);
     for (const socket of [this.#clients, this.#daemon]) {
       try {
         socket.close();
@@ -172,35 +181,35 @@ class Proxy {
     }
   }
 
-  #query(query: Buffer, from: RemoteInfo): void {
+  #handleQuery(query: Buffer, from: RemoteInfo): void {
     const question = readQuestion(query);
     if (question === undefined) return;
     this.queries++;
     const { name, answer: kind } = this.#params;
-    const isHit = name === undefined || isWithin(question.name, name);
-    const own = isHit ? this.#ownAnswer(query, question) : undefined;
-    const isAnswered = own !== undefined;
+    const isHit = name === undefined || isInDnsZone(question.name, name);
+    const response = isHit ? this.#forgeAnswer(query, question) : undefined;
+    const isAnswered = response !== undefined;
     const applies = isAnswered || (isHit && (kind === 'slow' || kind === 'ttl'));
     if (applies) this.hits++;
-    if (isAnswered) this.#clients.send(own, from.port, from.address);
+    if (isAnswered) this.#clients.send(response, from.port, from.address);
     // ids of different clients may be the same
     this.#lastId = (this.#lastId + 1) & 0xffff;
-    this.#asked.set(this.#lastId, { from, question, isHit: applies, isAnswered });
+    this.#pending.set(this.#lastId, { from, question, isHit: applies, isAnswered });
     const forwarded = Buffer.from(query);
     forwarded.writeUInt16BE(this.#lastId, 0);
     this.#daemon.send(forwarded, DNS_PORT, `::ffff:${this.#params.resolver}`);
   }
 
   /** What needs no daemon. */
-  #ownAnswer(query: Buffer, question: DnsQuestion): Buffer | undefined {
+  #forgeAnswer(query: Buffer, question: DnsQuestion): Buffer | undefined {
     const { answer: kind, address = '', ttl } = this.#params;
     const ttlS = ttl === undefined ? DEFAULT_TTL_S : Math.round(ttl / 1e9);
     switch (kind) {
       case 'servfail':
       case 'nxdomain':
-        return errorAnswer(query, question, RCODE[kind]);
+        return buildErrorAnswer(query, question, RCODE[kind]);
       case 'wrong':
-        return addressAnswer(query, question, address, ttlS);
+        return buildAddressAnswer(query, question, address, ttlS);
       case 'slow':
       case 'ttl':
         return undefined;
@@ -209,36 +218,37 @@ class Proxy {
     }
   }
 
-  #reply(message: Buffer): void {
+  #handleReply(message: Buffer): void {
     if (message.length < 2) return;
-    const asked = this.#asked.get(message.readUInt16BE(0));
-    if (asked === undefined) return;
-    this.#asked.delete(message.readUInt16BE(0));
+    const pending = this.#pending.get(message.readUInt16BE(0));
+    if (pending === undefined) return;
+    this.#pending.delete(message.readUInt16BE(0));
     this.replies++;
-    if (asked.isHit && changesAnswer(this.#params, message)) this.changed++;
-    if (asked.isAnswered) return;
+    if (pending.isHit && changesAnswer(this.#params, message)) this.changed++;
+    if (pending.isAnswered) return;
     this.#onFirstRelay?.();
     this.#onFirstRelay = undefined;
     const { answer: kind, delay = 0, ttl = 0 } = this.#params;
-    const reply = asked.isHit && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
-    const own = Buffer.from(reply);
-    own.writeUInt16BE(asked.question.id, 0);
-    const { port, address } = asked.from;
-    if (!asked.isHit || kind !== 'slow' || this.#isDraining) {
-      this.#clients.send(own, port, address);
+    const reply =
+      pending.isHit && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
+    const response = Buffer.from(reply);
+    response.writeUInt16BE(pending.question.id, 0);
+    const { port, address } = pending.from;
+    if (!pending.isHit || kind !== 'slow' || this.#isDraining) {
+      this.#clients.send(response, port, address);
       return;
     }
     const send = (): void => {
       clearTimeout(timer);
-      this.#held.delete(timer);
-      this.#clients.send(own, port, address);
+      this.#delayed.delete(timer);
+      this.#clients.send(response, port, address);
     };
     const timer = setTimeout(send, delay / 1e6);
-    this.#held.set(timer, send);
+    this.#delayed.set(timer, send);
   }
 }
 
-function open(fd: number): Socket {
+function createUdpSocket(fd: number): Socket {
   const socket = createSocket('udp6');
   // a client that is gone answers with an error; it is not ours to mind
   socket.on('error', () => undefined);

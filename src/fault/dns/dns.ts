@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import { duration, formatQuantity } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
@@ -37,9 +37,14 @@ const schema = z.strictObject({
     ),
 });
 
-export type DnsParams = Readonly<z.output<typeof schema>>;
+export type DnsFaultParams = Readonly<z.output<typeof schema>>;
 
-function refuse({ answer, address, delay, ttl }: DnsParams): Refusal | undefined {
+function validateParams({
+  answer,
+  address,
+  delay,
+  ttl,
+}: DnsFaultParams): ParamRejection | undefined {
   if (answer === 'wrong' && address === undefined)
     return { message: "'answer: wrong' needs 'address'" };
   if (answer === 'slow' && delay === undefined) return { message: "'answer: slow' needs 'delay'" };
@@ -55,7 +60,7 @@ function refuse({ answer, address, delay, ttl }: DnsParams): Refusal | undefined
     : undefined;
 }
 
-export const dns: NodeFaultKind<DnsParams> = {
+export const dns: NodeFaultKind<DnsFaultParams> = {
   name: 'dns',
   acts: 'node',
   on: 'nodes',
@@ -66,22 +71,23 @@ export const dns: NodeFaultKind<DnsParams> = {
   knownBy:
     'chaos compares each answer with the real answer of the daemon. If none differs, or if the daemon does not answer at `resolver`, the run is inconclusive',
   describe: ({ answer, name, address, delay, ttl }) => {
-    const length = (value: number): string => formatQuantity({ dimension: 'duration', value });
-    const of = name === undefined ? 'every name' : name;
+    const formatLength = (value: number): string =>
+      formatQuantity({ dimension: 'duration', value });
+    const subject = name === undefined ? 'every name' : name;
     switch (answer) {
       case 'wrong':
-        return `${of} resolves to ${address ?? ''}`;
+        return `${subject} resolves to ${address ?? ''}`;
       case 'slow':
-        return `${of}: delayed by ${length(delay ?? 0)}`;
+        return `${subject}: delayed by ${formatLength(delay ?? 0)}`;
       case 'ttl':
-        return `${of}: TTL ${length(ttl ?? 0)}`;
+        return `${subject}: TTL ${formatLength(ttl ?? 0)}`;
       case 'servfail':
       case 'nxdomain':
-        return `${of}: ${answer.toUpperCase()}`;
+        return `${subject}: ${answer.toUpperCase()}`;
       default:
         return answer satisfies never;
     }
   },
-  refuse,
+  refuse: validateParams,
   load: async () => (await import('./dns-run.ts')).injectDns,
 };

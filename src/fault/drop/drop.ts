@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import { formatQuantity, ratio } from '../../scenario/units.ts';
 import type { FrameClass } from '../../want/want.ts';
 import type { WireFaultKind } from '../fault.ts';
 import {
   describeFrameClass,
   frameClassKeys,
-  frameClassOf,
-  isEveryFrame,
-  refuseFrameClass,
+  toFrameClass,
+  isEmptyFrameClass,
+  validateFrameClass,
 } from '../wire/frame-class.ts';
 
 export interface DropParams {
@@ -23,37 +23,38 @@ const schema: z.ZodType<DropParams> = z
       .default(1)
       .describe('probability that a matching packet is dropped (default 100%)'),
   })
-  .transform((given): DropParams => ({ match: frameClassOf(given), ratio: given.ratio }));
+  .transform((input): DropParams => ({ match: toFrameClass(input), ratio: input.ratio }));
 
-function refuse({ match, ratio: share }: DropParams): Refusal | undefined {
-  if (!isEveryFrame(match)) return refuseFrameClass(match);
-  const instead =
-    share === 1
+function validateParams({ match, ratio: dropRatio }: DropParams): ParamRejection | undefined {
+  if (!isEmptyFrameClass(match)) return validateFrameClass(match);
+  const hint =
+    dropRatio === 1
       ? 'to drop all packets, use black-hole'
       : 'to drop a percentage of all packets, use impair: {loss: 30%}';
   return {
-    message: `drop needs a filter (protocol, flow, larger-than or connections); ${instead}`,
+    message: `drop needs a filter (protocol, flow, larger-than or connections); ${hint}`,
   };
 }
 
 export const drop: WireFaultKind<DropParams> = {
   name: 'drop',
   acts: 'wire',
-  ofClass: ({ match }) => !isEveryFrame(match),
+  ofClass: ({ match }) => !isEmptyFrameClass(match),
   about:
     'Silently drops all or some of the packets that match a filter. Other traffic passes. Use `larger-than` to simulate an MTU black hole.',
   schema,
   example: 'drop: { link: dci, protocol: vrrp, ratio: 30% }',
   knownBy:
     'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
-  describe({ match, ratio: share }) {
-    const part = share === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: share })} of `;
+  describe({ match, ratio: dropRatio }) {
+    const part =
+      dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
     return `drop ${part}${packets}`;
   },
-  refuse,
-  asks: ({ ratio: share }) => [{ quantity: 'loss', ratio: share }],
-  wants: ({ match, ratio: share }, { link, direction }, fault) => [
-    { kind: 'drop', link, direction, fault, match, ratio: share },
+  refuse: validateParams,
+  asks: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }],
+  wants: ({ match, ratio: dropRatio }, { link, direction }, fault) => [
+    { kind: 'drop', link, direction, fault, match, ratio: dropRatio },
   ],
 };

@@ -1,18 +1,24 @@
 import { z } from 'zod';
-import { readMac } from '../../mac-address.ts';
+import { normalizeMac } from '../../mac-address.ts';
 import { duration } from '../../scenario/units.ts';
 import type { CraftedFrame } from '../../want/want.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { arp } from '../wire/frames/arp.ts';
-import { neighborAdvert } from '../wire/frames/neighbor-advert.ts';
-import { everyText, ROGUE_MAC, senderMac, sendWant, sentDose } from '../wire/sent-frames.ts';
+import { buildArpFrame } from '../wire/frames/arp.ts';
+import { buildNeighborAdvert } from '../wire/frames/neighbor-advert.ts';
+import {
+  formatSendInterval,
+  ROGUE_MAC,
+  senderMacSchema,
+  toSendDesiredState,
+  expectedSendRate,
+} from '../wire/sent-frames.ts';
 
 const schema = z
   .strictObject({
     address: z
       .union([z.ipv4(), z.ipv6()], 'expected an IP address such as 10.0.0.1 or 2001:db8::1')
       .describe('IP address to claim, which belongs to another host'),
-    mac: senderMac()
+    mac: senderMacSchema()
       .default(ROGUE_MAC)
       .describe(`MAC address of the rogue host (default ${ROGUE_MAC})`),
     every: duration({ min: 1e6 })
@@ -21,7 +27,7 @@ const schema = z
   })
   .transform(({ address, mac, every }) => ({
     address,
-    mac: readMac(mac) ?? mac,
+    mac: normalizeMac(mac) ?? mac,
     everyNs: every,
   }));
 
@@ -37,21 +43,24 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   example: 'duplicate-ip: { link: dci, toward: sw-b, address: 10.0.0.1, every: 1s }',
   knownBy: 'the rogue MAC address must appear in the ARP or neighbor cache of a node',
   describe: ({ address, mac, everyNs }) =>
-    `${address} is at ${mac}, announced ${everyText(everyNs)}`,
+    `${address} is at ${mac}, announced ${formatSendInterval(everyNs)}`,
   heeded: {
     ignored:
       'no node accepted the announcement: no other node has the address in its ARP cache, or the entry is static',
-    load: async () => (await import('./duplicate-ip-run.ts')).lookInCaches,
+    load: async () => (await import('./duplicate-ip-run.ts')).verifyDuplicateIp,
   },
-  asks: (params) => sentDose(params.everyNs / framesOf(params).length),
+  asks: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
   wants: (params, at, fault) => {
-    const frames = framesOf(params);
-    return [sendWant({ frames, everyNs: params.everyNs / frames.length }, at, fault)];
+    const frames = buildFrames(params);
+    return [toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, at, fault)];
   },
 };
 
-function framesOf({ address, mac }: DuplicateIpParams): readonly CraftedFrame[] {
-  if (address.includes(':')) return [neighborAdvert({ mac, address })];
-  const said = { senderMac: mac, senderIp: address, targetIp: address };
-  return [arp({ operation: 'request', ...said }), arp({ operation: 'reply', ...said })];
+function buildFrames({ address, mac }: DuplicateIpParams): readonly CraftedFrame[] {
+  if (address.includes(':')) return [buildNeighborAdvert({ mac, address })];
+  const fields = { senderMac: mac, senderIp: address, targetIp: address };
+  return [
+    buildArpFrame({ operation: 'request', ...fields }),
+    buildArpFrame({ operation: 'reply', ...fields }),
+  ];
 }

@@ -3,7 +3,7 @@ import type { FaultSpan } from '../fault.ts';
 import { exponential, uniform } from '../random.ts';
 
 /** Shorter gaps and bursts than this are not worth two edges. */
-const SHORTEST_NS = 1000;
+const MIN_LENGTH_NS = 1000;
 
 /**
  * The bursts of a continuous-time Gilbert model within a span: lengths exponential with mean `lengthNs`, gaps
@@ -11,7 +11,7 @@ const SHORTEST_NS = 1000;
  * expected share of time is `mean` however short it is. (The exponential distribution has no memory: what is left of
  * a burst that has begun earlier is as long as a new one.)
  */
-export function burstPhases(
+export function generateBursts(
   model: { readonly mean: number; readonly lengthNs: number },
   { fromNs, toNs }: FaultSpan,
   random: RandomGenerator,
@@ -21,13 +21,16 @@ export function burstPhases(
   if (mean >= 1) return [{ fromNs, toNs }];
   const gapNs = (lengthNs * (1 - mean)) / mean;
   const bursts: FaultSpan[] = [];
-  let at = fromNs;
+  let startNs = fromNs;
   let lost = uniform(random) < mean;
-  while (at < toNs) {
-    const length = Math.max(SHORTEST_NS, Math.round(exponential(random, lost ? lengthNs : gapNs)));
-    const end = Math.min(toNs, at + length);
-    if (lost) bursts.push({ fromNs: at, toNs: end });
-    at = end;
+  while (startNs < toNs) {
+    const length = Math.max(
+      MIN_LENGTH_NS,
+      Math.round(exponential(random, lost ? lengthNs : gapNs)),
+    );
+    const end = Math.min(toNs, startNs + length);
+    if (lost) bursts.push({ fromNs: startNs, toNs: end });
+    startNs = end;
     lost = !lost;
   }
   return bursts;

@@ -1,19 +1,19 @@
 import { z } from 'zod';
 import { bitRate, count, duration, formatQuantity, ratio } from '../../scenario/units.ts';
 import type { FrameClass, Impairment } from '../../want/want.ts';
-import { matchSchema } from '../wire/frame-class.ts';
-import { LOSS_CORRELATION_REFUSED, lossSchema, type Loss } from './loss.ts';
-import { profiles } from './profiles.ts';
+import { frameMatchSchema } from '../wire/frame-class.ts';
+import { LOSS_CORRELATION_MESSAGE, lossSchema, type ImpairLoss } from './loss.ts';
+import { impairProfiles } from './profiles.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
-import { traceSchema, type Trace } from './trace.ts';
+import { traceSchema, type ImpairTrace } from './trace.ts';
 
 export interface ImpairParams {
   /** every frame, or those of a class */
   readonly match: FrameClass;
-  readonly loss?: Loss;
+  readonly loss?: ImpairLoss;
   readonly profile?: string;
   /** delay, jitter, loss and rate as they were recorded; then `impairment` has at most the distribution */
-  readonly trace?: Trace;
+  readonly trace?: ImpairTrace;
   /** everything but loss */
   readonly impairment: Omit<Impairment, 'lossRatio' | 'gemodel' | 'fourState'>;
 }
@@ -31,18 +31,18 @@ const slot = textOrMap(
     .refine(({ min, max }) => min <= max, "'min' is larger than 'max'"),
 );
 
-const refused = (reason: string): z.ZodType<undefined> =>
+const unsupportedKey = (reason: string): z.ZodType<undefined> =>
   z
     .unknown()
     .optional()
     .meta({ not: {}, description: reason })
-    .transform((given, context): undefined => {
-      if (given !== undefined) context.addIssue({ code: 'custom', message: reason });
+    .transform((input, context): undefined => {
+      if (input !== undefined) context.addIssue({ code: 'custom', message: reason });
     });
 
-const keys = z.strictObject({
+const inputSchema = z.strictObject({
   profile: z
-    .enum(Object.keys(profiles))
+    .enum(Object.keys(impairProfiles))
     .optional()
     .describe('named preset (see `chaos list profiles`); other keys override its values'),
   trace: traceSchema
@@ -50,7 +50,7 @@ const keys = z.strictObject({
     .describe(
       'CSV file with a time column and any of delay, jitter, loss and rate, with units in the header; time 0 is the start of the fault',
     ),
-  match: matchSchema
+  match: frameMatchSchema
     .optional()
     .describe('impair only the packets that match this traffic class or filter'),
   delay: duration({ max: 3600e9 }).optional().describe('one-way delay added to each packet'),
@@ -91,87 +91,90 @@ const keys = z.strictObject({
     .describe(
       'deliver packets in time slots, as on Wi-Fi or DOCSIS; the time between slots, or a range `{min, max}`',
     ),
-  correlation: refused(
+  correlation: unsupportedKey(
     'delay correlation is not supported, because it has no effect in netem (90% configured, 0.6% measured: netem uses only the low bits of its correlated random number); remove this key',
   ),
-  'loss-correlation': refused(LOSS_CORRELATION_REFUSED),
+  'loss-correlation': unsupportedKey(LOSS_CORRELATION_MESSAGE),
 });
 
-type Keys = z.infer<typeof keys>;
+type ImpairInput = z.infer<typeof inputSchema>;
 
-export const impairSchema: z.ZodType<ImpairParams> = keys
-  .superRefine((given, context) => {
-    for (const [key, why] of refusals(given)) {
-      context.addIssue({ code: 'custom', path: [key], message: `'${key}' ${why}` });
+export const impairSchema: z.ZodType<ImpairParams> = inputSchema
+  .superRefine((input, context) => {
+    for (const [key, reason] of findProblems(input)) {
+      context.addIssue({ code: 'custom', path: [key], message: `'${key}' ${reason}` });
     }
   })
-  .transform((given, context): ImpairParams => {
-    if (!asksForAnything(given)) {
+  .transform((input, context): ImpairParams => {
+    if (!hasImpairment(input)) {
       const message = "'impair' has no effect; set delay, loss, rate or another impairment";
       context.addIssue({ code: 'custom', message });
     }
     return {
-      match: given.match ?? {},
-      ...(given.loss !== undefined && { loss: given.loss }),
-      ...(given.profile !== undefined && { profile: given.profile }),
-      ...(given.trace !== undefined && { trace: given.trace }),
-      impairment: impairmentOf(given),
+      match: input.match ?? {},
+      ...(input.loss !== undefined && { loss: input.loss }),
+      ...(input.profile !== undefined && { profile: input.profile }),
+      ...(input.trace !== undefined && { trace: input.trace }),
+      impairment: toImpairment(input),
     };
   });
 
-function asksForAnything(given: Keys): boolean {
-  return Object.entries(given).some(([key, value]) => key !== 'match' && value !== undefined);
+function hasImpairment(input: ImpairInput): boolean {
+  return Object.entries(input).some(([key, value]) => key !== 'match' && value !== undefined);
 }
 
-function refusals(given: Keys): readonly (readonly [key: string, message: string])[] {
-  const found: [string, string][] = [];
-  const { delay = 0, jitter = 0 } = given;
-  if (given.trace !== undefined) found.push(...besideTrace(given));
+function findProblems(input: ImpairInput): readonly (readonly [key: string, message: string])[] {
+  const problems: [string, string][] = [];
+  const { delay = 0, jitter = 0 } = input;
+  if (input.trace !== undefined) problems.push(...findTraceConflicts(input));
   if (jitter > delay) {
-    found.push([
+    problems.push([
       'jitter',
       `needs a 'delay' of at least ${formatQuantity({ dimension: 'duration', value: jitter })}, because a packet cannot arrive before it is sent`,
     ]);
   }
-  if (given.distribution !== undefined && jitter === 0 && given.trace === undefined) {
-    found.push(['distribution', "applies to 'jitter', which is not set"]);
+  if (input.distribution !== undefined && jitter === 0 && input.trace === undefined) {
+    problems.push(['distribution', "applies to 'jitter', which is not set"]);
   }
-  if (given.reorder !== undefined && delay === 0) {
-    found.push(['reorder', "needs 'delay', because packets are reordered by skipping the delay"]);
+  if (input.reorder !== undefined && delay === 0) {
+    problems.push([
+      'reorder',
+      "needs 'delay', because packets are reordered by skipping the delay",
+    ]);
   }
-  if (given.gap !== undefined && given.reorder === undefined) {
-    found.push(['gap', "applies to 'reorder', which is not set"]);
+  if (input.gap !== undefined && input.reorder === undefined) {
+    problems.push(['gap', "applies to 'reorder', which is not set"]);
   }
-  if (given.limit !== undefined && given.match !== undefined) {
-    found.push([
+  if (input.limit !== undefined && input.match !== undefined) {
+    problems.push([
       'limit',
       "cannot be combined with 'match', because it sets the queue length of the whole link",
     ]);
   }
-  return found;
+  return problems;
 }
 
 /** What else is wanted of the wire is a fault of its own: they combine as faults do. */
-function besideTrace(given: Keys): readonly [string, string][] {
-  const goesAlong = ['trace', 'match', 'distribution'];
-  return Object.entries(given)
-    .filter(([key, value]) => value !== undefined && !goesAlong.includes(key))
+function findTraceConflicts(input: ImpairInput): readonly [string, string][] {
+  const compatibleKeys = ['trace', 'match', 'distribution'];
+  return Object.entries(input)
+    .filter(([key, value]) => value !== undefined && !compatibleKeys.includes(key))
     .map(([key]) => [key, "cannot be combined with 'trace'; add a second impair under `faults:`"]);
 }
 
-function impairmentOf(given: Keys): ImpairParams['impairment'] {
+function toImpairment(input: ImpairInput): ImpairParams['impairment'] {
   return {
-    ...(given.delay !== undefined && { delayNs: given.delay }),
-    ...(given.jitter !== undefined && { jitterNs: given.jitter }),
-    ...(given.distribution !== undefined && { distribution: given.distribution }),
-    ...(given.duplicate !== undefined && { duplicateRatio: given.duplicate }),
-    ...(given.corrupt !== undefined && { corruptRatio: given.corrupt }),
-    ...(given.reorder !== undefined && {
-      reorderRatio: given.reorder,
-      reorderGap: given.gap ?? 1,
+    ...(input.delay !== undefined && { delayNs: input.delay }),
+    ...(input.jitter !== undefined && { jitterNs: input.jitter }),
+    ...(input.distribution !== undefined && { distribution: input.distribution }),
+    ...(input.duplicate !== undefined && { duplicateRatio: input.duplicate }),
+    ...(input.corrupt !== undefined && { corruptRatio: input.corrupt }),
+    ...(input.reorder !== undefined && {
+      reorderRatio: input.reorder,
+      reorderGap: input.gap ?? 1,
     }),
-    ...(given.rate !== undefined && { rateBitPerSec: given.rate }),
-    ...(given.limit !== undefined && { limitPackets: given.limit }),
-    ...(given.slot !== undefined && { slotMinNs: given.slot.min, slotMaxNs: given.slot.max }),
+    ...(input.rate !== undefined && { rateBitPerSec: input.rate }),
+    ...(input.limit !== undefined && { limitPackets: input.limit }),
+    ...(input.slot !== undefined && { slotMinNs: input.slot.min, slotMaxNs: input.slot.max }),
   };
 }

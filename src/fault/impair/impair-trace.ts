@@ -1,13 +1,13 @@
-import type { Refusal } from '../../scenario/refusal.ts';
-import type { AskedDose, WireDirection, WireWant } from '../../want/want.ts';
-import type { FaultPhase, FaultSpan, InLab, LabNames } from '../fault.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../want/want.ts';
+import type { FaultPhase, FaultSpan, ResolvedFaultParams, FaultResolveContext } from '../fault.ts';
 import type { ImpairParams } from './impair-schema.ts';
 import {
-  columnsOf,
-  impairmentOfRow,
-  meanOver,
-  traceParts,
-  type Trace,
+  getTraceColumns,
+  rowToImpairment,
+  timeWeightedMean,
+  getTraceSegments,
+  type ImpairTrace,
   type TraceColumn,
 } from './trace.ts';
 import { readTraceCsv } from './trace-csv.ts';
@@ -15,16 +15,16 @@ import { readTraceCsv } from './trace-csv.ts';
 /* Impair with a trace: what it asks changes with every row of a file. */
 
 /** The parameters with the rows in them, so that a plan needs the file no more; undefined: what is wrong was said. */
-export function withTrace(
+export function loadTrace(
   params: ImpairParams,
-  trace: Trace,
-  lab: LabNames,
+  trace: ImpairTrace,
+  lab: FaultResolveContext,
   at: readonly string[],
-): InLab<ImpairParams> | Refusal | undefined {
-  const found = lab.read(trace.file, at);
-  if (found === undefined) return undefined;
-  const { rows, problems, unused } = readTraceCsv(found.text);
-  for (const { line, column, ...refusal } of problems) found.refuse({ line, column }, refusal);
+): ResolvedFaultParams<ImpairParams> | ParamRejection | undefined {
+  const source = lab.read(trace.file, at);
+  if (source === undefined) return undefined;
+  const { rows, problems, unused } = readTraceCsv(source.text);
+  for (const { line, column, ...problem } of problems) source.refuse({ line, column }, problem);
   if (problems.length > 0) return undefined;
   if (params.impairment.distribution !== undefined && rows[0]?.jitterNs === undefined) {
     const message = `'distribution' applies to jitter, but ${trace.file} has no jitter column`;
@@ -36,61 +36,64 @@ export function withTrace(
 }
 
 /** Outside of its phases, where it never is: all that it can want at once. */
-export function traceWants(
+export function traceDesiredStates(
   params: ImpairParams,
-  trace: Trace,
+  trace: ImpairTrace,
   at: WireDirection,
   fault: string,
-): readonly WireWant[] {
-  const worst = columnsOf(trace).map((column): [TraceColumn, number] => {
+): readonly DesiredEffect[] {
+  const worst = getTraceColumns(trace).map((column): [TraceColumn, number] => {
     const values = trace.rows.map((row) => row[column] ?? 0);
     return [column, column === 'rateBitPerSec' ? Math.min(...values) : Math.max(...values)];
   });
-  return [rowWant(params, { atNs: 0, ...Object.fromEntries(worst) }, at, fault)];
+  return [rowDesiredState(params, { atNs: 0, ...Object.fromEntries(worst) }, at, fault)];
 }
 
 export function tracePhases(
   params: ImpairParams,
-  trace: Trace,
+  trace: ImpairTrace,
   at: WireDirection,
   fault: string,
   span: FaultSpan,
 ): readonly FaultPhase[] {
-  return traceParts(trace, span).map(({ fromNs, toNs, row, number }) => ({
+  return getTraceSegments(trace, span).map(({ fromNs, toNs, row, number }) => ({
     ...{ fromNs, toNs, row: number },
-    wants: [rowWant(params, row, at, fault)],
+    wants: [rowDesiredState(params, row, at, fault)],
   }));
 }
 
-function rowWant(
+function rowDesiredState(
   { match, impairment }: ImpairParams,
-  row: Trace['rows'][number],
+  row: ImpairTrace['rows'][number],
   { link, direction }: WireDirection,
   fault: string,
-): WireWant {
-  const own = impairmentOfRow(row);
+): DesiredEffect {
+  const rowImpairment = rowToImpairment(row);
   const { distribution } = impairment;
-  const all = {
-    ...own,
-    ...(own.jitterNs !== undefined && distribution !== undefined && { distribution }),
+  const combined = {
+    ...rowImpairment,
+    ...(rowImpairment.jitterNs !== undefined && distribution !== undefined && { distribution }),
   };
-  return { kind: 'impair', link, direction, fault, match, impairment: all, changes: true };
+  return { kind: 'impair', link, direction, fault, match, impairment: combined, changes: true };
 }
 
-export function traceAsks(trace: Trace): readonly AskedDose[] {
-  const columns = columnsOf(trace);
-  const doses: AskedDose[] = [];
+export function traceExpectedEffects(trace: ImpairTrace): readonly ExpectedEffect[] {
+  const columns = getTraceColumns(trace);
+  const effects: ExpectedEffect[] = [];
   if (columns.includes('lossRatio')) {
-    doses.push({ quantity: 'loss', ratio: meanOver(trace, ({ lossRatio = 0 }) => lossRatio) });
+    effects.push({
+      quantity: 'loss',
+      ratio: timeWeightedMean(trace, ({ lossRatio = 0 }) => lossRatio),
+    });
   }
-  const mean = (column: TraceColumn): number => meanOver(trace, (row) => row[column] ?? 0);
-  if (columns.includes('delayNs')) doses.push({ quantity: 'delay', ns: mean('delayNs') });
-  if (columns.includes('jitterNs')) doses.push({ quantity: 'jitter', ns: mean('jitterNs') });
+  const mean = (column: TraceColumn): number => timeWeightedMean(trace, (row) => row[column] ?? 0);
+  if (columns.includes('delayNs')) effects.push({ quantity: 'delay', ns: mean('delayNs') });
+  if (columns.includes('jitterNs')) effects.push({ quantity: 'jitter', ns: mean('jitterNs') });
   if (columns.includes('rateBitPerSec')) {
-    doses.push({ quantity: 'rate', bitPerSec: mean('rateBitPerSec') });
+    effects.push({ quantity: 'rate', bitPerSec: mean('rateBitPerSec') });
   }
   if (columns.some((column) => column !== 'lossRatio')) {
-    doses.push({ quantity: 'impair', ratio: null });
+    effects.push({ quantity: 'impair', ratio: null });
   }
-  return doses;
+  return effects;
 }

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { duration, formatQuantity, ratio } from '../../scenario/units.ts';
-import type { FourState, GilbertElliott, LossDependence } from '../../want/want.ts';
+import type { FourStateLoss, GilbertElliott, LossDependence } from '../../want/want.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 
 /** How frames get lost. Each kind is another question; `docs` of impair say which is which. */
-export type Loss =
+export type ImpairLoss =
   /** each frame for itself */
   | { readonly type: 'random'; readonly ratio: number }
   /**
@@ -13,10 +13,10 @@ export type Loss =
    */
   | { readonly type: 'burst'; readonly mean: number; readonly lengthNs: number }
   | { readonly type: 'gemodel'; readonly model: GilbertElliott }
-  | { readonly type: 'state'; readonly model: FourState };
+  | { readonly type: 'state'; readonly model: FourStateLoss };
 
 /** Measured: `loss 10% 90%` loses none of 5000 frames, `30% 75%` 3.2 %, `60% 50%` 70.5 %. */
-export const LOSS_CORRELATION_REFUSED =
+export const LOSS_CORRELATION_MESSAGE =
   'loss correlation is not supported, because netem does not produce the configured loss with it (10% at 90% correlation drops nothing); use loss: {burst: {mean: 10%, length: 200ms}}';
 
 const burst = z
@@ -61,19 +61,19 @@ const models = z
     burst: burst.optional(),
     gemodel: gemodel.optional(),
     state: fourState.optional(),
-    correlation: z.unknown().optional().meta({ not: {}, description: LOSS_CORRELATION_REFUSED }),
+    correlation: z.unknown().optional().meta({ not: {}, description: LOSS_CORRELATION_MESSAGE }),
   })
-  .superRefine((given, context) => {
-    if (given.correlation !== undefined) {
+  .superRefine((input, context) => {
+    if (input.correlation !== undefined) {
       context.addIssue({
         code: 'custom',
         path: ['correlation'],
-        message: LOSS_CORRELATION_REFUSED,
+        message: LOSS_CORRELATION_MESSAGE,
       });
     }
   })
-  .transform((given, context): Loss => {
-    const chosen = [given.burst, given.gemodel, given.state].filter((each) => each !== undefined);
+  .transform((input, context): ImpairLoss => {
+    const chosen = [input.burst, input.gemodel, input.state].filter((each) => each !== undefined);
     if (chosen.length !== 1) {
       context.addIssue({
         code: 'custom',
@@ -81,23 +81,23 @@ const models = z
       });
       return z.NEVER;
     }
-    if (given.burst !== undefined) {
-      return { type: 'burst', mean: given.burst.mean, lengthNs: given.burst.length };
+    if (input.burst !== undefined) {
+      return { type: 'burst', mean: input.burst.mean, lengthNs: input.burst.length };
     }
-    if (given.gemodel !== undefined) {
-      const { p, r, 'loss-bad': lossBad, 'loss-good': lossGood } = given.gemodel;
+    if (input.gemodel !== undefined) {
+      const { p, r, 'loss-bad': lossBad, 'loss-good': lossGood } = input.gemodel;
       return { type: 'gemodel', model: { p, r, lossBad, lossGood } };
     }
-    if (given.state !== undefined) return { type: 'state', model: given.state };
+    if (input.state !== undefined) return { type: 'state', model: input.state };
     return z.NEVER;
   });
 
-export const lossSchema: z.ZodType<Loss> = textOrMap(ratio(), models).transform((given): Loss =>
-  typeof given === 'number' ? { type: 'random', ratio: given } : given,
+export const lossSchema: z.ZodType<ImpairLoss> = textOrMap(ratio(), models).transform(
+  (input): ImpairLoss => (typeof input === 'number' ? { type: 'random', ratio: input } : input),
 );
 
 /** The share of frames that is lost in the long run. */
-export function meanLoss(loss: Loss): number {
+export function meanLoss(loss: ImpairLoss): number {
   switch (loss.type) {
     case 'random':
       return loss.ratio;
@@ -110,11 +110,11 @@ export function meanLoss(loss: Loss): number {
     case 'state': {
       const { p13, p31, p32, p23, p14 } = loss.model;
       // stationary shares relative to state 1: 1 = good, 4 = lost alone, 3 = lost in a burst, 2 = good within a burst
-      const alone = p14;
+      const isolated = p14;
       const inBurst = p13 === 0 ? 0 : p31 > 0 ? p13 / p31 : Infinity;
       const between = p32 === 0 || inBurst === 0 ? 0 : p23 > 0 ? (inBurst * p32) / p23 : Infinity;
       if (inBurst === Infinity) return p23 / (p23 + p32);
-      return (alone + inBurst) / (1 + alone + inBurst + between);
+      return (isolated + inBurst) / (1 + isolated + inBurst + between);
     }
     default:
       return loss satisfies never;
@@ -122,7 +122,7 @@ export function meanLoss(loss: Loss): number {
 }
 
 /** How much neighbouring frames share their fate: what a confidence interval must know. */
-export function lossDependence(loss: Loss): LossDependence | undefined {
+export function lossDependence(loss: ImpairLoss): LossDependence | undefined {
   switch (loss.type) {
     case 'random':
       return undefined;
@@ -138,25 +138,25 @@ export function lossDependence(loss: Loss): LossDependence | undefined {
 }
 
 /** Seen as two states, good and burst (with its good frames in between): left by p31 when the burst is in state 3. */
-function stateCorrelation({ p13, p31, p32, p23 }: FourState): number {
+function stateCorrelation({ p13, p31, p32, p23 }: FourStateLoss): number {
   const within = p32 + p23 === 0 ? 1 : p23 / (p32 + p23);
   return Math.max(0, 1 - p13 - p31 * within);
 }
 
-export function describeLoss(loss: Loss): string {
-  const percent = (value: number): string =>
+export function describeLoss(loss: ImpairLoss): string {
+  const formatPercent = (value: number): string =>
     formatQuantity({ dimension: 'ratio', value: Number(value.toPrecision(4)) });
   switch (loss.type) {
     case 'random':
-      return `loss ${percent(loss.ratio)}`;
+      return `loss ${formatPercent(loss.ratio)}`;
     case 'burst': {
       const length = formatQuantity({ dimension: 'duration', value: loss.lengthNs });
-      return `loss ${percent(loss.mean)} in bursts of ${length}`;
+      return `loss ${formatPercent(loss.mean)} in bursts of ${length}`;
     }
     case 'gemodel':
-      return `loss ${percent(meanLoss(loss))} (gemodel p ${percent(loss.model.p)} r ${percent(loss.model.r)})`;
+      return `loss ${formatPercent(meanLoss(loss))} (gemodel p ${formatPercent(loss.model.p)} r ${formatPercent(loss.model.r)})`;
     case 'state':
-      return `loss ${percent(meanLoss(loss))} (4-state)`;
+      return `loss ${formatPercent(meanLoss(loss))} (4-state)`;
     default:
       return loss satisfies never;
   }

@@ -1,5 +1,5 @@
 /** Impairments that have a name: figures of others, each with where they are from. */
-export interface Profile {
+export interface ImpairProfile {
   readonly about: string;
   /** where each figure is from; what is assumed is said to be */
   readonly source: string;
@@ -7,7 +7,7 @@ export interface Profile {
   readonly impair: Readonly<Record<string, unknown>>;
 }
 
-export const profiles: Readonly<Record<string, Profile>> = {
+export const impairProfiles: Readonly<Record<string, ImpairProfile>> = {
   'satellite-geo': {
     about: 'geostationary satellite link with a 600 ms round-trip time',
     source:

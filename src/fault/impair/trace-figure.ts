@@ -3,7 +3,7 @@ import { formatQuantity } from '../../scenario/units.ts';
 /** What stands between the whole part and the rest; undefined: the file does not say. */
 export type DecimalMark = '.' | ',' | undefined;
 
-interface Written {
+interface CsvNumberParts {
   /** digits with the marks between them */
   readonly digits: string;
   readonly exponent: string;
@@ -12,17 +12,17 @@ interface Written {
 }
 
 /** Digits may be in groups: 1,234.5, 1.234,5, 1 234,5, 1'234.5 */
-const FIGURE =
+const NUMBER_PATTERN =
   /^(\d(?:[\d.,'’\s]*\d)?|[.,]\d+)(?:[eE]([-+]?\d{1,3})(?![A-Za-z\d]))?\s*([^\d\s].*)?$/su;
 
-function written(text: string): Written | undefined {
-  const match = FIGURE.exec(text);
+function splitNumber(text: string): CsvNumberParts | undefined {
+  const match = NUMBER_PATTERN.exec(text);
   if (match?.[1] === undefined) return undefined;
   return { digits: match[1], exponent: match[2] ?? '0', rest: match[3] ?? '' };
 }
 
 /** What a mark in these digits can only mean; undefined: 1,234 may be a thousand or one. */
-function evidence(digits: string): DecimalMark {
+function inferDecimalMark(digits: string): DecimalMark {
   const marks = [...digits.matchAll(/[.,]/gu)];
   const last = marks.at(-1);
   if (last === undefined) return undefined;
@@ -38,13 +38,13 @@ function evidence(digits: string): DecimalMark {
  * The decimal mark of a file, by all of its cells: 42,5 says what 1,250 is. Where none says it, a list that is separated by
  * semicolons has decimal commas, for that is why spreadsheets separate with them; others have points.
  */
-export function decimalMarkOf(cells: Iterable<string>, separator: string): DecimalMark {
+export function detectDecimalMark(cells: Iterable<string>, separator: string): DecimalMark {
   const found = new Set<DecimalMark>();
   let hasPoint = false;
   let hasComma = false;
   for (const cell of cells) {
-    const { digits = '' } = written(cell) ?? {};
-    found.add(evidence(digits));
+    const { digits = '' } = splitNumber(cell) ?? {};
+    found.add(inferDecimalMark(digits));
     hasPoint ||= digits.includes('.');
     hasComma ||= digits.includes(',');
   }
@@ -55,20 +55,23 @@ export function decimalMarkOf(cells: Iterable<string>, separator: string): Decim
   return hasComma ? undefined : '.';
 }
 
-export interface Figure {
+export interface CsvNumber {
   /** a plain decimal number, as quantities are written */
   readonly number: string;
   readonly unit: string;
 }
 
 /** A figure as it is written in a cell, with its unit if it has one. 'ambiguous': a thousand, or one and a bit. */
-export function readFigure(text: string, mark: DecimalMark): Figure | 'ambiguous' | undefined {
-  const found = written(text);
+export function parseCsvNumber(
+  text: string,
+  mark: DecimalMark,
+): CsvNumber | 'ambiguous' | undefined {
+  const found = splitNumber(text);
   if (found === undefined) return undefined;
   const { digits, exponent, rest: unit } = found;
-  const own = mark ?? evidence(digits);
-  if (own === undefined && /[.,]/u.test(digits)) return 'ambiguous';
-  const parts = digits.split(own ?? '.');
+  const decimalMark = mark ?? inferDecimalMark(digits);
+  if (decimalMark === undefined && /[.,]/u.test(digits)) return 'ambiguous';
+  const parts = digits.split(decimalMark ?? '.');
   const [whole = '', fraction = ''] = parts;
   const isGrouped = /^\d{1,3}(?:([.,'’\s])\d{3})(?:\1\d{3})*$/u.test(whole);
   if (parts.length > 2 || !/^\d*$/u.test(fraction)) return undefined;

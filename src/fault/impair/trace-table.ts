@@ -1,19 +1,19 @@
 import { parse, CsvError } from 'csv-parse/sync';
 import type { Options } from 'csv-parse/sync';
 
-export interface Cell {
+export interface CsvCell {
   readonly text: string;
   /** both 1-based */
   readonly line: number;
   readonly column: number;
 }
 
-export interface Table {
+export interface CsvTable {
   readonly separator: string;
   /** lines that say something; blanks around a cell belong to nobody, nor do empty cells at the end of all lines */
-  readonly rows: readonly (readonly Cell[])[];
+  readonly rows: readonly (readonly CsvCell[])[];
   /** where the text is no table any more */
-  readonly broken?: Cell;
+  readonly syntaxError?: CsvCell;
 }
 
 /** What spreadsheets put between cells, the most telling first: a comma may be a decimal one. */
@@ -24,61 +24,67 @@ const SEPARATORS = ['\t', ';', '|', ','];
  * comment, or the row would be missed by nobody. The mark stands in for its # while a library reads the table.
  */
 const FAILED_FORMULA = /^#(?=(?:[\p{Lu}\d/¡¿]+[!?]|\p{Lu}\/\p{Lu}|NV|#+)\s*[\t;|,])/gmu;
-const MARK = '\uE023';
+const HASH_PLACEHOLDER = '\uE023';
 
 /** A table as spreadsheets and people save it: its own separator, quoted cells, comments that begin with #. */
-export function readTable(written: string): Table {
+export function parseCsvTable(source: string): CsvTable {
   // a library finds one kind of line end in a file, and files are put together from others
-  const text = written
+  const text = source
     .replace(/^\uFEFF/u, '')
     .replace(/\r\n?/gu, '\n')
-    .replace(FAILED_FORMULA, MARK);
+    .replace(FAILED_FORMULA, HASH_PLACEHOLDER);
   // Excel writes what it separates with into the first line
-  const said = /^"?sep=(.)"?[^\n]*(?:\n|$)/iu.exec(text);
-  const separator = said?.[1] ?? separatorOf(text);
-  const start = said?.[0].length ?? 0;
+  const separatorLine = /^"?sep=(.)"?[^\n]*(?:\n|$)/iu.exec(text);
+  const separator = separatorLine?.[1] ?? detectSeparator(text);
+  const start = separatorLine?.[0].length ?? 0;
   try {
-    return { separator, rows: rowsOf(text, start, separator) };
+    return { separator, rows: parseRows(text, start, separator) };
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
     const line = (typeof error['lines'] === 'number' ? error['lines'] : 1) + (start > 0 ? 1 : 0);
     const message = error.message.replace(/:.*$/su, '').toLowerCase();
-    return { separator, rows: [], broken: { text: message, line, column: 1 } };
+    return { separator, rows: [], syntaxError: { text: message, line, column: 1 } };
   }
 }
 
-function separatorOf(text: string): string {
+function detectSeparator(text: string): string {
   const lines = text.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#'));
   const unquoted = (lines[0] ?? '').replace(/"[^"]*"/gu, '');
   return SEPARATORS.find((separator) => unquoted.includes(separator)) ?? ',';
 }
 
-interface Parsed {
+interface ParsedCsvRecord {
   readonly record: readonly string[];
   /** all that was read for it, with the comments and empty lines before */
   readonly raw: string;
 }
 
-function rowsOf(text: string, start: number, separator: string): readonly (readonly Cell[])[] {
+function parseRows(
+  text: string,
+  start: number,
+  separator: string,
+): readonly (readonly CsvCell[])[] {
   const options: Options = {
     ...{ delimiter: separator, comment: '#', comment_no_infix: true, record_delimiter: '\n' },
     ...{ relax_column_count: true, skip_empty_lines: true, trim: true, info: true, raw: true },
   };
-  const records = parse(text.slice(start), options) as unknown as readonly Parsed[];
-  const width = Math.max(0, ...records.map(({ record }) => lastFilled(record)));
-  const places = new Places(text, start);
+  const records = parse(text.slice(start), options) as unknown as readonly ParsedCsvRecord[];
+  const width = Math.max(0, ...records.map(({ record }) => filledLength(record)));
+  const locator = new CsvCellLocator(text, start);
   return records.flatMap(({ record, raw }) => {
-    const cells = places.cellsOf(record, raw, separator);
-    return lastFilled(record) === 0 ? [] : [cells.slice(0, Math.max(width, lastFilled(record)))];
+    const cells = locator.locateCells(record, raw, separator);
+    return filledLength(record) === 0
+      ? []
+      : [cells.slice(0, Math.max(width, filledLength(record)))];
   });
 }
 
-function lastFilled(record: readonly string[]): number {
+function filledLength(record: readonly string[]): number {
   return record.findLastIndex((cell) => cell !== '') + 1;
 }
 
 /** Where the cells of one record after the other stand. */
-class Places {
+class CsvCellLocator {
   readonly #text: string;
   #offset: number;
   #line: number;
@@ -89,15 +95,15 @@ class Places {
     this.#line = start > 0 ? 2 : 1;
   }
 
-  cellsOf(record: readonly string[], raw: string, separator: string): readonly Cell[] {
+  locateCells(record: readonly string[], raw: string, separator: string): readonly CsvCell[] {
     const end = this.#offset + raw.length;
     const before = /^(?:#[^\n]*\n|[^\S\n]*\n)*/u.exec(raw)?.[0] ?? '';
     this.#line += before.split('\n').length - 1;
     let at = this.#offset + before.length;
     let lineStart = at;
     let line = this.#line;
-    const cells = record.map((written): Cell => {
-      const text = written.replace(MARK, '#');
+    const cells = record.map((source): CsvCell => {
+      const text = source.replace(HASH_PLACEHOLDER, '#');
       while (at < end && this.#text[at] !== separator && /[^\S\n]/u.test(this.#text[at] ?? '')) {
         at += 1;
       }

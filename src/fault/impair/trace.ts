@@ -15,7 +15,7 @@ export interface TraceRow {
   readonly rateBitPerSec?: number;
 }
 
-export interface Trace {
+export interface ImpairTrace {
   /** as the scenario names it; once the plan has read it, without its folder: a run is the same wherever that is */
   readonly file: string;
   /** what comes after the last row; null: nothing is said, so no fault may last longer */
@@ -29,11 +29,11 @@ export interface Trace {
 export type TraceColumn = Exclude<keyof TraceRow, 'atNs'>;
 
 /** Each row is an edge of its own on every wire: so many of one fault are enough. */
-const MOST_EDGES = 20_000;
+const MAX_ROW_CHANGES = 20_000;
 
 const file = z.string().min(1);
 
-export const traceSchema: z.ZodType<Trace> = textOrMap(
+export const traceSchema: z.ZodType<ImpairTrace> = textOrMap(
   file,
   z.strictObject({
     file: file.describe('path of the CSV file, relative to the scenario'),
@@ -44,50 +44,53 @@ export const traceSchema: z.ZodType<Trace> = textOrMap(
         'what happens after the last row: `hold` keeps its values, and `loop` restarts the trace. Without this key, the step must not be longer than the trace',
       ),
   }),
-).transform((given): Trace => {
-  if (typeof given === 'string') return { file: given, atEnd: null, rows: [] };
-  return { file: given.file, atEnd: given['at-end'] ?? null, rows: [] };
+).transform((input): ImpairTrace => {
+  if (typeof input === 'string') return { file: input, atEnd: null, rows: [] };
+  return { file: input.file, atEnd: input['at-end'] ?? null, rows: [] };
 });
 
 /** The last row lasts as long as the one before it; a single row has no length of its own. */
-export function traceLengthNs({ rows }: Trace): number {
+export function traceLengthNs({ rows }: ImpairTrace): number {
   const [last, before] = [rows.at(-1), rows.at(-2)];
   if (last === undefined || before === undefined) return 0;
   return 2 * last.atNs - before.atNs;
 }
 
 /** For how long a fault can follow it. */
-export function longestTraceNs(trace: Trace): number {
+export function maxTraceDurationNs(trace: ImpairTrace): number {
   if (trace.atEnd === 'hold') return Infinity;
   const lengthNs = traceLengthNs(trace);
   return trace.atEnd === null
     ? lengthNs
-    : lengthNs * Math.max(1, Math.floor(MOST_EDGES / trace.rows.length));
+    : lengthNs * Math.max(1, Math.floor(MAX_ROW_CHANGES / trace.rows.length));
 }
 
-export interface TracePart extends FaultSpan {
+export interface TraceSegment extends FaultSpan {
   readonly row: TraceRow;
   /** from 1 */
   readonly number: number;
 }
 
 /** The rows as they follow each other while a fault is in force: it begins with the first, whenever that is. */
-export function traceParts(trace: Trace, { fromNs, toNs }: FaultSpan): readonly TracePart[] {
+export function getTraceSegments(
+  trace: ImpairTrace,
+  { fromNs, toNs }: FaultSpan,
+): readonly TraceSegment[] {
   const { rows, atEnd } = trace;
   const roundNs = atEnd === 'loop' ? traceLengthNs(trace) : Infinity;
-  const parts: TracePart[] = [];
+  const segments: TraceSegment[] = [];
   for (let beginNs = fromNs; beginNs < toNs; beginNs += roundNs) {
     for (const [index, row] of rows.entries()) {
       const next = rows[index + 1]?.atNs ?? roundNs;
-      const part = { fromNs: beginNs + row.atNs, toNs: Math.min(toNs, beginNs + next) };
-      if (part.fromNs < part.toNs) parts.push({ ...part, row, number: index + 1 });
+      const segment = { fromNs: beginNs + row.atNs, toNs: Math.min(toNs, beginNs + next) };
+      if (segment.fromNs < segment.toNs) segments.push({ ...segment, row, number: index + 1 });
     }
   }
-  return parts;
+  return segments;
 }
 
 /** Each row counts for as long as it lasts. */
-export function meanOver(trace: Trace, value: (row: TraceRow) => number): number {
+export function timeWeightedMean(trace: ImpairTrace, value: (row: TraceRow) => number): number {
   const { rows } = trace;
   const lengthNs = traceLengthNs(trace);
   const [first] = rows;
@@ -100,14 +103,14 @@ export function meanOver(trace: Trace, value: (row: TraceRow) => number): number
 }
 
 /** The columns that it has, in order. */
-export function columnsOf({ rows }: Trace): readonly TraceColumn[] {
+export function getTraceColumns({ rows }: ImpairTrace): readonly TraceColumn[] {
   return (['delayNs', 'jitterNs', 'lossRatio', 'rateBitPerSec'] as const).filter(
     (column) => rows[0]?.[column] !== undefined,
   );
 }
 
 /** What a row asks of a wire. A loss of 0 is asked for too: what passes meanwhile is counted. */
-export function impairmentOfRow(row: TraceRow): Impairment {
+export function rowToImpairment(row: TraceRow): Impairment {
   const { delayNs = 0, jitterNs = 0, lossRatio, rateBitPerSec } = row;
   return {
     ...(delayNs > 0 && { delayNs }),
@@ -117,27 +120,28 @@ export function impairmentOfRow(row: TraceRow): Impairment {
   };
 }
 
-const SHOWN: Readonly<Record<TraceColumn, readonly [name: string, dimension: Dimension]>> = {
-  delayNs: ['delay', 'duration'],
-  jitterNs: ['jitter', 'duration'],
-  lossRatio: ['loss', 'ratio'],
-  rateBitPerSec: ['rate', 'bit-rate'],
-};
+const COLUMN_LABELS: Readonly<Record<TraceColumn, readonly [name: string, dimension: Dimension]>> =
+  {
+    delayNs: ['delay', 'duration'],
+    jitterNs: ['jitter', 'duration'],
+    lossRatio: ['loss', 'ratio'],
+    rateBitPerSec: ['rate', 'bit-rate'],
+  };
 
 /** 'trace lte-drive.csv (60 rows, 1m, then again from its start): delay 40ms to 100ms' */
-export function describeTrace(trace: Trace): string {
+export function describeTrace(trace: ImpairTrace): string {
   const { file: name, rows, atEnd } = trace;
   if (rows.length === 0) return `trace ${name}`;
   const length = formatQuantity({ dimension: 'duration', value: traceLengthNs(trace) });
-  const then = { hold: ', then holds the last row', loop: ', then repeats' };
-  const end = atEnd === null ? '' : then[atEnd];
-  const ranges = columnsOf(trace).map((column) => {
-    const [what, dimension] = SHOWN[column];
+  const endLabels = { hold: ', then holds the last row', loop: ', then repeats' };
+  const end = atEnd === null ? '' : endLabels[atEnd];
+  const ranges = getTraceColumns(trace).map((column) => {
+    const [label, dimension] = COLUMN_LABELS[column];
     const values = rows.map((row) => row[column] ?? 0);
-    const [least, most] = [Math.min(...values), Math.max(...values)].map((value) =>
+    const [min, max] = [Math.min(...values), Math.max(...values)].map((value) =>
       formatQuantity({ dimension, value }),
     );
-    return least === most ? `${what} ${least}` : `${what} ${least} to ${most}`;
+    return min === max ? `${label} ${min}` : `${label} ${min} to ${max}`;
   });
   const count = `${String(rows.length)} row${rows.length === 1 ? '' : 's'}`;
   const rest = trace.unused === undefined ? '' : `; ignored columns: ${trace.unused.join(', ')}`;

@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 
 /** signal(7); the ones that a process may get from outside for a reason */
 const SIGNALS = [
@@ -19,7 +23,7 @@ const SIGNALS = [
 ] as const;
 
 const schema = z.strictObject({
-  ...processKeys,
+  ...processTargetKeys,
   signal: z
     .enum(SIGNALS)
     .default('KILL')
@@ -47,8 +51,8 @@ export const kill: NodeFaultKind<KillParams> = {
   knownBy:
     'the process must exit or have a handler for the signal. If it ignores the signal, the run is inconclusive',
   describe: (params) =>
-    `SIG${params.signal} to ${processText(params)}${params.restart ? '' : ', no restart'}`,
-  refuse: refuseProcessTarget,
+    `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
+  refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./kill-run.ts')).injectKill,
 };

@@ -1,51 +1,66 @@
 import { basename } from 'node:path';
-import { ancestorsOf, descendants, listProcesses, type ProcessSeen } from '../../host/processes.ts';
+import {
+  listAncestors,
+  descendants,
+  listProcesses,
+  type ProcessInfo,
+} from '../../host/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
-import { markOf } from '../../undo/mark.ts';
-import { processAttributes } from '../../undo/restart-differences.ts';
+import { toNodeRef } from '../../undo/mark.ts';
+import { readProcessAttributes } from '../../undo/restart-differences.ts';
 import { saveProgram, type SavedProgram } from '../../undo/saved-program.ts';
-import type { UndoAct } from '../../undo/undo-act.ts';
-import { COMM_CHARS, startAgain } from '../node/process-run.ts';
+import type { UndoAction } from '../../undo/undo-act.ts';
+import { COMM_CHARS, buildServiceRestartAction } from '../node/process-run.ts';
 
 /**
  * The undo acts that start running processes again after they have been killed. The main process of a service is started as that
  * service. A process whose ancestor is also killed is left to that ancestor.
  */
-export function restartActs(
+export function buildRestartActions(
   node: StartedNode,
-  targets: readonly ProcessSeen[],
-): readonly UndoAct[] {
+  targets: readonly ProcessInfo[],
+): readonly UndoAction[] {
   const pids = new Set(targets.map(({ pid }) => pid));
-  const acts: UndoAct[] = [];
+  const actions: UndoAction[] = [];
   const programs: SavedProgram[] = [];
   for (const target of targets) {
-    const ancestors = ancestorsOf(target);
+    const ancestors = listAncestors(target);
     if (ancestors.some(({ pid }) => pids.has(pid))) continue;
-    const own = serviceAmong(node, [target]);
-    if (own !== undefined) {
-      acts.push(startAgain(node, own));
+    const targetService = findServiceAmong(node, [target]);
+    if (targetService !== undefined) {
+      actions.push(buildServiceRestartAction(node, targetService));
       continue;
     }
-    const service = serviceAmong(node, ancestors);
+    const service = findServiceAmong(node, ancestors);
     const program = {
       ...saveProgram(target, node.initPid),
-      attributes: processAttributes(target.pid),
+      attributes: readProcessAttributes(target.pid),
     };
-    const line = service === undefined ? execLineOf(node, program) : undefined;
+    const line = service === undefined ? findExecLine(node, program) : undefined;
     if (line === undefined)
       programs.push({
         ...program,
-        ...(service !== undefined && { service: service.name, siblings: processesOf(service) }),
+        ...(service !== undefined && {
+          service: service.name,
+          siblings: listServiceProcesses(service),
+        }),
       });
-    else acts.push({ do: 'run', node: markOf(node), argv: line, rc: 0, starts: program.command });
+    else
+      actions.push({
+        do: 'run',
+        node: toNodeRef(node),
+        argv: line,
+        rc: 0,
+        starts: program.command,
+      });
   }
   return programs.length === 0
-    ? acts
-    : [...acts, { do: 'start-programs', node: markOf(node), programs }];
+    ? actions
+    : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
 }
 
 /** The descendants of a service, and the orphans that are still in its session. */
-function processesOf({ pid: main }: NodeService): NonNullable<SavedProgram['siblings']> {
+function listServiceProcesses({ pid: main }: NodeService): NonNullable<SavedProgram['siblings']> {
   const all = listProcesses();
   const members = all
     .filter(({ pid, session }) => pid === main || session === main)
@@ -54,9 +69,9 @@ function processesOf({ pid: main }: NodeService): NonNullable<SavedProgram['sibl
 }
 
 /** Only services that chaos has started count. In an attached lab, every process name is a service. */
-function serviceAmong(
+function findServiceAmong(
   node: StartedNode,
-  processes: readonly ProcessSeen[],
+  processes: readonly ProcessInfo[],
 ): NodeService | undefined {
   return node.services.find(
     (service) => service.logPath !== undefined && processes.some(({ pid }) => pid === service.pid),
@@ -64,7 +79,7 @@ function serviceAmong(
 }
 
 /** The `exec` line that started a daemon with a changed process title, such as `nginx`, if exactly one line runs that program. */
-function execLineOf(
+function findExecLine(
   { topology }: StartedNode,
   { command, unknown }: SavedProgram,
 ): readonly string[] | undefined {

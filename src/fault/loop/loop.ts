@@ -1,19 +1,19 @@
 import { z } from 'zod';
 import { endpointName, isBridge, type Topology, type TopologyLink } from '../../lab/topology.ts';
-import { notInLab, type Refusal } from '../../scenario/refusal.ts';
+import { rejectUnknownName, type ParamRejection } from '../../scenario/refusal.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { WireDirection } from '../../want/want.ts';
-import type { InLab, WireFaultKind } from '../fault.ts';
-import { refuseFast, ringLinks } from '../wire/layer-two.ts';
+import type { ResolvedFaultParams, WireFaultKind } from '../fault.ts';
+import { validateLoopRates, findRingLinks } from '../wire/layer-two.ts';
 
 export interface LoopParams {
   readonly join?: readonly [string, string];
   readonly deaf?: string;
   /** what the plan has made of it */
-  readonly inLab?: LoopInLab;
+  readonly inLab?: ResolvedLoop;
 }
 
-type LoopInLab =
+type ResolvedLoop =
   | { readonly type: 'join'; readonly cable: readonly (readonly [WireDirection, WireDirection])[] }
   | { readonly type: 'deaf' };
 
@@ -34,8 +34,8 @@ const schema: z.ZodType<LoopParams> = z
         'a switch port that stops receiving BPDUs; if the port is blocking, it starts to forward',
       ),
   })
-  .superRefine((given, context) => {
-    if ((given.join === undefined) === (given.deaf === undefined)) {
+  .superRefine((input, context) => {
+    if ((input.join === undefined) === (input.deaf === undefined)) {
       context.addIssue({
         code: 'custom',
         message: "loop needs either join: ['sw1:eth3', 'sw2:eth3'] or deaf: 'sw3:eth3'",
@@ -67,7 +67,7 @@ export const loop: WireFaultKind<LoopParams> = {
     join === undefined
       ? `${deaf ?? ''} receives no BPDUs`
       : `a cable between ${join.join(' and ')}`,
-  inLab: (params, { topology }) => inLab(params, topology),
+  inLab: (params, { topology }) => resolveLoop(params, topology),
   asks: ({ join }) =>
     join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }],
   wants({ inLab: found }, at, fault) {
@@ -75,12 +75,16 @@ export const loop: WireFaultKind<LoopParams> = {
     if (found?.type === 'deaf') {
       return [{ kind: 'drop', link, direction, fault, match: { protocol: 'bpdu' }, ratio: 1 }];
     }
-    const way = found?.cable.find(([from]) => from.link === link && from.direction === direction);
-    return way === undefined ? [] : [{ kind: 'join', link, direction, fault, to: way[1] }];
+    const connection = found?.cable.find(
+      ([from]) => from.link === link && from.direction === direction,
+    );
+    return connection === undefined
+      ? []
+      : [{ kind: 'join', link, direction, fault, to: connection[1] }];
   },
 };
 
-interface Port {
+interface LoopPort {
   readonly link: TopologyLink;
   /** what it sends */
   readonly out: WireDirection;
@@ -88,25 +92,28 @@ interface Port {
   readonly into: WireDirection;
 }
 
-function inLab(params: LoopParams, topology: Topology): InLab<LoopParams> | Refusal {
+function resolveLoop(
+  params: LoopParams,
+  topology: Topology,
+): ResolvedFaultParams<LoopParams> | ParamRejection {
   const { join, deaf } = params;
   if (join === undefined) {
-    const found = portOf(deaf ?? '', ['deaf'], topology);
+    const found = resolvePort(deaf ?? '', ['deaf'], topology);
     if ('message' in found) return found;
-    const refusal = refuseFast(ringLinks(topology));
-    if (refusal !== undefined) return refusal;
+    const rejection = validateLoopRates(findRingLinks(topology));
+    if (rejection !== undefined) return rejection;
     return { params: { ...params, inLab: { type: 'deaf' } }, directions: [found.into] };
   }
-  const first = portOf(join[0], ['join', 0], topology);
+  const first = resolvePort(join[0], ['join', 0], topology);
   if ('message' in first) return first;
-  const second = portOf(join[1], ['join', 1], topology);
+  const second = resolvePort(join[1], ['join', 1], topology);
   if ('message' in second) return second;
   if (first.link === second.link) {
     const message = `${join[0]} and ${join[1]} are already connected by link ${first.link.id}`;
     return { message, path: ['join'] };
   }
-  const refusal = refuseFast([first.link, second.link, ...ringLinks(topology)]);
-  if (refusal !== undefined) return refusal;
+  const rejection = validateLoopRates([first.link, second.link, ...findRingLinks(topology)]);
+  if (rejection !== undefined) return rejection;
   const cable = [
     [first.out, second.into],
     [second.out, first.into],
@@ -117,20 +124,24 @@ function inLab(params: LoopParams, topology: Topology): InLab<LoopParams> | Refu
   };
 }
 
-function portOf(text: string, path: YamlPath, { links, nodes }: Topology): Port | Refusal {
+function resolvePort(
+  text: string,
+  path: YamlPath,
+  { links, nodes }: Topology,
+): LoopPort | ParamRejection {
   const link = links.find(({ a, b }) => endpointName(a) === text || endpointName(b) === text);
   if (link === undefined) {
     const ports = links.flatMap(({ a, b }) => [endpointName(a), endpointName(b)]);
-    return { ...notInLab('port', text, ports), path };
+    return { ...rejectUnknownName('port', text, ports), path };
   }
   const isA = endpointName(link.a) === text;
   const name = (isA ? link.a : link.b).node;
   if (!nodes.some((node) => node.name === name && isBridge(node))) {
     return { message: `${name} is not a switch, so it does not forward frames`, path };
   }
-  const way = (direction: WireDirection['direction']): WireDirection => ({
+  const toDirection = (direction: WireDirection['direction']): WireDirection => ({
     link: link.id,
     direction,
   });
-  return { link, out: way(isA ? 'a>b' : 'b>a'), into: way(isA ? 'b>a' : 'a>b') };
+  return { link, out: toDirection(isA ? 'a>b' : 'b>a'), into: toDirection(isA ? 'b>a' : 'a>b') };
 }

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { readMac } from '../../mac-address.ts';
+import { normalizeMac } from '../../mac-address.ts';
 import { endpointName } from '../../lab/topology.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { ETHER_TYPE, ethernet } from '../wire/frames/ethernet.ts';
-import { everyText, sendWant, sentDose } from '../wire/sent-frames.ts';
+import { ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
+import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
 export interface MacFlappingParams {
   /** an address, or in the scenario the endpoint that has it */
@@ -33,25 +33,25 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
   schema,
   example: "mac-flapping: { link: dci, toward: sw-b, of: 'h1:eth1', every: 100ms }",
   knownBy: 'the switch at the end of the link must learn the address on that port',
-  describe: ({ of, everyNs }) => `frames from ${of}, ${everyText(everyNs)}`,
+  describe: ({ of, everyNs }) => `frames from ${of}, ${formatSendInterval(everyNs)}`,
   inLab(params, { topology }) {
-    const mac = readMac(params.of);
+    const mac = normalizeMac(params.of);
     if (mac !== undefined) return { params: { ...params, of: mac } };
     const ends = topology.links.flatMap(({ a, b }) => [a, b]);
     const end = ends.find((each) => endpointName(each) === params.of);
     if (end !== undefined) return { params: { ...params, of: end.mac } };
     const message = `'${params.of}' is neither a link endpoint nor a MAC address`;
-    return { message, path: ['of'], near: nearName(params.of, ends.map(endpointName)) };
+    return { message, path: ['of'], near: suggestName(params.of, ends.map(endpointName)) };
   },
   heeded: {
     ignored:
       'the MAC address did not move: it was already on that port, learning is off on the port, or the node is not a switch',
-    load: async () => (await import('./mac-flapping-run.ts')).lookForMovedAddress,
+    load: async () => (await import('./mac-flapping-run.ts')).verifyMacFlapping,
   },
-  asks: ({ everyNs }) => sentDose(everyNs),
+  asks: ({ everyNs }) => expectedSendRate(everyNs),
   wants: ({ of, everyNs }, at, fault) => {
     const payload = Buffer.alloc(46);
-    const frame = ethernet('ff:ff:ff:ff:ff:ff', of, ETHER_TYPE.experimental, payload);
-    return [sendWant({ frames: [frame], everyNs }, at, fault)];
+    const frame = buildEthernetFrame('ff:ff:ff:ff:ff:ff', of, ETHER_TYPE.experimental, payload);
+    return [toSendDesiredState({ frames: [frame], everyNs }, at, fault)];
   },
 };

@@ -1,10 +1,14 @@
 import { z } from 'zod';
 import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 
 const schema = z.strictObject({
-  ...processKeys,
+  ...processTargetKeys,
   headroom: size({ min: 0 })
     .default(0)
     .describe(
@@ -25,8 +29,8 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   knownBy:
     'chaos reads back the limit. It does not detect whether the daemon tried to allocate more',
   describe: (params) =>
-    `${processText(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
-  refuse: refuseProcessTarget,
+    `${formatProcessTarget(params)}: allocations fail after ${formatQuantity({ dimension: 'size', value: params.headroom })} more`,
+  refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   needs: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],
   load: async () => (await import('./memory-pressure-run.ts')).injectMemoryPressure,

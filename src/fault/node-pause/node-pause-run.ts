@@ -1,35 +1,35 @@
-import { processesIn } from '../../host/processes.ts';
+import { processesInNetns } from '../../host/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { dockerAt } from '../../undo/docker.ts';
-import type { ContainerMark } from '../../undo/undo-act.ts';
+import { createDockerClient } from '../../undo/docker.ts';
+import type { ContainerRef } from '../../undo/undo-act.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
-import { inEachNode } from '../node/in-each-node-run.ts';
-import { freezeIn } from '../node/freezer-run.ts';
+import { injectInEachNode } from '../node/in-each-node-run.ts';
+import { freezeProcesses } from '../node/freezer-run.ts';
 
 /** The processes; that nothing passes its wires is wanted of the room. */
-export const injectNodePause: InjectNodeFault = inEachNode(async (node, context) => {
+export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
-  const processes = processesIn(node.netnsFd);
+  const processes = processesInNetns(node.netnsFd);
   if (processes.length === 0)
     return `${node.name}: no processes to pause; its links drop all packets`;
-  return freezeIn(node, processes, context);
+  return freezeProcesses(node, processes, context);
 });
 
 /** By Docker, which knows it then: all processes at once, and those that they are about to make. */
 async function pauseContainer(
   { name, netnsFd }: StartedNode,
-  mark: ContainerMark,
+  containerRef: ContainerRef,
   { undo }: NodeFaultContext,
 ): Promise<string> {
-  const container = (await dockerAt(mark.docker)).getContainer(mark.id);
+  const container = (await createDockerClient(containerRef.docker)).getContainer(containerRef.id);
   await undo.step({
     about: `${name}: unpause the container`,
-    act: async () => {
+    apply: async () => {
       await container.pause();
     },
-    undo: { do: 'container', node: name, container: mark, want: 'unpaused' },
+    undo: { do: 'container', node: name, container: containerRef, want: 'unpaused' },
   });
   const { State } = await container.inspect();
-  const n = processesIn(netnsFd).length;
-  return `${name}: container is ${State.Status}, ${n} processes frozen`;
+  const count = processesInNetns(netnsFd).length;
+  return `${name}: container is ${State.Status}, ${count} processes frozen`;
 }

@@ -1,92 +1,96 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { readProcess, sendSignal, type ProcessSeen } from '../../host/processes.ts';
+import { readProcess, sendSignal, type ProcessInfo } from '../../host/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { processMark } from '../../undo/mark.ts';
-import { moveToGroup, processName } from '../../undo/processes.ts';
-import type { FrozenGroup, UndoActOf } from '../../undo/undo-act.ts';
+import { toProcessRef } from '../../undo/mark.ts';
+import { moveToCgroup, formatProcessName } from '../../undo/processes.ts';
+import type { FrozenCgroup, UndoActionOf } from '../../undo/undo-act.ts';
 import type { NodeFaultContext } from '../inject.ts';
 
-const CGROUPS = '/sys/fs/cgroup';
-const FROZEN_WITHIN_MS = 5000;
-const LOOK_EVERY_MS = 1;
+const CGROUP_ROOT = '/sys/fs/cgroup';
+const FREEZE_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 1;
 
 /** Makes processes stand still. */
 export interface Freezer {
   /** 'cgroup freezer' or 'SIGSTOP' */
-  readonly how: string;
+  readonly method: string;
   /** what lets them go on, for good */
-  readonly undo: UndoActOf<'go-on'>;
+  readonly undo: UndoActionOf<'go-on'>;
   /** Resolves when none of them runs any more. */
   freeze(): Promise<void>;
   /** Between freeze and undo: let them go on for a while (false), or stand still again. */
-  hold(still: boolean): void;
+  setFrozen(frozen: boolean): void;
 }
 
 /**
  * In the embedded kernel, whose cgroups are nobody else's, the freezer of cgroup v2: a frozen process cannot tell, and
  * neither can its parent. On the host's kernel a cgroup would outlive the sandbox when that is killed: SIGSTOP.
  */
-export function makeFreezer(name: string, processes: readonly ProcessSeen[]): Freezer {
-  return ownsTheKernel() ? new GroupFreezer(name, processes) : new StopFreezer(processes);
+export function createFreezer(name: string, processes: readonly ProcessInfo[]): Freezer {
+  return runsInEmbeddedKernel()
+    ? new CgroupFreezer(name, processes)
+    : new SigstopFreezer(processes);
 }
 
 /** Processes of a node stand still until the fault ends; how long, is told then. */
-export async function freezeIn(
+export async function freezeProcesses(
   node: StartedNode,
-  processes: readonly ProcessSeen[],
+  processes: readonly ProcessInfo[],
   { undo, now }: NodeFaultContext,
 ): Promise<string> {
-  const freezer = makeFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
+  const freezer = createFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
   let fromNs = 0;
   await undo.step({
-    about: `${node.name}: resume ${processes.map(processName).join(', ')}`,
-    act: async () => {
+    about: `${node.name}: resume ${processes.map(formatProcessName).join(', ')}`,
+    apply: async () => {
       await freezer.freeze();
       fromNs = now();
     },
     undo: freezer.undo,
-    tell: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
+    describeUndo: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
   });
-  return `${node.name}: ${processes.map(processName).join(', ')} paused (${freezer.how})`;
+  return `${node.name}: ${processes.map(formatProcessName).join(', ')} paused (${freezer.method})`;
 }
 
-let owned: boolean | undefined;
+let isEmbeddedCached: boolean | undefined;
 
 /** Are we in the embedded kernel? */
-export function ownsTheKernel(): boolean {
-  owned ??= /^vendor_id\s*:\s*User Mode Linux$/mu.test(readFileSync('/proc/cpuinfo', 'utf8'));
-  return owned;
+export function runsInEmbeddedKernel(): boolean {
+  isEmbeddedCached ??= /^vendor_id\s*:\s*User Mode Linux$/mu.test(
+    readFileSync('/proc/cpuinfo', 'utf8'),
+  );
+  return isEmbeddedCached;
 }
 
-class GroupFreezer implements Freezer {
-  readonly how = 'cgroup freezer';
-  readonly undo: UndoActOf<'go-on'>;
-  readonly #group: FrozenGroup;
+class CgroupFreezer implements Freezer {
+  readonly method = 'cgroup freezer';
+  readonly undo: UndoActionOf<'go-on'>;
+  readonly #group: FrozenCgroup;
 
-  constructor(name: string, processes: readonly ProcessSeen[]) {
-    const directory = join(CGROUPS, `chaos-${name.replaceAll(/[^\w-]/gu, '_')}`);
+  constructor(name: string, processes: readonly ProcessInfo[]) {
+    const directory = join(CGROUP_ROOT, `chaos-${name.replaceAll(/[^\w-]/gu, '_')}`);
     // Each process must return to its cgroup afterwards, or its container's limits would no longer apply.
-    const homes = processes.map(({ pid }) => [pid, groupOf(pid)] as const);
-    this.#group = { directory, homes };
-    this.undo = { do: 'go-on', processes: processes.map(processMark), group: this.#group };
+    const originalCgroups = processes.map(({ pid }) => [pid, readCgroupDirectory(pid)] as const);
+    this.#group = { directory, homes: originalCgroups };
+    this.undo = { do: 'go-on', processes: processes.map(toProcessRef), group: this.#group };
   }
 
   async freeze(): Promise<void> {
-    const { directory, homes } = this.#group;
+    const { directory, homes: originalCgroups } = this.#group;
     mkdirSync(directory, { recursive: true });
-    for (const [pid] of homes) moveToGroup(directory, pid);
-    this.hold(true);
-    for (let waitedMs = 0; !this.#isFrozen(); waitedMs += LOOK_EVERY_MS) {
-      if (waitedMs >= FROZEN_WITHIN_MS)
+    for (const [pid] of originalCgroups) moveToCgroup(directory, pid);
+    this.setFrozen(true);
+    for (let waitedMs = 0; !this.#isFrozen(); waitedMs += POLL_INTERVAL_MS) {
+      if (waitedMs >= FREEZE_TIMEOUT_MS)
         throw new Error(`cgroup ${directory} did not freeze in time`);
-      await wait(LOOK_EVERY_MS);
+      await wait(POLL_INTERVAL_MS);
     }
   }
 
-  hold(still: boolean): void {
-    writeFileSync(join(this.#group.directory, 'cgroup.freeze'), still ? '1' : '0');
+  setFrozen(frozen: boolean): void {
+    writeFileSync(join(this.#group.directory, 'cgroup.freeze'), frozen ? '1' : '0');
   }
 
   #isFrozen(): boolean {
@@ -96,40 +100,41 @@ class GroupFreezer implements Freezer {
 }
 
 /** Its directory; the root for a process that has just ended. */
-function groupOf(pid: number): string {
+function readCgroupDirectory(pid: number): string {
   try {
     // cgroups(7): of version 2 there is one line
     const path = /^0::(.*)$/mu.exec(readFileSync(`/proc/${pid.toString()}/cgroup`, 'utf8'))?.[1];
-    return join(CGROUPS, path ?? '');
+    return join(CGROUP_ROOT, path ?? '');
   } catch {
-    return CGROUPS;
+    return CGROUP_ROOT;
   }
 }
 
-class StopFreezer implements Freezer {
-  readonly how = 'SIGSTOP';
-  readonly undo: UndoActOf<'go-on'>;
-  readonly #processes: readonly ProcessSeen[];
+class SigstopFreezer implements Freezer {
+  readonly method = 'SIGSTOP';
+  readonly undo: UndoActionOf<'go-on'>;
+  readonly #processes: readonly ProcessInfo[];
 
-  constructor(processes: readonly ProcessSeen[]) {
+  constructor(processes: readonly ProcessInfo[]) {
     this.#processes = processes;
-    this.undo = { do: 'go-on', processes: processes.map(processMark), group: null };
+    this.undo = { do: 'go-on', processes: processes.map(toProcessRef), group: null };
   }
 
   async freeze(): Promise<void> {
-    this.hold(true);
-    for (let waitedMs = 0; this.#processes.some(runs); waitedMs += LOOK_EVERY_MS) {
-      if (waitedMs >= FROZEN_WITHIN_MS) throw new Error('the processes did not stop after SIGSTOP');
-      await wait(LOOK_EVERY_MS);
+    this.setFrozen(true);
+    for (let waitedMs = 0; this.#processes.some(isRunning); waitedMs += POLL_INTERVAL_MS) {
+      if (waitedMs >= FREEZE_TIMEOUT_MS)
+        throw new Error('the processes did not stop after SIGSTOP');
+      await wait(POLL_INTERVAL_MS);
     }
   }
 
-  hold(still: boolean): void {
-    for (const one of this.#processes) sendSignal(one, still ? 'SIGSTOP' : 'SIGCONT');
+  setFrozen(frozen: boolean): void {
+    for (const target of this.#processes) sendSignal(target, frozen ? 'SIGSTOP' : 'SIGCONT');
   }
 }
 
 /** proc(5): T is stopped, t is stopped by a tracer, Z has ended */
-function runs({ pid }: ProcessSeen): boolean {
+function isRunning({ pid }: ProcessInfo): boolean {
   return !['T', 't', 'Z', undefined].includes(readProcess(pid)?.state);
 }

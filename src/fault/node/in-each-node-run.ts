@@ -2,14 +2,14 @@ import type { StartedNode } from '../../lab/lab.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 
 /** A fault that does the same in each of its nodes, one after the other. `inject` gives what the node shows then. */
-export function inEachNode(
+export function injectInEachNode(
   inject: (node: StartedNode, context: NodeFaultContext) => Promise<string>,
 ): InjectNodeFault {
   return async (context) => {
-    const shown: string[] = [];
+    const messages: string[] = [];
     for (const name of context.fault.target.nodes ?? []) {
-      shown.push(await inject(context.lab.node(name), context));
+      messages.push(await inject(context.lab.node(name), context));
     }
-    return shown.join('; ');
+    return messages.join('; ');
   };
 }

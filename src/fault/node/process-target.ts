@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 
 /** Which processes of a node: of one of its daemons, or by name. */
 export interface ProcessTarget {
@@ -8,7 +8,7 @@ export interface ProcessTarget {
 }
 
 /** The keys by which faults on processes name them. */
-export const processKeys = {
+export const processTargetKeys = {
   service: z
     .string()
     .optional()
@@ -22,7 +22,10 @@ export const processKeys = {
 };
 
 /** What the schema cannot say. */
-export function refuseProcessTarget({ service, process }: ProcessTarget): Refusal | undefined {
+export function validateProcessTarget({
+  service,
+  process,
+}: ProcessTarget): ParamRejection | undefined {
   if (service === undefined && process === undefined) {
     return {
       message:
@@ -34,6 +37,6 @@ export function refuseProcessTarget({ service, process }: ProcessTarget): Refusa
     : undefined;
 }
 
-export function processText({ service, process }: ProcessTarget): string {
+export function formatProcessTarget({ service, process }: ProcessTarget): string {
   return service ?? `processes '${process ?? ''}'`;
 }

@@ -1,18 +1,18 @@
 import type { Topology, TopologyLink } from '../../lab/topology.ts';
-import { bridgeNames, lansOfLinks } from '../../observe/lab-view.ts';
+import { getBridgeNames, getLanIndexByLink } from '../../observe/lab-view.ts';
 import type { WireDirection } from '../../want/want.ts';
-import type { Deafness } from './partition-sides.ts';
+import type { BlockedSenders } from './partition-sides.ts';
 
 /** What a partition makes of one direction of a wire. */
-export interface Silence extends WireDirection {
+export interface PartitionCut extends WireDirection {
   /** the Ethernet addresses whose frames vanish; null: every frame does, for all of them come from one who is not heard */
   readonly from: readonly string[] | null;
 }
 
 /** A way around the partition that no rule on a wire can close. */
-export interface WayAround {
+export interface PartitionBypass {
   readonly hearer: string;
-  readonly speaker: string;
+  readonly sender: string;
   readonly router: string;
 }
 
@@ -22,25 +22,30 @@ export interface WayAround {
  * address. Behind a router that takes no part frames have the router's address: that cannot be done on a wire. Any node
  * may be one that has wires to two networks; one with wires to a single network is a host.
  */
-export function silences(
-  deafness: Deafness,
+export function findPartitionCuts(
+  blocked: BlockedSenders,
   members: readonly string[],
   topology: Topology,
-): readonly Silence[] | WayAround {
-  const found: Silence[] = [];
-  for (const [hearer, unheard] of deafness) {
-    if (unheard.size === 0) continue;
-    for (const { link, far, direction } of viewOf(topology).ports.get(hearer) ?? []) {
-      if (unheard.has(far)) {
+): readonly PartitionCut[] | PartitionBypass {
+  const found: PartitionCut[] = [];
+  for (const [receiver, blockedSenders] of blocked) {
+    if (blockedSenders.size === 0) continue;
+    for (const { link, peer, direction } of getTopologyIndex(topology).ports.get(receiver) ?? []) {
+      if (blockedSenders.has(peer)) {
         found.push({ link: link.id, direction, from: null });
         continue;
       }
-      if (members.includes(far)) continue;
+      if (members.includes(peer)) continue;
       const from: string[] = [];
-      for (const reached of across(hearer, { node: far, by: link }, members, topology)) {
-        if (!unheard.has(reached.node)) continue;
+      for (const reached of findMembersBehind(
+        receiver,
+        { node: peer, viaLink: link },
+        members,
+        topology,
+      )) {
+        if (!blockedSenders.has(reached.node)) continue;
         if (reached.router !== null) {
-          return { hearer, speaker: reached.node, router: reached.router };
+          return { hearer: receiver, sender: reached.node, router: reached.router };
         }
         from.push(reached.mac);
       }
@@ -52,52 +57,52 @@ export function silences(
   return found;
 }
 
-interface Port {
+interface PeerPort {
   readonly link: TopologyLink;
-  readonly far: string;
+  readonly peer: string;
   /** the one that leads to the node */
   readonly direction: WireDirection['direction'];
   /** of the other end */
-  readonly farMac: string;
+  readonly peerMac: string;
 }
 
 /** What is asked of a lab again and again, and labs have thousands of nodes and wires. */
-interface LabView {
-  readonly ports: ReadonlyMap<string, readonly Port[]>;
+interface PartitionTopologyIndex {
+  readonly ports: ReadonlyMap<string, readonly PeerPort[]>;
   readonly switches: ReadonlySet<string>;
   /** the number of each wire's network: switches join wires */
   readonly networks: ReadonlyMap<string, number>;
 }
 
-const views = new WeakMap<Topology, LabView>();
+const topologyIndexes = new WeakMap<Topology, PartitionTopologyIndex>();
 
-function viewOf(topology: Topology): LabView {
-  const view = views.get(topology) ?? {
-    ports: allPorts(topology),
-    switches: new Set(bridgeNames(topology)),
-    networks: lansOfLinks(topology),
+function getTopologyIndex(topology: Topology): PartitionTopologyIndex {
+  const index = topologyIndexes.get(topology) ?? {
+    ports: indexPorts(topology),
+    switches: new Set(getBridgeNames(topology)),
+    networks: getLanIndexByLink(topology),
   };
-  views.set(topology, view);
-  return view;
+  topologyIndexes.set(topology, index);
+  return index;
 }
 
-function allPorts({ links }: Topology): ReadonlyMap<string, readonly Port[]> {
-  const ports = new Map<string, Port[]>();
-  const add = (node: string, port: Port): void => {
-    const own = ports.get(node);
-    if (own === undefined) ports.set(node, [port]);
-    else own.push(port);
+function indexPorts({ links }: Topology): ReadonlyMap<string, readonly PeerPort[]> {
+  const ports = new Map<string, PeerPort[]>();
+  const add = (node: string, port: PeerPort): void => {
+    const nodePorts = ports.get(node);
+    if (nodePorts === undefined) ports.set(node, [port]);
+    else nodePorts.push(port);
   };
   for (const link of links) {
     const { a, b } = link;
     if (a.node === b.node) continue;
-    add(a.node, { link, far: b.node, direction: 'b>a', farMac: b.mac });
-    add(b.node, { link, far: a.node, direction: 'a>b', farMac: a.mac });
+    add(a.node, { link, peer: b.node, direction: 'b>a', peerMac: b.mac });
+    add(b.node, { link, peer: a.node, direction: 'a>b', peerMac: a.mac });
   }
   return ports;
 }
 
-interface Reached {
+interface ReachedMember {
   readonly node: string;
   /** of the end by which it is reached */
   readonly mac: string;
@@ -106,50 +111,52 @@ interface Reached {
 }
 
 /** A node on the way, and the wire by which it was come to. */
-interface Step {
+interface SearchHop {
   readonly node: string;
-  readonly by: TopologyLink;
+  readonly viaLink: TopologyLink;
 }
 
 /** The members that a hearer's frames come from over nodes that are none, the first of which is `start`. */
-function across(
-  hearer: string,
-  start: Step,
+function findMembersBehind(
+  receiver: string,
+  start: SearchHop,
   members: readonly string[],
   topology: Topology,
-): readonly Reached[] {
-  const { ports, switches, networks } = viewOf(topology);
-  const found: Reached[] = [];
-  const seen = new Set<string>();
-  const open: (Step & { readonly router: string | null })[] = [{ ...start, router: null }];
-  for (let at = open.shift(); at !== undefined; at = open.shift()) {
-    const passes = switches.has(at.node);
-    const router = at.router ?? (passes ? null : at.node);
-    const from = networks.get(at.by.id);
-    const key = `${at.node} ${String(from)} ${String(router !== null)}`;
-    if (seen.has(key)) continue;
-    seen.add(key);
-    const stays = passes || routesOnOneWire(at.node, topology);
-    for (const { link, far, farMac } of ports.get(at.node) ?? []) {
-      if (far === hearer) continue;
+): readonly ReachedMember[] {
+  const { ports, switches, networks } = getTopologyIndex(topology);
+  const found: ReachedMember[] = [];
+  const visited = new Set<string>();
+  const queue: (SearchHop & { readonly router: string | null })[] = [{ ...start, router: null }];
+  for (let hop = queue.shift(); hop !== undefined; hop = queue.shift()) {
+    const isSwitch = switches.has(hop.node);
+    const router = hop.router ?? (isSwitch ? null : hop.node);
+    const from = networks.get(hop.viaLink.id);
+    const key = `${hop.node} ${String(from)} ${String(router !== null)}`;
+    if (visited.has(key)) continue;
+    visited.add(key);
+    const forwardsInNetwork = isSwitch || isRouterOnAStick(hop.node, topology);
+    for (const { link, peer, peerMac } of ports.get(hop.node) ?? []) {
+      if (peer === receiver) continue;
       // nobody sends by a host what its own network would bring there
-      if (!stays && networks.get(link.id) === from) continue;
-      if (members.includes(far)) found.push({ node: far, mac: farMac, router });
-      else open.push({ node: far, by: link, router });
+      if (!forwardsInNetwork && networks.get(link.id) === from) continue;
+      if (members.includes(peer)) found.push({ node: peer, mac: peerMac, router });
+      else queue.push({ node: peer, viaLink: link, router });
     }
   }
   return found;
 }
 
 /** `ip address add 10.0.1.1/24 ... dev eth1`, up to the end of the command */
-const ADDRESS = /\baddr(?:ess)?\s+(?:add|replace)\s+(\d+\.\d+\.\d+)\.\d+\/[^;&|\n]*/gu;
+const ADDRESS_COMMAND = /\baddr(?:ess)?\s+(?:add|replace)\s+(\d+\.\d+\.\d+)\.\d+\/[^;&|\n]*/gu;
 
 /** A router on a stick: its commands give it VLANs, or addresses of several networks, on its one wire. */
-function routesOnOneWire(name: string, { nodes }: Topology): boolean {
+function isRouterOnAStick(name: string, { nodes }: Topology): boolean {
   const text = (nodes.find((node) => node.name === name)?.exec ?? [])
     .map((argv) => argv.join(' '))
     .join('\n');
   if (/\bvlan\b|\bvconfig\b/u.test(text)) return true;
-  const own = [...text.matchAll(ADDRESS)].filter(([command]) => !/\bdev\s+lo\b/u.test(command));
-  return new Set(own.map(([, network]) => network)).size > 1;
+  const addresses = [...text.matchAll(ADDRESS_COMMAND)].filter(
+    ([command]) => !/\bdev\s+lo\b/u.test(command),
+  );
+  return new Set(addresses.map(([, network]) => network)).size > 1;
 }

@@ -1,43 +1,50 @@
 import { z } from 'zod';
-import type { Refusal } from '../../scenario/refusal.ts';
-import type { AskedDose, WireDirection, WireWant } from '../../want/want.ts';
-import type { InLab, LabNames, WireFaultKind } from '../fault.ts';
-import { apart, divide, DIVISIONS, FEWEST, only, shuffled } from './partition-sides.ts';
-import type { Deafness, Division } from './partition-sides.ts';
-import { silences, type Silence } from './partition-wires.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../want/want.ts';
+import type { ResolvedFaultParams, FaultResolveContext, WireFaultKind } from '../fault.ts';
+import {
+  isolateSides,
+  divideNodes,
+  PARTITION_SHAPES,
+  MIN_NODES_BY_SHAPE,
+  restrictToReceivers,
+  shuffleNodes,
+} from './partition-sides.ts';
+import type { BlockedSenders, PartitionShape } from './partition-sides.ts';
+import { findPartitionCuts, type PartitionCut } from './partition-wires.ts';
 
 export interface PartitionParams {
   readonly groups?: readonly (readonly string[])[];
   readonly of?: readonly string[];
-  readonly into?: Division;
+  readonly into?: PartitionShape;
   readonly middle?: string;
   readonly shuffle?: boolean;
   readonly toward?: string;
   /** what the plan has made of it: who does not hear whom, and what that is on the wires */
   readonly inLab?: {
     readonly deaf: readonly (readonly [hearer: string, unheard: readonly string[]])[];
-    readonly silences: readonly Silence[];
+    readonly silences: readonly PartitionCut[];
   };
 }
 
-const names = z
+const nodeNamesSchema = z
   .union([z.string().transform((name) => [name]), z.array(z.string()).min(1)])
   .describe('a node, a group, a selector, or a list of them');
 
 const schema: z.ZodType<PartitionParams> = z
   .strictObject({
     groups: z
-      .array(names)
+      .array(nodeNamesSchema)
       .min(2, 'a partition needs at least two groups')
       .optional()
       .describe(
         'the sides of the partition; each is a node, a group, a selector, or a list of them',
       ),
-    of: names
+    of: nodeNamesSchema
       .optional()
       .describe('alternative to `groups`: the nodes to divide with `into`, in this order'),
     into: z
-      .enum(DIVISIONS)
+      .enum(PARTITION_SHAPES)
       .optional()
       .describe(
         'how to divide `of`. `halves`: two halves. `majority`: a majority and the largest possible minority. `bridge`: two halves and one node that reaches both. `ring`: each node reaches a different majority. `singles`: every node is isolated',
@@ -54,32 +61,32 @@ const schema: z.ZodType<PartitionParams> = z
         'one-way partition: drop only the traffic toward these nodes (a node, a group or a selector)',
       ),
   })
-  .superRefine((given, context) => {
-    const refuse = (path: string[], message: string): void => {
+  .superRefine((input, context) => {
+    const reject = (path: string[], message: string): void => {
       context.addIssue({ code: 'custom', path, message });
     };
-    if ((given.groups === undefined) === (given.of === undefined)) {
-      refuse([], 'partition needs either groups: [east, west], or of: cluster with into: halves');
+    if ((input.groups === undefined) === (input.of === undefined)) {
+      reject([], 'partition needs either groups: [east, west], or of: cluster with into: halves');
     }
-    if (given.of !== undefined && given.into === undefined) {
-      refuse(['of'], `'of' needs 'into', which is one of ${DIVISIONS.join(', ')}`);
+    if (input.of !== undefined && input.into === undefined) {
+      reject(['of'], `'of' needs 'into', which is one of ${PARTITION_SHAPES.join(', ')}`);
     }
     for (const key of ['into', 'shuffle'] as const) {
-      if (given.groups !== undefined && given[key] !== undefined) {
-        refuse([key], `'${key}' applies only to 'of', not to 'groups'`);
+      if (input.groups !== undefined && input[key] !== undefined) {
+        reject([key], `'${key}' applies only to 'of', not to 'groups'`);
       }
     }
-    if (given.middle !== undefined && given.into !== 'bridge') {
-      refuse(['middle'], "'middle' applies only to 'into: bridge'");
+    if (input.middle !== undefined && input.into !== 'bridge') {
+      reject(['middle'], "'middle' applies only to 'into: bridge'");
     }
   })
-  .transform((given): PartitionParams => ({
-    ...(given.groups !== undefined && { groups: given.groups }),
-    ...(given.of !== undefined && { of: given.of }),
-    ...(given.into !== undefined && { into: given.into }),
-    ...(given.middle !== undefined && { middle: given.middle }),
-    ...(given.shuffle !== undefined && { shuffle: given.shuffle }),
-    ...(given.toward !== undefined && { toward: given.toward }),
+  .transform((input): PartitionParams => ({
+    ...(input.groups !== undefined && { groups: input.groups }),
+    ...(input.of !== undefined && { of: input.of }),
+    ...(input.into !== undefined && { into: input.into }),
+    ...(input.middle !== undefined && { middle: input.middle }),
+    ...(input.shuffle !== undefined && { shuffle: input.shuffle }),
+    ...(input.toward !== undefined && { toward: input.toward }),
   }));
 
 /** Groups of nodes that don't hear each other, whatever the shape of the network between them. */
@@ -93,20 +100,22 @@ export const partition: WireFaultKind<PartitionParams> = {
   knownBy: 'chaos counts the dropped packets',
   saysWhere: true,
   describe,
-  inLab,
-  asks,
+  inLab: resolvePartition,
+  asks: getExpectedEffects,
   wants: ({ inLab: found }, { link, direction }, fault) => {
-    const own = found?.silences.find((one) => one.link === link && one.direction === direction);
-    return own === undefined ? [] : [wantOf(own, fault)];
+    const cut = found?.silences.find(
+      (candidate) => candidate.link === link && candidate.direction === direction,
+    );
+    return cut === undefined ? [] : [toDesiredState(cut, fault)];
   },
 };
 
-function wantOf({ link, direction, from }: Silence, fault: string): WireWant {
+function toDesiredState({ link, direction, from }: PartitionCut, fault: string): DesiredEffect {
   if (from === null) return { kind: 'cut', link, direction, fault };
   return { kind: 'drop', link, direction, fault, match: { sourceMacs: from }, ratio: 1 };
 }
 
-function asks({ inLab: found }: PartitionParams): readonly AskedDose[] {
+function getExpectedEffects({ inLab: found }: PartitionParams): readonly ExpectedEffect[] {
   const all = found?.silences ?? [{ from: null }, { from: [] }];
   return [
     ...(all.some(({ from }) => from === null) ? [{ quantity: 'cut' } as const] : []),
@@ -114,50 +123,51 @@ function asks({ inLab: found }: PartitionParams): readonly AskedDose[] {
   ];
 }
 
-function inLab(
+function resolvePartition(
   params: PartitionParams,
-  lab: LabNames,
-): InLab<PartitionParams> | Refusal | undefined {
-  const deafness = params.groups === undefined ? divided(params, lab) : sidesOf(params.groups, lab);
-  if (deafness === undefined || 'message' in deafness) return deafness;
-  const members = [...deafness.keys()];
-  let deaf: Deafness = deafness;
+  lab: FaultResolveContext,
+): ResolvedFaultParams<PartitionParams> | ParamRejection | undefined {
+  const blocked =
+    params.groups === undefined ? resolveShape(params, lab) : resolveGroups(params.groups, lab);
+  if (blocked === undefined || 'message' in blocked) return blocked;
+  const members = [...blocked.keys()];
+  let blockedPairs: BlockedSenders = blocked;
   if (params.toward !== undefined) {
-    const hearers = lab.nodes(params.toward, ['toward']);
-    if (hearers === undefined) return undefined;
-    const stranger = hearers.find((node) => !members.includes(node));
-    if (stranger !== undefined) {
-      return { message: `${stranger} is not on any side of the partition`, path: ['toward'] };
+    const receivers = lab.nodes(params.toward, ['toward']);
+    if (receivers === undefined) return undefined;
+    const outsider = receivers.find((node) => !members.includes(node));
+    if (outsider !== undefined) {
+      return { message: `${outsider} is not on any side of the partition`, path: ['toward'] };
     }
-    deaf = only(deafness, hearers);
+    blockedPairs = restrictToReceivers(blocked, receivers);
   }
-  const found = silences(deaf, members, lab.topology);
+  const found = findPartitionCuts(blockedPairs, members, lab.topology);
   if ('router' in found) {
-    const { hearer, speaker, router } = found;
+    const { hearer: receiver, sender, router } = found;
     return {
-      message: `${speaker} can also reach ${hearer} through ${router}, which is not on any side of the partition`,
+      message: `${sender} can also reach ${receiver} through ${router}, which is not on any side of the partition`,
       hint: `add ${router} to one of the sides; routed frames do not carry the MAC address of the original sender`,
     };
   }
   if (found.length === 0) return { message: 'no link connects the sides of the partition' };
   const directions: WireDirection[] = found.map(({ link, direction }) => ({ link, direction }));
-  const pairs = [...deaf]
-    .filter(([, unheard]) => unheard.size > 0)
-    .map(([hearer, unheard]) => [hearer, [...unheard]] as const);
+  const pairs = [...blockedPairs]
+    .filter(([, blockedSenders]) => blockedSenders.size > 0)
+    .map(([receiver, blockedSenders]) => [receiver, [...blockedSenders]] as const);
   return { params: { ...params, inLab: { deaf: pairs, silences: found } }, directions };
 }
 
-function sidesOf(
+function resolveGroups(
   groups: readonly (readonly string[])[],
-  lab: LabNames,
-): Deafness | Refusal | undefined {
-  const taken = new Map<string, number>();
+  lab: FaultResolveContext,
+): BlockedSenders | ParamRejection | undefined {
+  const sideByNode = new Map<string, number>();
   const sides: (readonly string[])[] = [];
   for (const [index, group] of groups.entries()) {
-    const nodes = membersOf(group, ['groups', index], lab);
+    const nodes = resolveMembers(group, ['groups', index], lab);
     if (nodes === undefined) return undefined;
     for (const node of nodes) {
-      if (taken.has(node)) {
+      if (sideByNode.has(node)) {
         const path = ['groups', index];
         return {
           message: `${node} is on two sides of the partition`,
@@ -165,33 +175,33 @@ function sidesOf(
           hint: "for a node that reaches both sides, use 'into: bridge'",
         };
       }
-      taken.set(node, index);
+      sideByNode.set(node, index);
     }
     sides.push(nodes);
   }
-  return apart(sides);
+  return isolateSides(sides);
 }
 
-function divided(
+function resolveShape(
   { of = [], into = 'halves', middle, shuffle }: PartitionParams,
-  lab: LabNames,
-): Deafness | Refusal | undefined {
-  const given = membersOf(of, ['of'], lab);
-  if (given === undefined) return undefined;
-  if (given.length < FEWEST[into]) {
-    const message = `'into: ${into}' needs at least ${String(FEWEST[into])} nodes, but 'of' has ${String(given.length)}`;
+  lab: FaultResolveContext,
+): BlockedSenders | ParamRejection | undefined {
+  const nodes = resolveMembers(of, ['of'], lab);
+  if (nodes === undefined) return undefined;
+  if (nodes.length < MIN_NODES_BY_SHAPE[into]) {
+    const message = `'into: ${into}' needs at least ${String(MIN_NODES_BY_SHAPE[into])} nodes, but 'of' has ${String(nodes.length)}`;
     return { message, path: ['of'] };
   }
-  if (middle !== undefined && !given.includes(middle)) {
+  if (middle !== undefined && !nodes.includes(middle)) {
     return { message: `${middle} is not one of the nodes in 'of'`, path: ['middle'] };
   }
-  return divide(shuffle === true ? shuffled(given, lab.random) : given, into, middle);
+  return divideNodes(shuffle === true ? shuffleNodes(nodes, lab.random) : nodes, into, middle);
 }
 
-function membersOf(
+function resolveMembers(
   list: readonly string[],
   at: readonly (string | number)[],
-  lab: LabNames,
+  lab: FaultResolveContext,
 ): readonly string[] | undefined {
   const found = list.map((name, index) => lab.nodes(name, [...at, index]));
   const nodes = found.filter((each) => each !== undefined).flat();
@@ -199,10 +209,13 @@ function membersOf(
 }
 
 function describe({ groups, of = [], into, toward, inLab: found }: PartitionParams): string {
-  const way = toward === undefined ? '' : `, only toward ${toward}`;
-  if (groups !== undefined) return groups.map((side) => side.join(' ')).join(' | ') + way;
-  const who = of.join(' ');
-  const deaf = found?.deaf.map(([hearer, unheard]) => `${hearer} ✗ ${unheard.join(' ')}`) ?? [];
-  const detail = deaf.length === 0 ? '' : ` (${deaf.join(', ')})`;
-  return `${who} into ${into ?? 'halves'}${detail}${way}`;
+  const directionLabel = toward === undefined ? '' : `, only toward ${toward}`;
+  if (groups !== undefined)
+    return groups.map((side) => side.join(' ')).join(' | ') + directionLabel;
+  const nodeList = of.join(' ');
+  const blockedPairs =
+    found?.deaf.map(([receiver, blockedSenders]) => `${receiver} ✗ ${blockedSenders.join(' ')}`) ??
+    [];
+  const detail = blockedPairs.length === 0 ? '' : ` (${blockedPairs.join(', ')})`;
+  return `${nodeList} into ${into ?? 'halves'}${detail}${directionLabel}`;
 }

@@ -1,9 +1,13 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import { processKeys, processText, refuseProcessTarget } from '../node/process-target.ts';
+import {
+  processTargetKeys,
+  formatProcessTarget,
+  validateProcessTarget,
+} from '../node/process-target.ts';
 import type { ProcessTarget } from '../node/process-target.ts';
 
-const schema: z.ZodType<ProcessTarget> = z.strictObject(processKeys);
+const schema: z.ZodType<ProcessTarget> = z.strictObject(processTargetKeys);
 
 export const pause: NodeFaultKind<ProcessTarget> = {
   name: 'pause',
@@ -14,8 +18,8 @@ export const pause: NodeFaultKind<ProcessTarget> = {
   schema,
   example: 'pause: { node: r1, service: keepalived }',
   knownBy: 'chaos checks that the processes are frozen',
-  describe: (params) => `${processText(params)} paused`,
-  refuse: refuseProcessTarget,
+  describe: (params) => `${formatProcessTarget(params)} paused`,
+  refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./pause-run.ts')).injectPause,
 };

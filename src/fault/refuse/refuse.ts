@@ -1,24 +1,24 @@
 import { z } from 'zod';
 import { formatQuantity, ratio } from '../../scenario/units.ts';
-import { REFUSAL_ANSWERS } from '../../want/want.ts';
-import type { FrameClass, ProtocolClass, RefusalAnswer } from '../../want/want.ts';
+import { REJECT_REPLIES } from '../../want/want.ts';
+import type { FrameClass, ProtocolClass, RejectReply } from '../../want/want.ts';
 import type { WireFaultKind } from '../fault.ts';
 import {
   describeFrameClass,
   frameClassKeys,
-  frameClassOf,
-  isEveryFrame,
-  refuseFrameClass,
+  toFrameClass,
+  isEmptyFrameClass,
+  validateFrameClass,
 } from '../wire/frame-class.ts';
 
 export interface RefuseParams {
   readonly match: FrameClass;
   readonly ratio: number;
-  readonly answer: RefusalAnswer;
+  readonly answer: RejectReply;
 }
 
 /** Packets from one host to another, whom somebody in the way can answer. */
-const ANSWERED: readonly ProtocolClass[] = [
+const REJECTABLE_PROTOCOLS: readonly ProtocolClass[] = [
   'tcp',
   'udp',
   'icmp',
@@ -36,23 +36,23 @@ const schema: z.ZodType<RefuseParams> = z
       .default(1)
       .describe('probability that a matching packet is rejected (default 100%)'),
     with: z
-      .enum(REFUSAL_ANSWERS)
+      .enum(REJECT_REPLIES)
       .default('reset')
       .describe(
         'reply to the sender. `reset` (default) acts like a closed port: a TCP reset for TCP, and ICMP port unreachable for other protocols. The other values are ICMP errors',
       ),
   })
-  .transform((given): RefuseParams => {
-    const written = frameClassOf(given);
-    const isNamed = written.protocol !== undefined || written.flow?.ipProtocol !== undefined;
-    const match: FrameClass = isNamed ? written : { protocol: 'tcp', ...written };
-    return { match, ratio: given.ratio, answer: given.with };
+  .transform((input): RefuseParams => {
+    const filter = toFrameClass(input);
+    const hasProtocol = filter.protocol !== undefined || filter.flow?.ipProtocol !== undefined;
+    const match: FrameClass = hasProtocol ? filter : { protocol: 'tcp', ...filter };
+    return { match, ratio: input.ratio, answer: input.with };
   });
 
 export const refuse: WireFaultKind<RefuseParams> = {
   name: 'refuse',
   acts: 'wire',
-  ofClass: ({ match }) => !isEveryFrame(match),
+  ofClass: ({ match }) => !isEmptyFrameClass(match),
   about:
     'Rejects matching packets, like a firewall REJECT rule. The packet is dropped, and the sender receives a TCP reset or an ICMP error. Without a filter, the fault applies to all TCP traffic.',
   schema,
@@ -62,18 +62,20 @@ export const refuse: WireFaultKind<RefuseParams> = {
   connections: new`,
   knownBy:
     'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
-  describe({ match, ratio: share, answer }) {
-    const part = share === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: share })} of `;
+  describe({ match, ratio: dropRatio, answer }) {
+    const part =
+      dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     return `refuse ${part}${describeFrameClass(match)} (${answer})`;
   },
   refuse({ match }) {
     const { protocol } = match;
-    if (protocol === undefined || ANSWERED.includes(protocol)) return refuseFrameClass(match);
+    if (protocol === undefined || REJECTABLE_PROTOCOLS.includes(protocol))
+      return validateFrameClass(match);
     const message = `${protocol} cannot be rejected with a TCP reset or an ICMP error; use drop instead`;
     return { message, path: ['protocol'] };
   },
-  asks: ({ ratio: share }) => [{ quantity: 'loss', ratio: share }, { quantity: 'refused' }],
-  wants: ({ match, ratio: share, answer }, { link, direction }, fault) => [
-    { kind: 'drop', link, direction, fault, match, ratio: share, answer },
+  asks: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }, { quantity: 'refused' }],
+  wants: ({ match, ratio: dropRatio, answer }, { link, direction }, fault) => [
+    { kind: 'drop', link, direction, fault, match, ratio: dropRatio, answer },
   ],
 };

@@ -1,55 +1,55 @@
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import { sendSignal } from '../../host/processes.ts';
 import type { NodeService } from '../../lab/lab.ts';
-import { processName } from '../../undo/processes.ts';
+import { formatProcessName } from '../../undo/processes.ts';
 import type { InjectNodeFault } from '../inject.ts';
-import { inEachNode } from '../node/in-each-node-run.ts';
+import { injectInEachNode } from '../node/in-each-node-run.ts';
 import {
-  expectEnd,
-  mainProcesses,
-  pidText,
-  serviceOf,
-  startAgain,
-  untilEnded,
-  untilKnownDead,
+  expectExit,
+  findMainProcesses,
+  formatServicePid,
+  getNodeService,
+  buildServiceRestartAction,
+  waitForProcessExit,
+  waitForServiceExit,
 } from '../node/process-run.ts';
 import type { RestartParams } from './restart.ts';
 
-export const injectRestart: InjectNodeFault = inEachNode(async (node, context) => {
+export const injectRestart: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { service: name } = context.fault.params as RestartParams;
-  const service = serviceOf(node, name);
-  const before = mainProcesses(node, { service: name });
-  const ends: string[] = [];
+  const service = getNodeService(node, name);
+  const before = findMainProcesses(node, { service: name });
+  const startErrors: string[] = [];
   await context.undo.step({
     about: `${node.name}: start ${name} if it is not running`,
-    act: async () => {
-      expectEnd(node, before, 'SIGTERM');
-      for (const one of before) {
-        sendSignal(one, 'SIGTERM');
-        if (await untilEnded(one, context.signal)) continue;
-        sendSignal(one, 'SIGKILL');
-        await untilEnded(one, context.signal);
+    apply: async () => {
+      expectExit(node, before, 'SIGTERM');
+      for (const target of before) {
+        sendSignal(target, 'SIGTERM');
+        if (await waitForProcessExit(target, context.signal)) continue;
+        sendSignal(target, 'SIGKILL');
+        await waitForProcessExit(target, context.signal);
       }
-      await untilKnownDead(service, before, context.signal);
-      ends.push(...(await endOf(service)));
+      await waitForServiceExit(service, before, context.signal);
+      startErrors.push(...(await tryStart(service)));
     },
-    undo: startAgain(node, service),
+    undo: buildServiceRestartAction(node, service),
     // it was started by the fault itself
-    tell: () => '',
+    describeUndo: () => '',
   });
-  const shown = `${node.name}: ${before.map(processName).join(', ')}`;
-  const [end] = ends;
-  if (end === undefined) return `${shown} restarted ${pidText(service)}`;
-  context.notBack(`${node.name}: ${name} is not running after the restart: ${end}`);
-  return `${shown} exited and failed to restart`;
+  const label = `${node.name}: ${before.map(formatProcessName).join(', ')}`;
+  const [startError] = startErrors;
+  if (startError === undefined) return `${label} restarted ${formatServicePid(service)}`;
+  context.notBack(`${node.name}: ${name} is not running after the restart: ${startError}`);
+  return `${label} exited and failed to restart`;
 });
 
 /** Start a daemon. Gives how it ended; nothing: it runs, be it ready or not yet. */
-async function endOf(service: NodeService): Promise<readonly string[]> {
+async function tryStart(service: NodeService): Promise<readonly string[]> {
   try {
     await service.start();
   } catch (error) {
-    if (service.pid === null) return [messageOf(error)];
+    if (service.pid === null) return [errorMessage(error)];
   }
   return [];
 }

@@ -1,24 +1,28 @@
 import type { Topology } from '../../lab/topology.ts';
-import type { Frame } from '../../observe/decode/frame.ts';
-import { familyOf } from '../../ip-address.ts';
-import { lansOfLinks } from '../../observe/lab-view.ts';
+import type { ControlFrame } from '../../observe/decode/frame.ts';
+import { getIpFamily } from '../../ip-address.ts';
+import { getLanIndexByLink } from '../../observe/lab-view.ts';
 import type { SetSignal } from '../../observe/seen.ts';
 import { VrrpReducer } from '../../observe/vrrp/vrrp-reducer.ts';
-import type { RoomReport } from '../../wire/room.ts';
-import type { Listener, StartLooking } from '../heeding.ts';
+import type { LinkNamespaceReport } from '../../wire/room.ts';
+import type { ReactionListener, StartReactionCheck } from '../heeding.ts';
 import type { VrrpAdvert } from '../wire/frames/vrrp.ts';
 
 /** An advert needs a moment to be read, and an address one to be taken away. */
-const REACTS_WITHIN_NS = 0.5e9;
+const REACTION_TIME_NS = 0.5e9;
 
 /** Who held the virtual addresses that a rogue router claims on a link, in order of time. */
-type Holders = { readonly tNs: number; readonly node: string; readonly holds: boolean }[];
+type VirtualAddressChanges = {
+  readonly tNs: number;
+  readonly node: string;
+  readonly holds: boolean;
+}[];
 
 /** The routers of the groups that rogue adverts speak to. */
-class VrrpRouters implements Listener {
+class VrrpRouters implements ReactionListener {
   readonly #groups = new Map<
     string,
-    { readonly reducer: VrrpReducer; readonly holders: Holders }
+    { readonly reducer: VrrpReducer; readonly holders: VirtualAddressChanges }
   >();
   /** by group, which a LAN and a version of IP belong to: the priority of the last advert of each router */
   readonly #priorities = new Map<string, Map<string, number>>();
@@ -27,22 +31,22 @@ class VrrpRouters implements Listener {
 
   constructor(topology: Topology) {
     this.#topology = topology;
-    this.#lans = lansOfLinks(topology);
+    this.#lans = getLanIndexByLink(topology);
   }
 
   /** It has been heard from the start; of a lab that ran before nobody knows who is only silent. */
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     return this.#topology.attached === undefined;
   }
 
-  onReport(report: RoomReport): void {
+  onReport(report: LinkNamespaceReport): void {
     for (const { reducer } of this.#groups.values()) {
       if (report.type === 'address') reducer.onAddress(report);
       else if (report.type === 'link') reducer.onLink(report);
     }
   }
 
-  onFrame(frame: Frame): void {
+  onFrame(frame: ControlFrame): void {
     const { body } = frame;
     if (body.protocol !== 'vrrp') return;
     this.priorities(body.vrid, body.source, frame.link).set(body.source, body.priority);
@@ -50,24 +54,24 @@ class VrrpRouters implements Listener {
   }
 
   priorities(group: number, source: string, link: string): Map<string, number> {
-    const key = `${String(this.#lans.get(link))} ${String(group)} ${familyOf(source)}`;
+    const key = `${String(this.#lans.get(link))} ${String(group)} ${getIpFamily(source)}`;
     const routers = this.#priorities.get(key) ?? new Map<string, number>();
     this.#priorities.set(key, routers);
     return routers;
   }
 
-  holders({ group, source }: VrrpAdvert, on: string): Holders {
-    const family = familyOf(source);
-    const key = `${on} ${String(group)} ${family}`;
-    const known = this.#groups.get(key);
-    if (known !== undefined) return known.holders;
-    const holders: Holders = [];
+  holders({ group, source }: VrrpAdvert, link: string): VirtualAddressChanges {
+    const family = getIpFamily(source);
+    const key = `${link} ${String(group)} ${family}`;
+    const existing = this.#groups.get(key);
+    if (existing !== undefined) return existing.holders;
+    const holders: VirtualAddressChanges = [];
     const set: SetSignal = (path, value, tNs) => {
       const [, node] = /^x\.holds\["(.*)"\]$/.exec(path) ?? [];
       if (node !== undefined && typeof value === 'boolean')
         holders.push({ tNs, node, holds: value });
     };
-    const reducer = new VrrpReducer('x', { group, family, on }, this.#topology, set);
+    const reducer = new VrrpReducer('x', { group, family, on: link }, this.#topology, set);
     this.#groups.set(key, { reducer, holders });
     return holders;
   }
@@ -78,14 +82,14 @@ class VrrpRouters implements Listener {
  * null: there was none that had to. That they fall silent says little: keepalived puts off its own adverts for every
  * foreign one, also for those that it throws away. A master that has lost gives the address up.
  */
-export const lookForDeposed: StartLooking<VrrpAdvert> = (advert, { link }, hear) => {
-  const heard = hear(VrrpRouters);
-  const holders = heard.holders(advert, link);
+export const verifyRogueVrrp: StartReactionCheck<VrrpAdvert> = (advert, { link }, getListener) => {
+  const vrrpRouters = getListener(VrrpRouters);
+  const holders = vrrpRouters.holders(advert, link);
   return ({ fromNs, toNs }) => {
-    if (toNs - fromNs < REACTS_WITHIN_NS) return null;
-    const routers = heard.priorities(advert.group, advert.source, link);
+    if (toNs - fromNs < REACTION_TIME_NS) return null;
+    const routers = vrrpRouters.priorities(advert.group, advert.source, link);
     const others = [...routers].filter(([router]) => router !== advert.source);
-    if (others.length === 0) return heard.isWhole ? { seen: 0, hit: 0 } : null;
+    if (others.length === 0) return vrrpRouters.isComplete ? { seen: 0, hit: 0 } : null;
     if (others.some(([, priority]) => priority >= advert.priority)) return null;
     const masters = new Set<string>();
     const deposed = new Set<string>();

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { familyOf } from '../../ip-address.ts';
+import { getIpFamily } from '../../ip-address.ts';
 import { count, duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { PASSWORD_BYTES, vrrpAdvert, type VrrpAdvert } from '../wire/frames/vrrp.ts';
-import { everyText, sendWant, sentDose } from '../wire/sent-frames.ts';
+import { PASSWORD_BYTES, buildVrrpAdvert, type VrrpAdvert } from '../wire/frames/vrrp.ts';
+import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
 /** Above what routers have come to since they started. */
 const FIRST_SEQUENCE = 2 ** 30;
 /** adverts of one step: each is made before it begins */
-const MOST_SIGNED = 10_000;
+const MAX_SIGNED_ADVERTS = 10_000;
 
 const address = z.union([z.ipv4(), z.ipv6()]);
 
@@ -24,7 +24,7 @@ const schema: z.ZodType<VrrpAdvert> = z
       'source address of the rogue router, not a virtual address; IPv6 needs `version: 3`',
     ),
     addresses: z
-      .union([address.transform((one) => [one]), z.array(address).min(1).max(20)])
+      .union([address.transform((entry) => [entry]), z.array(address).min(1).max(20)])
       .describe(
         'virtual address, or a list of them; keepalived discards advertisements that do not match its own addresses',
       ),
@@ -51,30 +51,30 @@ const schema: z.ZodType<VrrpAdvert> = z
       ),
   })
   .superRefine(({ version, source, addresses, password, authentication }, context) => {
-    const refuse = (path: string, message: string): void => {
+    const reject = (path: string, message: string): void => {
       context.addIssue({ code: 'custom', path: [path], message });
     };
     if (version === 3 && password !== undefined) {
-      refuse('password', 'VRRP version 3 has no authentication');
+      reject('password', 'VRRP version 3 has no authentication');
     }
     if (authentication === 'ah' && password === undefined) {
-      refuse('authentication', "'authentication: ah' needs 'password'");
+      reject('authentication', "'authentication: ah' needs 'password'");
     }
-    if (version === 2 && familyOf(source) === 'ipv6')
-      refuse('source', "VRRP version 2 does not support IPv6; set 'version: 3'");
-    if (addresses.some((one) => familyOf(one) !== familyOf(source))) {
-      refuse('addresses', "'addresses' and 'source' must have the same address family");
+    if (version === 2 && getIpFamily(source) === 'ipv6')
+      reject('source', "VRRP version 2 does not support IPv6; set 'version: 3'");
+    if (addresses.some((entry) => getIpFamily(entry) !== getIpFamily(source))) {
+      reject('addresses', "'addresses' and 'source' must have the same address family");
     }
   })
-  .transform((given): VrrpAdvert => ({
-    version: given.version === 2 ? 2 : 3,
-    group: given.group,
-    priority: given.priority,
-    intervalNs: given.interval,
-    source: given.source,
-    addresses: given.addresses,
-    ...(given.password !== undefined && { password: given.password }),
-    ...(given.authentication === 'ah' && { isSigned: true }),
+  .transform((input): VrrpAdvert => ({
+    version: input.version === 2 ? 2 : 3,
+    group: input.group,
+    priority: input.priority,
+    intervalNs: input.interval,
+    source: input.source,
+    addresses: input.addresses,
+    ...(input.password !== undefined && { password: input.password }),
+    ...(input.authentication === 'ah' && { isSigned: true }),
   }));
 
 /** A router that nobody has ordered, with the highest priority: the real master backs off, and nobody forwards. */
@@ -93,28 +93,34 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   knownBy:
     'the master must release the virtual address. If the LAN has no router with this VRID, the run is inconclusive',
   describe: ({ version, group, priority, source, intervalNs }) =>
-    `VRRPv${version.toString()} group ${group.toString()} priority ${priority.toString()} from ${source}, ${everyText(intervalNs)}`,
+    `VRRPv${version.toString()} group ${group.toString()} priority ${priority.toString()} from ${source}, ${formatSendInterval(intervalNs)}`,
   heeded: {
     ignored:
       'the VRRP master did not step down: it discards advertisements with a different version, interval, authentication or address list',
     unheard:
       'no VRRP router with this VRID was seen on the LAN: check the VRID, the link and the IP version',
-    load: async () => (await import('./rogue-vrrp-run.ts')).lookForDeposed,
+    load: async () => (await import('./rogue-vrrp-run.ts')).verifyRogueVrrp,
   },
-  asks: ({ intervalNs }) => sentDose(intervalNs),
+  asks: ({ intervalNs }) => expectedSendRate(intervalNs),
   wants: (params, at, fault) => [
-    sendWant({ frames: [vrrpAdvert(params)], everyNs: params.intervalNs }, at, fault),
+    toSendDesiredState(
+      { frames: [buildVrrpAdvert(params)], everyNs: params.intervalNs },
+      at,
+      fault,
+    ),
   ],
   phases(params, at, fault, span) {
     if (params.isSigned !== true) return undefined;
     // each has a number of its own; a later step begins above all of an earlier one
     const first = FIRST_SEQUENCE + Math.floor(span.fromNs / 1e6);
     const count = Math.ceil((span.toNs - span.fromNs) / params.intervalNs) + 1;
-    const frames = Array.from({ length: count }, (_, k) => vrrpAdvert(params, first + k));
-    return [{ ...span, wants: [sendWant({ frames, everyNs: params.intervalNs }, at, fault)] }];
+    const frames = Array.from({ length: count }, (_, k) => buildVrrpAdvert(params, first + k));
+    return [
+      { ...span, wants: [toSendDesiredState({ frames, everyNs: params.intervalNs }, at, fault)] },
+    ];
   },
   longest: (params) => ({
-    ns: params.isSigned === true ? MOST_SIGNED * params.intervalNs : Infinity,
+    ns: params.isSigned === true ? MAX_SIGNED_ADVERTS * params.intervalNs : Infinity,
     hint: () => 'split the fault into several consecutive steps',
   }),
 };

@@ -1,13 +1,13 @@
 import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { ifThere } from '../../host/absent.ts';
-import { nodePath } from '../../host/node-path.ts';
-import { pathInRoot } from '../../host/path-in-root.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import { resolveNodePath } from '../../host/node-path.ts';
+import { resolveInRoot } from '../../host/path-in-root.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { COMMAND_WITHIN_MS, shownOutput } from '../../undo/in-node.ts';
-import { markOf } from '../../undo/mark.ts';
+import { NODE_COMMAND_TIMEOUT_MS, summarizeOutput } from '../../undo/in-node.ts';
+import { toNodeRef } from '../../undo/mark.ts';
 import type { NodeFaultContext } from '../inject.ts';
-import { askBird, birdInstances, mustAskBird } from '../node/bird-run.ts';
+import { queryBird, listBirdInstances, queryBirdOrThrow } from '../node/bird-run.ts';
 import { ANNOUNCING_PROTOCOLS, inlineIncludes, prependExportRules } from './bird-export-rules.ts';
 
 /**
@@ -20,7 +20,7 @@ const DIRECTORY = '/run/chaos-withdraw';
  * Loads the copy, or the original configuration when no rule is left. Arguments: the control socket, and a rule file to
  * remove first. A reconfiguration enables protocols that an operator has disabled, so they are disabled again.
  */
-const RECONFIGURE = `socket=$1
+const RECONFIGURE_SCRIPT = `socket=$1
 [ -d ${DIRECTORY} ] || exit 0
 [ -z "$2" ] || rm -f "${DIRECTORY}/$2"
 set -- ${DIRECTORY}/*.rule
@@ -34,13 +34,16 @@ done
 [ -n "$copy" ] || rm -r ${DIRECTORY}`;
 
 /** The names of the protocols to which BIRD exports the prefix, in any table or VRF. */
-export async function birdExportsOf(node: StartedNode, prefix: string): Promise<readonly string[]> {
+export async function listBirdExports(
+  node: StartedNode,
+  prefix: string,
+): Promise<readonly string[]> {
   const names: string[] = [];
-  for (const { name, type, text } of await birdInstances(node)) {
+  for (const { name, type, text } of await listBirdInstances(node)) {
     const isUp = text.split(/\s+/u)[3] === 'up';
     if (!isUp || !ANNOUNCING_PROTOCOLS.includes(type.toLowerCase())) continue;
     const command = `show route ${prefix} export '${name}'`;
-    const reply = await askBird(node, command);
+    const reply = await queryBird(node, command);
     if (reply.isError && !/Network not found|No valid tables/u.test(reply.text)) {
       throw new Error(`${node.name}: BIRD rejected '${command}': ${reply.text}`);
     }
@@ -55,13 +58,13 @@ export async function withdrawFromBird(
   prefix: string,
   { undo }: NodeFaultContext,
 ): Promise<void> {
-  const config = readConfig(node, await configPath(node));
+  const config = readConfig(node, await findConfigPath(node));
   const rule = `${prefix.replaceAll(/[:/]/gu, '_')}.rule`;
-  const reconfigure = ['sh', '-c', RECONFIGURE, 'sh', socket];
+  const reconfigure = ['sh', '-c', RECONFIGURE_SCRIPT, 'sh', socket];
   await undo.step({
     about: `${node.name}: let BIRD export ${prefix} again`,
-    act: async () => {
-      const directory = nodePath(node, DIRECTORY);
+    apply: async () => {
+      const directory = resolveNodePath(node, DIRECTORY);
       // the copy may contain passwords, so only BIRD's user can read it
       const { uid, gid } = statSync(hostPath(node, socket));
       mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -69,19 +72,21 @@ export async function withdrawFromBird(
       writeFileSync(`${directory}/bird.conf`, copy);
       writeFileSync(`${directory}/${rule}`, `if net = ${prefix} then reject;\n`);
       for (const name of ['.', 'bird.conf', rule]) chownSync(`${directory}/${name}`, uid, gid);
-      const result = await node.exec(reconfigure, { timeoutMs: COMMAND_WITHIN_MS });
+      const result = await node.exec(reconfigure, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
       if (result.code === 0) return;
-      throw new Error(`${node.name}: BIRD did not load the export rule: ${shownOutput(result)}`);
+      throw new Error(
+        `${node.name}: BIRD did not load the export rule: ${summarizeOutput(result)}`,
+      );
     },
     undo: {
-      ...{ do: 'run', node: markOf(node), argv: [...reconfigure, rule], rc: 0 },
+      ...{ do: 'run', node: toNodeRef(node), argv: [...reconfigure, rule], rc: 0 },
       shown: `${node.name}: BIRD no longer filters ${prefix}`,
     },
   });
 }
 
-async function configPath(node: StartedNode): Promise<string> {
-  const answer = await mustAskBird(node, 'configure check');
+async function findConfigPath(node: StartedNode): Promise<string> {
+  const answer = await queryBirdOrThrow(node, 'configure check');
   const path = /^Reading configuration from (\/.*)$/mu.exec(answer)?.[1];
   if (path !== undefined) return path;
   throw new Error(
@@ -92,7 +97,7 @@ async function configPath(node: StartedNode): Promise<string> {
 /** The file with all its includes. BIRD has just checked it, so it has no cycle. */
 function readConfig(node: StartedNode, path: string): string {
   return inlineIncludes(readFileSync(hostPath(node, path), 'utf8'), (pattern) =>
-    expand(node, posix.resolve(posix.dirname(path), pattern))
+    expandGlob(node, posix.resolve(posix.dirname(path), pattern))
       .filter((file) => statSync(hostPath(node, file)).isFile())
       .map((file) => readConfig(node, file))
       .join('\n'),
@@ -100,17 +105,17 @@ function readConfig(node: StartedNode, path: string): string {
 }
 
 /** The existing paths that match a glob(7) pattern, sorted. */
-function expand(node: StartedNode, pattern: string): readonly string[] {
+function expandGlob(node: StartedNode, pattern: string): readonly string[] {
   if (pattern === '/') return ['/'];
-  const wanted = posix.basename(pattern);
-  const source = wanted
+  const namePattern = posix.basename(pattern);
+  const source = namePattern
     .replaceAll(/[.+^$(){}|\\]/gu, '\\$&')
     .replaceAll('*', '.*')
     .replaceAll('?', '.')
     .replaceAll('[!', '[^');
-  const matches = new RegExp(`^${wanted.startsWith('.') ? '' : '(?!\\.)'}${source}$`, 'u');
-  return expand(node, posix.dirname(pattern)).flatMap((directory) =>
-    ifThere([], () => readdirSync(hostPath(node, directory)))
+  const matches = new RegExp(`^${namePattern.startsWith('.') ? '' : '(?!\\.)'}${source}$`, 'u');
+  return expandGlob(node, posix.dirname(pattern)).flatMap((directory) =>
+    readOrDefault([], () => readdirSync(hostPath(node, directory)))
       .filter((name) => matches.test(name))
       .sort()
       .map((name) => posix.join(directory, name)),
@@ -118,5 +123,5 @@ function expand(node: StartedNode, pattern: string): readonly string[] {
 }
 
 function hostPath({ initPid }: StartedNode, path: string): string {
-  return pathInRoot(`/proc/${String(initPid)}/root`, path);
+  return resolveInRoot(`/proc/${String(initPid)}/root`, path);
 }

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { familyOf } from '../../ip-address.ts';
+import { getIpFamily } from '../../ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { mustRun } from '../../undo/in-node.ts';
-import { VTYSH, type ConfigLine } from '../node/frr-config-run.ts';
+import { execOrThrow } from '../../undo/in-node.ts';
+import { VTYSH, type FrrConfigLine } from '../node/frr-config-run.ts';
 
 /** What one BGP instance of FRR has for a prefix. */
 export interface BgpAnnouncement {
@@ -11,14 +11,14 @@ export interface BgpAnnouncement {
   /** The neighbors that it advertises the prefix to. */
   readonly neighbors: readonly string[];
   /** The best path was originated here. */
-  readonly isOwn: boolean;
+  readonly isLocallyOriginated: boolean;
   readonly isRedistributed: boolean;
 }
 
 const advertisedTo = z.record(z.string(), z.unknown()).default({});
 const flag = z.boolean().default(false);
 /** Newer versions of FRR have `advertisedTo` in the path. */
-const bgpPrefix = z.object({
+const bgpPrefixSchema = z.object({
   advertisedTo,
   paths: z
     .array(
@@ -32,39 +32,41 @@ const bgpPrefix = z.object({
 });
 
 /** The `router bgp` blocks of a configuration: one for each VRF or view. */
-export function bgpRouters(config: readonly ConfigLine[]): readonly string[] {
+export function listBgpRouters(config: readonly FrrConfigLine[]): readonly string[] {
   return config.map(({ text }) => text).filter((text) => text.startsWith('router bgp '));
 }
 
 /** @throws when bgpd's answer cannot be understood */
-export async function bgpAnnouncements(
+export async function queryBgpAnnouncements(
   node: StartedNode,
   routers: readonly string[],
   prefix: string,
 ): Promise<readonly BgpAnnouncement[]> {
-  const found: BgpAnnouncement[] = [];
+  const announcements: BgpAnnouncement[] = [];
   for (const router of routers) {
     const instance = / (?:vrf|view) \S+/u.exec(router)?.[0] ?? '';
-    const show = `show bgp${instance} ${familyOf(prefix)} unicast ${prefix} json`;
-    const { stdout } = await mustRun(node, [...VTYSH, '-c', show]);
-    const answer = bgpPrefix.safeParse(JSON.parse(stdout || '{}')).data;
+    const show = `show bgp${instance} ${getIpFamily(prefix)} unicast ${prefix} json`;
+    const { stdout } = await execOrThrow(node, [...VTYSH, '-c', show]);
+    const answer = bgpPrefixSchema.safeParse(JSON.parse(stdout || '{}')).data;
     if (answer === undefined) throw new Error(`${node.name}: cannot parse the answer to '${show}'`);
-    const own = answer.paths.filter(({ sourced, local }) => sourced || local);
+    const localPaths = answer.paths.filter(({ sourced, local }) => sourced || local);
     const neighbors = [answer, ...answer.paths].flatMap((each) => Object.keys(each.advertisedTo));
-    found.push({
+    announcements.push({
       ...{ router, neighbors: [...new Set(neighbors)] },
-      isOwn: own.some(({ bestpath }) => bestpath?.overall === true),
-      isRedistributed: own.some(({ local, importedFrom }) => !local && importedFrom === undefined),
+      isLocallyOriginated: localPaths.some(({ bestpath }) => bestpath?.overall === true),
+      isRedistributed: localPaths.some(
+        ({ local, importedFrom }) => !local && importedFrom === undefined,
+      ),
     });
   }
-  return found;
+  return announcements;
 }
 
 /** The lines that originate exactly this prefix: `network` of any protocol, aggregates and static routes. */
-export function originatingLines(
-  config: readonly ConfigLine[],
+export function findOriginatingLines(
+  config: readonly FrrConfigLine[],
   prefix: string,
-): readonly ConfigLine[] {
+): readonly FrrConfigLine[] {
   return config.filter((line) => {
     const [word, second, third] = line.text.split(/\s+/u);
     if (word === 'network' || word === 'aggregate-address') return second === prefix;
@@ -72,27 +74,27 @@ export function originatingLines(
   });
 }
 
-export function isStaticRoute({ text }: ConfigLine): boolean {
+export function isStaticRoute({ text }: FrrConfigLine): boolean {
   return /^ip(?:v6)? route /u.test(text);
 }
 
 /** The `neighbor X default-originate` lines that announce this prefix. */
-export function defaultOriginateLines(
-  config: readonly ConfigLine[],
+export function findDefaultOriginateLines(
+  config: readonly FrrConfigLine[],
   prefix: string,
-): readonly ConfigLine[] {
+): readonly FrrConfigLine[] {
   if (!prefix.endsWith('/0')) return [];
-  const family = `address-family ${familyOf(prefix)} unicast`;
+  const family = `address-family ${getIpFamily(prefix)} unicast`;
   return config.filter(
     ({ blocks, text }) => blocks[1] === family && /^neighbor \S+ default-originate\b/u.test(text),
   );
 }
 
 /** Whether a static route for the prefix may cause an announcement that BGP's table does not show. */
-export function mayAnnounceStaticRoute(config: readonly ConfigLine[], prefix: string): boolean {
-  const announces = ({ blocks, text }: ConfigLine): boolean =>
+export function mayAnnounceStaticRoute(config: readonly FrrConfigLine[], prefix: string): boolean {
+  const announces = ({ blocks, text }: FrrConfigLine): boolean =>
     blocks[0]?.startsWith('router bgp ') === false &&
     (/^redistribute (?:ipv[46] )?static\b/u.test(text) ||
       (prefix.endsWith('/0') && text.startsWith('default-information originate')));
-  return config.some(announces) || defaultOriginateLines(config, prefix).length > 0;
+  return config.some(announces) || findDefaultOriginateLines(config, prefix).length > 0;
 }

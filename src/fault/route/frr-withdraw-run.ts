@@ -1,7 +1,12 @@
-import { familyOf } from '../../ip-address.ts';
+import { getIpFamily } from '../../ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { NodeFaultContext } from '../inject.ts';
-import { changeConfig, commandsFor, without, type ConfigLine } from '../node/frr-config-run.ts';
+import {
+  changeFrrConfig,
+  toVtyshCommands,
+  negateConfigLine,
+  type FrrConfigLine,
+} from '../node/frr-config-run.ts';
 
 /**
  * Removes `lines` from the running configuration, and hides the prefix in the `router bgp` blocks `redistributing`.
@@ -12,23 +17,26 @@ import { changeConfig, commandsFor, without, type ConfigLine } from '../node/frr
 export function withdrawFromFrr(
   node: StartedNode,
   prefix: string,
-  { lines, redistributing }: { lines: readonly ConfigLine[]; redistributing: readonly string[] },
+  { lines, redistributing }: { lines: readonly FrrConfigLine[]; redistributing: readonly string[] },
   context: NodeFaultContext,
 ): Promise<string> {
   const name = `chaos-withdraw-${prefix.replaceAll(/[:/]/gu, '_')}`;
-  const hiding = redistributing.map((router): ConfigLine => ({
-    blocks: [router, `address-family ${familyOf(prefix)} unicast`],
+  const hiding = redistributing.map((router): FrrConfigLine => ({
+    blocks: [router, `address-family ${getIpFamily(prefix)} unicast`],
     text: `network ${prefix} route-map ${name}`,
   }));
   const ifHiding = (...commands: readonly string[]): readonly string[] =>
     hiding.length === 0 ? [] : commands;
   const routeMap = [`route-map ${name} permit 1`, 'set community no-advertise', 'set weight 65535'];
-  return changeConfig(
+  return changeFrrConfig(
     node,
     context,
-    [...ifHiding(...routeMap, 'exit'), ...[...lines.map(without), ...hiding].flatMap(commandsFor)],
     [
-      ...[...hiding.map(without), ...lines].flatMap(commandsFor),
+      ...ifHiding(...routeMap, 'exit'),
+      ...[...lines.map(negateConfigLine), ...hiding].flatMap(toVtyshCommands),
+    ],
+    [
+      ...[...hiding.map(negateConfigLine), ...lines].flatMap(toVtyshCommands),
       ...ifHiding(`no route-map ${name}`),
     ],
     [prefix, name],

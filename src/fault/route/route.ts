@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { hostOf, networkOf } from '../../ip-prefix.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
+import { toHostAddress, toNetworkPrefix } from '../../ip-prefix.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
 const anyPrefix = z.union([z.cidrv4(), z.cidrv6()]);
@@ -28,7 +28,7 @@ const schema = z.strictObject({
 
 export type RouteParams = Readonly<z.output<typeof schema>>;
 
-function refuse(params: RouteParams): Refusal | undefined {
+function validateParams(params: RouteParams): ParamRejection | undefined {
   const keys = (['withdraw', 'leak', 'black-hole'] as const).filter(
     (key) => params[key] !== undefined,
   );
@@ -37,8 +37,8 @@ function refuse(params: RouteParams): Refusal | undefined {
     return { message: "route needs exactly one of 'withdraw', 'leak' and 'black-hole'" };
   }
   const text = params[key] ?? '';
-  const [network, host] = [networkOf(text), networkOf(hostOf(text))];
-  if (host === networkOf(hostOf(network))) return undefined;
+  const [network, host] = [toNetworkPrefix(text), toNetworkPrefix(toHostAddress(text))];
+  if (host === toNetworkPrefix(toHostAddress(network))) return undefined;
   return { message: `'${text}' has host bits set`, expected: `${network} or ${host}`, path: [key] };
 }
 
@@ -51,13 +51,13 @@ export const route: NodeFaultKind<RouteParams> = {
   example: 'route: { node: r1, withdraw: 10.0.3.0/24 }',
   knownBy:
     'chaos reads back the configuration or the routing table. When the fault ends, a withdrawn prefix must be gone from the advertisements of the node and from the routes of its neighbors, and a leaked prefix must be advertised. Otherwise the run is inconclusive',
-  describe: ({ withdraw, leak, 'black-hole': hole }) =>
+  describe: ({ withdraw, leak, 'black-hole': blackHole }) =>
     withdraw !== undefined
       ? `withdraws ${withdraw}`
       : leak === undefined
-        ? `black hole for ${hole ?? ''}`
+        ? `black hole for ${blackHole ?? ''}`
         : `leaks ${leak}`,
-  refuse,
+  refuse: validateParams,
   services: ({ leak }) => (leak === undefined ? [] : ['bgpd']),
   load: async () => (await import('./route-run.ts')).injectRoute,
 };

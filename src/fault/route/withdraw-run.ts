@@ -1,59 +1,64 @@
 import { readFileSync } from 'node:fs';
-import { ifThere } from '../../host/absent.ts';
-import { isOff, type StartedNode } from '../../lab/lab.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { isStaticProtocol } from '../../undo/network-state/messages.ts';
 import type { RouteMessage } from '../../undo/network-state/route-message.ts';
 import { isSameRoute } from '../../undo/network-state/routes.ts';
 import type { NodeFaultContext } from '../inject.ts';
-import { birdSocket } from '../node/bird-run.ts';
+import { findBirdSocket } from '../node/bird-run.ts';
 import { runsFrrDaemon } from '../node/daemon-socket-run.ts';
-import { readRunningConfig, type ConfigLine } from '../node/frr-config-run.ts';
-import { birdExportsOf, withdrawFromBird } from './bird-withdraw-run.ts';
-import { bgpAnnouncements, bgpRouters, isStaticRoute } from './frr-announcements-run.ts';
-import { defaultOriginateLines, mayAnnounceStaticRoute } from './frr-announcements-run.ts';
-import { originatingLines, type BgpAnnouncement } from './frr-announcements-run.ts';
+import { readRunningConfig, type FrrConfigLine } from '../node/frr-config-run.ts';
+import { listBirdExports, withdrawFromBird } from './bird-withdraw-run.ts';
+import { queryBgpAnnouncements, listBgpRouters, isStaticRoute } from './frr-announcements-run.ts';
+import { findDefaultOriginateLines, mayAnnounceStaticRoute } from './frr-announcements-run.ts';
+import { findOriginatingLines, type BgpAnnouncement } from './frr-announcements-run.ts';
 import { withdrawFromFrr } from './frr-withdraw-run.ts';
-import { deleteRoutes, isLearned, neighborsRoutingVia, routesTo } from './kernel-routes-run.ts';
+import {
+  deleteRoutes,
+  isLearnedRoute,
+  findNeighborsRoutingVia,
+  listRoutesTo,
+} from './kernel-routes-run.ts';
 
 /** A row of /proc/net/tcp with port 179 on either side, in state ESTABLISHED. */
 const BGP_CONNECTION = /^ *\d+: (?:\w+:00B3 \w+:\w+|\w+:\w+ \w+:00B3) 01 /mu;
 
 /** What the node had for the prefix when the fault began. */
-interface Before {
+interface PrefixSnapshot {
   readonly routes: readonly RouteMessage[];
   readonly bgp: readonly BgpAnnouncement[];
 }
 
 /** Withdraws the prefix in every VRF, at its source: BIRD's export filters, FRR's configuration, or the kernel's tables. */
-export async function withdrawIn(
+export async function withdrawPrefix(
   node: StartedNode,
   prefix: string,
   context: NodeFaultContext,
 ): Promise<string> {
   const config = runsFrrDaemon(node, 'zebra') ? await readRunningConfig(node) : [];
   // with a route map, the default route depends on other routes, so a withdrawal may remove it
-  const always = defaultOriginateLines(config, prefix).find(
+  const unconditionalDefault = findDefaultOriginateLines(config, prefix).find(
     ({ text }) => !text.includes(' route-map '),
   );
-  if (always !== undefined) {
+  if (unconditionalDefault !== undefined) {
     throw new Error(
-      `${node.name} cannot withdraw ${prefix}, because '${always.text}' always announces it. Remove that line with a config fault`,
+      `${node.name} cannot withdraw ${prefix}, because '${unconditionalDefault.text}' always announces it. Remove that line with a config fault`,
     );
   }
-  const before: Before = {
-    routes: routesTo(node, prefix),
-    bgp: await frrAnnouncements(node, bgpRouters(config), prefix),
+  const before: PrefixSnapshot = {
+    routes: listRoutesTo(node, prefix),
+    bgp: await queryFrrAnnouncements(node, listBgpRouters(config), prefix),
   };
-  context.heeded(() => whyNotWithdrawn(node, prefix, before, context));
+  context.heeded(() => explainFailedWithdrawal(node, prefix, before, context));
 
-  const socket = birdSocket(node);
-  const exports = socket === undefined ? [] : await birdExportsOf(node, prefix);
+  const socket = findBirdSocket(node);
+  const exports = socket === undefined ? [] : await listBirdExports(node, prefix);
   if (socket !== undefined && exports.length > 0) {
     await withdrawFromBird(node, socket, prefix, context);
     return `${node.name}: BIRD filters ${prefix} toward ${exports.join(', ')}`;
   }
 
-  const lines = originatingLines(config, prefix);
+  const lines = findOriginatingLines(config, prefix);
   // a redistributed static route is withdrawn by removing the route itself
   const hasStaticSource =
     lines.some(isStaticRoute) ||
@@ -62,7 +67,7 @@ export async function withdrawIn(
     .filter(({ isRedistributed }) => isRedistributed && !hasStaticSource)
     .map(({ router }) => router);
   if (lines.length + redistributing.length > 0) {
-    const isBgpOnly = (line: ConfigLine): boolean =>
+    const isBgpOnly = (line: FrrConfigLine): boolean =>
       isStaticRoute(line)
         ? before.bgp.length > 0 && !mayAnnounceStaticRoute(config, prefix)
         : line.blocks[0]?.startsWith('router bgp ') === true;
@@ -79,57 +84,58 @@ export async function withdrawIn(
     throw new Error(`${node.name} does not announce ${prefix} and has no route to it`);
   }
   context.heeded(() => {
-    const isBack = (route: RouteMessage): boolean =>
+    const hasReappeared = (route: RouteMessage): boolean =>
       before.routes.some((each) => isSameRoute(each, route));
-    if (isOff(node) || !routesTo(node, prefix).some(isBack)) return undefined;
+    if (isPoweredOff(node) || !listRoutesTo(node, prefix).some(hasReappeared)) return undefined;
     return `the route to ${prefix} reappeared in ${node.name} before the fault ended`;
   });
   return deleteRoutes(node, prefix, before.routes, context);
 }
 
-async function frrAnnouncements(
+async function queryFrrAnnouncements(
   node: StartedNode,
   routers: readonly string[],
   prefix: string,
 ): Promise<readonly BgpAnnouncement[]> {
-  return runsFrrDaemon(node, 'bgpd') ? bgpAnnouncements(node, routers, prefix) : [];
+  return runsFrrDaemon(node, 'bgpd') ? queryBgpAnnouncements(node, routers, prefix) : [];
 }
 
 /** Asks the node's daemons what they advertise, and the neighbors' kernels where they route the prefix. */
-async function whyNotWithdrawn(
+async function explainFailedWithdrawal(
   node: StartedNode,
   prefix: string,
-  before: Before,
+  before: PrefixSnapshot,
   { lab }: NodeFaultContext,
 ): Promise<string | undefined> {
-  if (isOff(node)) return undefined;
-  const still = (to: readonly string[]): string =>
+  if (isPoweredOff(node)) return undefined;
+  const formatStillAnnounced = (to: readonly string[]): string =>
     `${node.name} kept announcing ${prefix} to ${to.join(', ')}`;
-  const runsBird = birdSocket(node) !== undefined;
-  const exports = runsBird ? await birdExportsOf(node, prefix) : [];
-  if (exports.length > 0) return still(exports);
+  const runsBird = findBirdSocket(node) !== undefined;
+  const exports = runsBird ? await listBirdExports(node, prefix) : [];
+  if (exports.length > 0) return formatStillAnnounced(exports);
   if (!runsBird && !runsFrrDaemon(node, 'bgpd') && hasBgpConnection(node)) {
     return `${node.name} runs a BGP daemon other than FRR or BIRD, which may still announce ${prefix}`;
   }
 
   const routers = before.bgp.map(({ router }) => router);
-  const advertised = (await frrAnnouncements(node, routers, prefix)).filter(
+  const advertised = (await queryFrrAnnouncements(node, routers, prefix)).filter(
     ({ neighbors }) => neighbors.length > 0,
   );
   const neighbors = advertised.flatMap((each) => each.neighbors);
-  if (advertised.some(({ isOwn }) => isOwn)) return `${still(neighbors)} from another source`;
+  if (advertised.some(({ isLocallyOriginated: isOwn }) => isOwn))
+    return `${formatStillAnnounced(neighbors)} from another source`;
   if (advertised.length > 0) {
     // with anycast, a router that has withdrawn its own path passes on the path of another site
-    if (before.bgp.some(({ isOwn }) => isOwn)) return undefined;
-    return `${still(neighbors)}: it learned the prefix by BGP. Withdraw it where it originates`;
+    if (before.bgp.some(({ isLocallyOriginated: isOwn }) => isOwn)) return undefined;
+    return `${formatStillAnnounced(neighbors)}: it learned the prefix by BGP. Withdraw it where it originates`;
   }
 
   const isNewPath = (route: RouteMessage): boolean =>
-    isLearned(route) &&
+    isLearnedRoute(route) &&
     route.hops.some(({ gateway }) => gateway !== null) &&
     !before.routes.some(({ key, protocol }) => key === route.key && protocol === route.protocol);
-  if (routesTo(node, prefix).some(isNewPath)) return undefined;
-  const via = neighborsRoutingVia(lab, node, prefix);
+  if (listRoutesTo(node, prefix).some(isNewPath)) return undefined;
+  const via = findNeighborsRoutingVia(lab, node, prefix);
   if (via.length === 0) return undefined;
   return `${via.join(', ')} still routed ${prefix} via ${node.name} when the fault ended`;
 }
@@ -138,7 +144,7 @@ function hasBgpConnection(node: StartedNode): boolean {
   return node.inNet(() =>
     ['tcp', 'tcp6'].some((table) =>
       BGP_CONNECTION.test(
-        ifThere('', () => readFileSync(`/proc/thread-self/net/${table}`, 'utf8')),
+        readOrDefault('', () => readFileSync(`/proc/thread-self/net/${table}`, 'utf8')),
       ),
     ),
   );

@@ -2,32 +2,32 @@ import { z } from 'zod';
 import { count, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
 import { STORM_SOURCE, type CraftedFrame } from '../../want/want.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { arp } from '../wire/frames/arp.ts';
+import { buildArpFrame } from '../wire/frames/arp.ts';
 import {
   ETHER_TYPE,
-  ETHERNET_BYTES,
-  ethernet,
-  LONGEST_FRAME_BYTES,
-  SHORTEST_FRAME_BYTES,
+  ETHERNET_HEADER_BYTES,
+  buildEthernetFrame,
+  MAX_ETHERNET_FRAME_BYTES,
+  MIN_ETHERNET_FRAME_BYTES,
 } from '../wire/frames/ethernet.ts';
-import { refuseFast, ringLinks } from '../wire/layer-two.ts';
+import { validateLoopRates, findRingLinks } from '../wire/layer-two.ts';
 
-const SORTS = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
+const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
 
 /** What a lab's wires and one thread can do; a real port's line rate is far beyond it. */
-const MOST_PER_SECOND = 50_000;
+const MAX_FRAMES_PER_SECOND = 50_000;
 
 const schema = z
   .strictObject({
     of: z
-      .enum(SORTS)
+      .enum(FRAME_TYPES)
       .default('broadcast')
       .describe(
         'frame type: `broadcast` (default), `multicast` (to a group without members), `unknown-unicast` (to an address that no switch has learned) or `arp` (requests for consecutive addresses)',
       ),
-    rate: rate({ min: 1, max: MOST_PER_SECOND }).describe('frames per second'),
-    size: size({ min: SHORTEST_FRAME_BYTES, max: LONGEST_FRAME_BYTES })
-      .default(SHORTEST_FRAME_BYTES)
+    rate: rate({ min: 1, max: MAX_FRAMES_PER_SECOND }).describe('frames per second'),
+    size: size({ min: MIN_ETHERNET_FRAME_BYTES, max: MAX_ETHERNET_FRAME_BYTES })
+      .default(MIN_ETHERNET_FRAME_BYTES)
       .describe('frame size, including the Ethernet header but not the FCS (default 60B)'),
     'at-most': duration({ min: 1e6 })
       .default(30e9)
@@ -38,12 +38,12 @@ const schema = z
         'safety limit for amplification (default 10). When each frame crosses one segment this many times, chaos stops the storm and removes its frames from all links. Without a loop, a frame crosses a segment only once',
       ),
   })
-  .transform((given) => ({
-    of: given.of,
-    perSecond: given.rate,
-    bytes: given.size,
-    atMostNs: given['at-most'],
-    mostAmplified: given['abort-above'],
+  .transform((input) => ({
+    of: input.of,
+    perSecond: input.rate,
+    bytes: input.size,
+    atMostNs: input['at-most'],
+    mostAmplified: input['abort-above'],
   }));
 
 export type StormParams = Readonly<z.output<typeof schema>>;
@@ -59,20 +59,20 @@ export const storm: WireFaultKind<StormParams> = {
   knownBy:
     'chaos counts the frames on every link. If spanning tree blocks the port where the storm enters, the run is inconclusive',
   describe({ of, perSecond, bytes }) {
-    const each = formatQuantity({ dimension: 'size', value: bytes });
-    return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${each} frames`;
+    const frameSize = formatQuantity({ dimension: 'size', value: bytes });
+    return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${frameSize} frames`;
   },
   storms: true,
   inLab(params, { topology }) {
-    return refuseFast(ringLinks(topology)) ?? { params };
+    return validateLoopRates(findRingLinks(topology)) ?? { params };
   },
   longest: ({ atMostNs }) => ({
     ns: atMostNs,
-    hint: (lasts) => `to allow a longer storm, set at-most: ${lasts}`,
+    hint: (stepDuration) => `to allow a longer storm, set at-most: ${stepDuration}`,
   }),
   heeded: {
     ignored: 'the storm did not spread, because spanning tree blocked the port where it entered',
-    load: async () => (await import('./storm-run.ts')).lookForClosedPort,
+    load: async () => (await import('./storm-run.ts')).verifyStorm,
   },
   asks: ({ perSecond }) => [{ quantity: 'sent', perSecond }],
   wants: (params, { link, direction }, fault) => [
@@ -81,9 +81,9 @@ export const storm: WireFaultKind<StormParams> = {
       link,
       direction,
       fault,
-      frames: framesOf(params),
+      frames: buildFrames(params),
       perSecond: params.perSecond,
-      countAt: params.of === 'arp' ? ARP_TARGET_AT : ETHERNET_BYTES,
+      countAt: params.of === 'arp' ? ARP_TARGET_OFFSET : ETHERNET_HEADER_BYTES,
       mostAmplified: params.mostAmplified,
     },
   ],
@@ -91,7 +91,7 @@ export const storm: WireFaultKind<StormParams> = {
 
 const SOURCE = `${STORM_SOURCE}:00:00:01`;
 /** of the target's IP address: a request for another host each time */
-const ARP_TARGET_AT = ETHERNET_BYTES + 24;
+const ARP_TARGET_OFFSET = ETHERNET_HEADER_BYTES + 24;
 
 const DESTINATIONS: Readonly<Record<Exclude<StormParams['of'], 'arp'>, string>> = {
   broadcast: 'ff:ff:ff:ff:ff:ff',
@@ -100,12 +100,20 @@ const DESTINATIONS: Readonly<Record<Exclude<StormParams['of'], 'arp'>, string>> 
   'unknown-unicast': '02:ca:05:ff:ff:ff',
 };
 
-function framesOf({ of, bytes }: StormParams): readonly CraftedFrame[] {
+function buildFrames({ of, bytes }: StormParams): readonly CraftedFrame[] {
   if (of === 'arp') {
     // RFC 5227 2.1.1: a probe from 0.0.0.0 enters no cache
     const senderIp = '0.0.0.0';
-    return [arp({ operation: 'request', senderMac: SOURCE, senderIp, targetIp: '0.0.0.0', bytes })];
+    return [
+      buildArpFrame({
+        operation: 'request',
+        senderMac: SOURCE,
+        senderIp,
+        targetIp: '0.0.0.0',
+        bytes,
+      }),
+    ];
   }
   const payload = Buffer.alloc(4);
-  return [ethernet(DESTINATIONS[of], SOURCE, ETHER_TYPE.experimental, payload, bytes)];
+  return [buildEthernetFrame(DESTINATIONS[of], SOURCE, ETHER_TYPE.experimental, payload, bytes)];
 }

@@ -1,12 +1,18 @@
 import { z } from 'zod';
-import { readMac } from '../../mac-address.ts';
+import { normalizeMac } from '../../mac-address.ts';
 import { count, duration, formatQuantity } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { configBpdu, type ConfigBpdu } from '../wire/frames/bpdu.ts';
-import { everyText, ROGUE_MAC, senderMac, sendWant, sentDose } from '../wire/sent-frames.ts';
+import { buildConfigBpdu, type ConfigBpdu } from '../wire/frames/bpdu.ts';
+import {
+  formatSendInterval,
+  ROGUE_MAC,
+  senderMacSchema,
+  toSendDesiredState,
+  expectedSendRate,
+} from '../wire/sent-frames.ts';
 
 /** The range of a hello time, IEEE 802.1D-1998 table 8-3. */
-const HELLO = { min: 1e9, max: 10e9 };
+const HELLO_RANGE = { min: 1e9, max: 10e9 };
 const DEFAULT_MAX_AGE_NS = 20e9;
 
 const schema: z.ZodType<ConfigBpdu> = z
@@ -14,7 +20,7 @@ const schema: z.ZodType<ConfigBpdu> = z
     priority: count({ min: 0, max: 65535 })
       .default(0)
       .describe('bridge priority of the rogue root; 0 (default) is the best priority'),
-    mac: senderMac()
+    mac: senderMacSchema()
       .default(ROGUE_MAC)
       .describe(
         `MAC address of the rogue root; with equal priorities, the lower address wins (default ${ROGUE_MAC})`,
@@ -23,7 +29,7 @@ const schema: z.ZodType<ConfigBpdu> = z
       .enum(['stp', 'rstp'])
       .default('stp')
       .describe('BPDU format: `stp` (default, used by Linux bridges) or `rstp`'),
-    hello: duration(HELLO).default(2e9).describe('interval between BPDUs (default 2s)'),
+    hello: duration(HELLO_RANGE).default(2e9).describe('interval between BPDUs (default 2s)'),
     'max-age': duration({ min: 6e9, max: 40e9 })
       .optional()
       .describe(
@@ -35,34 +41,35 @@ const schema: z.ZodType<ConfigBpdu> = z
         'advertised forward delay, which all bridges use while the rogue is root (default 15s)',
       ),
   })
-  .transform((given, context) => {
+  .transform((input, context) => {
     // IEEE 802.1D-1998 8.10.2: else the root is forgotten between two hellos, or ports open before the tree is known
-    const least = 2 * (given.hello + 1e9);
-    const most = 2 * (given['forward-delay'] - 1e9);
-    const maxAge = given['max-age'] ?? Math.max(least, Math.min(most, DEFAULT_MAX_AGE_NS));
-    const refuse = (path: string, message: string): void => {
+    const lowerLimit = 2 * (input.hello + 1e9);
+    const upperLimit = 2 * (input['forward-delay'] - 1e9);
+    const maxAge =
+      input['max-age'] ?? Math.max(lowerLimit, Math.min(upperLimit, DEFAULT_MAX_AGE_NS));
+    const reject = (path: string, message: string): void => {
       context.addIssue({ code: 'custom', path: [path], message });
     };
-    if (maxAge < least)
-      refuse('max-age', `'max-age' must be at least ${seconds(least)} with this 'hello'`);
-    else if (maxAge > most) {
-      refuse(
+    if (maxAge < lowerLimit)
+      reject('max-age', `'max-age' must be at least ${formatTimer(lowerLimit)} with this 'hello'`);
+    else if (maxAge > upperLimit) {
+      reject(
         'forward-delay',
-        `'forward-delay' must be at least ${seconds(maxAge / 2 + 1e9)} with this 'max-age'`,
+        `'forward-delay' must be at least ${formatTimer(maxAge / 2 + 1e9)} with this 'max-age'`,
       );
     }
-    return { ...given, 'max-age': maxAge };
+    return { ...input, 'max-age': maxAge };
   })
-  .transform((given) => ({
-    priority: given.priority,
-    mac: readMac(given.mac) ?? given.mac,
-    version: given.version,
-    helloNs: given.hello,
-    maxAgeNs: given['max-age'],
-    forwardDelayNs: given['forward-delay'],
+  .transform((input) => ({
+    priority: input.priority,
+    mac: normalizeMac(input.mac) ?? input.mac,
+    version: input.version,
+    helloNs: input.hello,
+    maxAgeNs: input['max-age'],
+    forwardDelayNs: input['forward-delay'],
   }));
 
-function seconds(ns: number): string {
+function formatTimer(ns: number): string {
   return formatQuantity({ dimension: 'duration', value: ns });
 }
 
@@ -77,15 +84,15 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   knownBy:
     'the switch at the end of the link must stop sending BPDUs on that port, as it does on a root port. If no switch runs spanning tree, the run is inconclusive',
   describe: ({ priority, mac, version, helloNs }) =>
-    `${version} root ${priority.toString(16).padStart(4, '0')}.${mac}, ${everyText(helloNs)}`,
+    `${version} root ${priority.toString(16).padStart(4, '0')}.${mac}, ${formatSendInterval(helloNs)}`,
   heeded: {
     ignored:
       'the switch kept its root bridge: that root has a better bridge ID, or the port has a guard enabled',
     unheard: 'no switch in the lab runs spanning tree',
-    load: async () => (await import('./superior-bpdu-run.ts')).lookForNewRoot,
+    load: async () => (await import('./superior-bpdu-run.ts')).verifySuperiorBpdu,
   },
-  asks: ({ helloNs }) => sentDose(helloNs),
+  asks: ({ helloNs }) => expectedSendRate(helloNs),
   wants: (params, at, fault) => [
-    sendWant({ frames: [configBpdu(params)], everyNs: params.helloNs }, at, fault),
+    toSendDesiredState({ frames: [buildConfigBpdu(params)], everyNs: params.helloNs }, at, fault),
   ],
 };

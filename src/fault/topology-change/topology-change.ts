@@ -1,8 +1,13 @@
 import { z } from 'zod';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
-import { topologyChangeBpdu } from '../wire/frames/bpdu.ts';
-import { everyText, ROGUE_MAC, sendWant, sentDose } from '../wire/sent-frames.ts';
+import { buildTopologyChangeBpdu } from '../wire/frames/bpdu.ts';
+import {
+  formatSendInterval,
+  ROGUE_MAC,
+  toSendDesiredState,
+  expectedSendRate,
+} from '../wire/sent-frames.ts';
 
 const schema = z
   .strictObject({
@@ -23,15 +28,15 @@ export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   schema,
   example: 'topology-change: { link: dci, toward: sw-a, every: 500ms }',
   knownBy: 'the switch at the end of the link must acknowledge the notifications',
-  describe: ({ everyNs }) => `topology change notification ${everyText(everyNs)}`,
+  describe: ({ everyNs }) => `topology change notification ${formatSendInterval(everyNs)}`,
   heeded: {
     ignored:
       'the switch ignored the notifications: it accepts them only on a designated port, not on a port toward the root',
     unheard: 'no switch in the lab runs spanning tree',
-    load: async () => (await import('./topology-change-run.ts')).lookForAcknowledgement,
+    load: async () => (await import('./topology-change-run.ts')).verifyTopologyChange,
   },
-  asks: ({ everyNs }) => sentDose(everyNs),
+  asks: ({ everyNs }) => expectedSendRate(everyNs),
   wants: ({ everyNs }, at, fault) => [
-    sendWant({ frames: [topologyChangeBpdu(ROGUE_MAC)], everyNs }, at, fault),
+    toSendDesiredState({ frames: [buildTopologyChangeBpdu(ROGUE_MAC)], everyNs }, at, fault),
   ],
 };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import { count, formatQuantity, size } from '../../scenario/units.ts';
 import {
   isArp,
@@ -42,13 +42,13 @@ const flow = z
   .describe(
     'match packets by address, protocol and port, in one direction only; the replies are a separate flow',
   )
-  .transform((given): FlowClass => ({
-    ...(given.source !== undefined && { source: given.source }),
-    ...(given.destination !== undefined && { destination: given.destination }),
-    ...(given.protocol !== undefined && { ipProtocol: given.protocol }),
-    ...(given['source-port'] !== undefined && { sourcePort: given['source-port'] }),
-    ...(given['destination-port'] !== undefined && {
-      destinationPort: given['destination-port'],
+  .transform((input): FlowClass => ({
+    ...(input.source !== undefined && { source: input.source }),
+    ...(input.destination !== undefined && { destination: input.destination }),
+    ...(input.protocol !== undefined && { ipProtocol: input.protocol }),
+    ...(input['source-port'] !== undefined && { sourcePort: input['source-port'] }),
+    ...(input['destination-port'] !== undefined && {
+      destinationPort: input['destination-port'],
     }),
   }));
 
@@ -76,30 +76,30 @@ export interface FrameClassKeys {
   readonly connections?: 'new' | undefined;
 }
 
-export function frameClassOf(given: FrameClassKeys): FrameClass {
+export function toFrameClass(input: FrameClassKeys): FrameClass {
   return {
-    ...(given.protocol !== undefined && { protocol: given.protocol }),
-    ...(given.flow !== undefined && { flow: given.flow }),
-    ...(given['larger-than'] !== undefined && { largerThanBytes: given['larger-than'] }),
-    ...(given.connections !== undefined && { opens: true }),
+    ...(input.protocol !== undefined && { protocol: input.protocol }),
+    ...(input.flow !== undefined && { flow: input.flow }),
+    ...(input['larger-than'] !== undefined && { largerThanBytes: input['larger-than'] }),
+    ...(input.connections !== undefined && { opens: true }),
   };
 }
 
-export function isEveryFrame(match: FrameClass): boolean {
+export function isEmptyFrameClass(match: FrameClass): boolean {
   return Object.keys(match).length === 0;
 }
 
 /** `match: vrrp` or `match: {protocol: udp, flow: {...}, larger-than: 1400B}` */
-export const matchSchema: z.ZodType<FrameClass> = textOrMap(
+export const frameMatchSchema: z.ZodType<FrameClass> = textOrMap(
   protocol,
   z.strictObject(frameClassKeys),
-).transform((given, context) => {
-  const match = typeof given === 'string' ? { protocol: given } : frameClassOf(given);
-  const refusal = isEveryFrame(match)
+).transform((input, context) => {
+  const match = typeof input === 'string' ? { protocol: input } : toFrameClass(input);
+  const rejection = isEmptyFrameClass(match)
     ? { message: "'match' is empty; set protocol, flow, larger-than or connections" }
-    : refuseFrameClass(match);
-  if (refusal !== undefined) {
-    const { message, path = [] } = refusal;
+    : validateFrameClass(match);
+  if (rejection !== undefined) {
+    const { message, path = [] } = rejection;
     context.addIssue({ code: 'custom', message, path: [...path] });
   }
   return match;
@@ -108,14 +108,14 @@ export const matchSchema: z.ZodType<FrameClass> = textOrMap(
 /** 'vrrp, larger than 1400B' */
 export function describeFrameClass(match: FrameClass): string {
   const { source, destination, ipProtocol, sourcePort, destinationPort } = match.flow ?? {};
-  const end = (host: string | undefined, at: number | undefined): string =>
-    `${host ?? 'any'}${at === undefined ? '' : ` port ${at}`}`;
+  const formatEnd = (host: string | undefined, portNumber: number | undefined): string =>
+    `${host ?? 'any'}${portNumber === undefined ? '' : ` port ${portNumber}`}`;
   return [
     ...(match.protocol === undefined ? [] : [match.protocol]),
     ...(match.flow === undefined
       ? []
       : [
-          `${ipProtocol === undefined ? '' : `${ipProtocol} `}${end(source, sourcePort)} -> ${end(destination, destinationPort)}`,
+          `${ipProtocol === undefined ? '' : `${ipProtocol} `}${formatEnd(source, sourcePort)} -> ${formatEnd(destination, destinationPort)}`,
         ]),
     ...(match.largerThanBytes === undefined
       ? []
@@ -125,80 +125,80 @@ export function describeFrameClass(match: FrameClass): string {
   ].join(', ');
 }
 
-type Transport = NonNullable<FlowClass['ipProtocol']>;
+type FlowTransport = NonNullable<FlowClass['ipProtocol']>;
 
-interface ClassFacts {
+interface FrameClassInfo {
   readonly about: string;
   readonly isIp: boolean;
   /** where only one version of IP has it */
   readonly version?: 'IPv4' | 'IPv6';
   /** what carries it; empty: IP itself, so that it has no ports; absent: anything */
-  readonly transports?: readonly Transport[];
+  readonly transports?: readonly FlowTransport[];
 }
 
-const FRAMES = { isIp: false, transports: [] } as const;
+const NON_IP = { isIp: false, transports: [] } as const;
 /** IP with nothing but this in it */
-const ip = (...transports: readonly Transport[]): Omit<ClassFacts, 'about'> => ({
+const overIp = (...transports: readonly FlowTransport[]): Omit<FrameClassInfo, 'about'> => ({
   isIp: true,
   transports,
 });
 
 /** What people read of each class, and what it has by its definition: flows and sizes that it cannot have are refused. */
-export const FRAME_CLASSES: Readonly<Record<ProtocolClass, ClassFacts>> = {
+export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   bpdu: {
-    ...FRAMES,
+    ...NON_IP,
     about:
       'spanning tree BPDUs of customer and provider bridges, and PVST+; not LLDP, which can use the same address',
   },
-  lacp: { ...FRAMES, about: 'LACP (EtherType 0x8809, subtype 1)' },
+  lacp: { ...NON_IP, about: 'LACP (EtherType 0x8809, subtype 1)' },
   vrrp: {
-    ...ip(),
+    ...overIp(),
     about: "IP protocol 112, also behind an authentication header (keepalived's `auth_type AH`)",
   },
-  ospf: { ...ip(), about: 'OSPFv2 and OSPFv3' },
-  'ospf-hello': { ...ip(), about: 'OSPFv2 and OSPFv3 hello packets' },
-  isis: { ...FRAMES, about: 'all IS-IS PDUs, including hellos that are padded to a jumbo MTU' },
+  ospf: { ...overIp(), about: 'OSPFv2 and OSPFv3' },
+  'ospf-hello': { ...overIp(), about: 'OSPFv2 and OSPFv3 hello packets' },
+  isis: { ...NON_IP, about: 'all IS-IS PDUs, including hellos that are padded to a jumbo MTU' },
   bfd: {
-    ...ip('udp'),
+    ...overIp('udp'),
     about:
       'UDP ports 3784 (single-hop), 3785 (echo), 4784 (multihop), 6784 (LAG members) and 7784 (seamless BFD, both directions)',
   },
-  bgp: { ...ip('tcp'), about: 'TCP source or destination port 179' },
-  arp: { ...FRAMES, about: 'all ARP, including gratuitous ARP' },
-  'arp-request': { ...FRAMES, about: 'ARP requests, including gratuitous requests' },
-  'arp-reply': { ...FRAMES, about: 'ARP replies, including gratuitous replies' },
-  garp: { ...FRAMES, about: 'gratuitous ARP (the sender and target IP addresses are equal)' },
-  igmp: { ...ip(), version: 'IPv4', about: 'IPv4 multicast group membership' },
-  mld: { ...ip(), version: 'IPv6', about: 'IPv6 multicast group membership' },
-  ndp: { ...ip(), version: 'IPv6', about: 'IPv6 neighbor discovery (ICMPv6 types 133 to 137)' },
+  bgp: { ...overIp('tcp'), about: 'TCP source or destination port 179' },
+  arp: { ...NON_IP, about: 'all ARP, including gratuitous ARP' },
+  'arp-request': { ...NON_IP, about: 'ARP requests, including gratuitous requests' },
+  'arp-reply': { ...NON_IP, about: 'ARP replies, including gratuitous replies' },
+  garp: { ...NON_IP, about: 'gratuitous ARP (the sender and target IP addresses are equal)' },
+  igmp: { ...overIp(), version: 'IPv4', about: 'IPv4 multicast group membership' },
+  mld: { ...overIp(), version: 'IPv6', about: 'IPv6 multicast group membership' },
+  ndp: { ...overIp(), version: 'IPv6', about: 'IPv6 neighbor discovery (ICMPv6 types 133 to 137)' },
   corosync: {
-    ...ip('udp'),
+    ...overIp('udp'),
     about:
       'UDP ports 5404 to 5412, which cover all eight knet links and the udp and udpu transports',
   },
   icmp: {
-    ...ip('icmp'),
+    ...overIp('icmp'),
     about: 'ICMP and ICMPv6, except neighbor discovery, so IPv6 keeps working',
   },
   dns: {
-    ...ip('tcp', 'udp'),
+    ...overIp('tcp', 'udp'),
     about: 'DNS queries and responses (UDP and TCP port 53)',
   },
   dhcp: {
-    ...ip('udp'),
+    ...overIp('udp'),
     about: 'DHCP (UDP ports 67 and 68) and DHCPv6 (546 and 547), including relays',
   },
   vxlan: {
-    ...ip('udp'),
+    ...overIp('udp'),
     about: 'UDP ports 4789 and 8472 (the Linux default)',
   },
   esp: {
-    ...ip('udp'),
+    ...overIp('udp'),
     about:
       'IPsec ESP: IP protocol 50, also behind an authentication header or in UDP port 4500; not IKE',
   },
-  tcp: { ...ip('tcp'), about: 'TCP' },
-  udp: { ...ip('udp'), about: 'UDP' },
+  tcp: { ...overIp('tcp'), about: 'TCP' },
+  udp: { ...overIp('udp'), about: 'UDP' },
   ipv4: { isIp: true, version: 'IPv4', about: 'IPv4 packets' },
   ipv6: { isIp: true, version: 'IPv6', about: 'IPv6 packets' },
   broadcast: { isIp: true, about: 'frames to ff:ff:ff:ff:ff:ff' },
@@ -206,58 +206,66 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, ClassFacts>> = {
 };
 
 /** Why no frame can be in the class, or undefined. The path is that of `frameClassKeys`. */
-export function refuseFrameClass(match: FrameClass): Refusal | undefined {
-  const { protocol: named, flow: given, largerThanBytes } = match;
-  if (named !== undefined && !FRAME_CLASSES[named].isIp && largerThanBytes !== undefined) {
-    const message = `'larger-than' applies only to IP packets, not to ${named} frames`;
+export function validateFrameClass(match: FrameClass): ParamRejection | undefined {
+  const { protocol: protocolClass, flow: flowClass, largerThanBytes } = match;
+  if (
+    protocolClass !== undefined &&
+    !FRAME_CLASSES[protocolClass].isIp &&
+    largerThanBytes !== undefined
+  ) {
+    const message = `'larger-than' applies only to IP packets, not to ${protocolClass} frames`;
     return { message, path: ['larger-than'] };
   }
-  if (match.opens === true && !isOfTcp(match)) {
-    const what = given?.ipProtocol ?? named ?? '';
-    const message = `'connections: new' applies only to TCP, not to ${what}`;
+  if (match.opens === true && !includesTcp(match)) {
+    const actualProtocol = flowClass?.ipProtocol ?? protocolClass ?? '';
+    const message = `'connections: new' applies only to TCP, not to ${actualProtocol}`;
     return { message, path: ['connections'] };
   }
-  const message = given && refuseFlow(named, given);
+  const message = flowClass && validateFlow(protocolClass, flowClass);
   return message === undefined ? undefined : { message, path: ['flow'] };
 }
 
 /** Are there segments of TCP among its frames? */
-function isOfTcp({ protocol: named, flow: given }: FrameClass): boolean {
-  if (given?.ipProtocol !== undefined && given.ipProtocol !== 'tcp') return false;
-  if (named === undefined) return true;
-  const { isIp, transports } = FRAME_CLASSES[named];
+function includesTcp({ protocol: protocolClass, flow: flowClass }: FrameClass): boolean {
+  if (flowClass?.ipProtocol !== undefined && flowClass.ipProtocol !== 'tcp') return false;
+  if (protocolClass === undefined) return true;
+  const { isIp, transports } = FRAME_CLASSES[protocolClass];
   return isIp && (transports === undefined || transports.includes('tcp'));
 }
 
-function refuseFlow(named: ProtocolClass | undefined, flowOf: FlowClass): string | undefined {
-  const { ipProtocol, source, destination, sourcePort, destinationPort } = flowOf;
-  if (Object.keys(flowOf).length === 0) return "'flow' is empty";
+function validateFlow(
+  protocolClass: ProtocolClass | undefined,
+  flowClass: FlowClass,
+): string | undefined {
+  const { ipProtocol, source, destination, sourcePort, destinationPort } = flowClass;
+  if (Object.keys(flowClass).length === 0) return "'flow' is empty";
   const hasPorts = sourcePort !== undefined || destinationPort !== undefined;
   if (hasPorts && ipProtocol === 'icmp') return 'icmp has no ports';
-  const [from, to] = [versionOf(source), versionOf(destination)];
+  const [from, to] = [getIpVersion(source), getIpVersion(destination)];
   if (from !== undefined && to !== undefined && from !== to) {
     return `the source is ${from} but the destination is ${to}; use the same address family`;
   }
-  if (named === undefined) return undefined;
+  if (protocolClass === undefined) return undefined;
   const addresses = from ?? to;
-  if (isArp(named)) {
+  if (isArp(protocolClass)) {
     if (hasPorts || ipProtocol !== undefined) {
-      return `${named} frames have no ports or IP protocol; set only 'source' and 'destination' in the flow`;
+      return `${protocolClass} frames have no ports or IP protocol; set only 'source' and 'destination' in the flow`;
     }
-    return addresses === 'IPv6' ? `${named} has no IPv6 addresses` : undefined;
+    return addresses === 'IPv6' ? `${protocolClass} has no IPv6 addresses` : undefined;
   }
-  const { isIp, version, transports } = FRAME_CLASSES[named];
-  if (!isIp) return `${named} frames have no IP addresses or ports`;
+  const { isIp, version, transports } = FRAME_CLASSES[protocolClass];
+  if (!isIp) return `${protocolClass} frames have no IP addresses or ports`;
   if (version !== undefined && addresses !== undefined && version !== addresses) {
-    return `${named} has no ${addresses} addresses`;
+    return `${protocolClass} has no ${addresses} addresses`;
   }
   if (transports === undefined) return undefined;
-  if (hasPorts && !transports.some((each) => each !== 'icmp')) return `${named} has no ports`;
+  if (hasPorts && !transports.some((each) => each !== 'icmp'))
+    return `${protocolClass} has no ports`;
   if (ipProtocol === undefined || transports.includes(ipProtocol)) return undefined;
-  return `${named} does not run over ${ipProtocol}`;
+  return `${protocolClass} does not run over ${ipProtocol}`;
 }
 
-function versionOf(host: string | undefined): 'IPv4' | 'IPv6' | undefined {
+function getIpVersion(host: string | undefined): 'IPv4' | 'IPv6' | undefined {
   if (host === undefined) return undefined;
   return host.includes(':') ? 'IPv6' : 'IPv4';
 }

@@ -1,36 +1,36 @@
 import { NeighborListener } from '../../host/neighbor-listener.ts';
 import type { NeighborMessage } from '../../host/rtnetlink-neighbor.ts';
 import type { StartedLab } from '../../lab/lab.ts';
-import type { RoomReport } from '../../wire/room.ts';
-import type { Heeded, Listener } from '../heeding.ts';
+import type { LinkNamespaceReport } from '../../wire/room.ts';
+import type { ReactionCounts, ReactionListener } from '../heeding.ts';
 
 /** Where a node takes an address to be. */
-export interface Neighbor extends NeighborMessage {
+export interface NodeNeighborEntry extends NeighborMessage {
   readonly node: string;
 }
 
-interface Learned extends Neighbor {
+interface NeighborChange extends NodeNeighborEntry {
   /** when it was read, and so not later than this; lab ns */
   readonly readNs: number;
   /** undefined: it had it nowhere */
-  readonly before: Neighbor | undefined;
+  readonly before: NodeNeighborEntry | undefined;
 }
 
 /** The kernel does not say when it learned something: it is asked so often, whenever there is other news. */
-const READ_EVERY_NS = 50e6;
+const READ_INTERVAL_NS = 50e6;
 
 /**
  * Who believes frames that lie about where an address is: hosts by what their ARP caches say, switches by the ports that
  * they have learned addresses at.
  */
-export class Neighbors implements Listener {
+export class NeighborTracker implements ReactionListener {
   readonly #listeners = new Map<string, NeighborListener>();
-  readonly #learned: Learned[] = [];
+  readonly #learned: NeighborChange[] = [];
   /** what is so now, by node and address */
-  readonly #present = new Map<string, Neighbor>();
+  readonly #present = new Map<string, NodeNeighborEntry>();
   /** reports come later than what they tell of */
   #now = (): number => 0;
-  #isWhole = true;
+  #isComplete = true;
   #readNs = 0;
 
   onReady(lab: StartedLab, now: () => number): void {
@@ -49,30 +49,33 @@ export class Neighbors implements Listener {
     }
   }
 
-  onReport({ type }: RoomReport): void {
-    const isDue = this.#listeners.size > 0 && this.#now() >= this.#readNs + READ_EVERY_NS;
+  onReport({ type }: LinkNamespaceReport): void {
+    const isDue = this.#listeners.size > 0 && this.#now() >= this.#readNs + READ_INTERVAL_NS;
     if (isDue || type === 'edge') this.#read();
   }
 
   /** @param isMisled by what was learned since `fromNs`, and by what is so now: does anybody believe the fault? */
-  heeded(
+  measureReaction(
     fromNs: number,
-    isMisled: (learned: readonly Learned[], present: readonly Neighbor[]) => boolean,
-  ): Heeded | null {
+    hasReacted: (
+      learned: readonly NeighborChange[],
+      present: readonly NodeNeighborEntry[],
+    ) => boolean,
+  ): ReactionCounts | null {
     if (this.#listeners.size === 0) return null;
     this.#read();
     const learned = this.#learned.filter(({ readNs }) => readNs >= fromNs);
-    const isHit = isMisled(learned, [...this.#present.values()]);
+    const isHit = hasReacted(learned, [...this.#present.values()]);
     // what was lost may have been that
-    return isHit || this.#isWhole ? { seen: 1, hit: isHit ? 1 : 0 } : null;
+    return isHit || this.#isComplete ? { seen: 1, hit: isHit ? 1 : 0 } : null;
   }
 
   #read(): void {
     this.#readNs = this.#now();
     for (const [node, listener] of this.#listeners) {
-      const { news, isWhole } = listener.read();
-      this.#isWhole &&= isWhole;
-      for (const each of news) {
+      const { news: updates, isWhole } = listener.read();
+      this.#isComplete &&= isWhole;
+      for (const each of updates) {
         const { address, mac, vlan, index } = each;
         const key = `${node} ${String(vlan)} ${address === null ? mac : `${String(index)} ${address}`}`;
         const before = this.#present.get(key);

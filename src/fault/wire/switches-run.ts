@@ -1,42 +1,42 @@
 import { endpointName, type Topology } from '../../lab/topology.ts';
-import type { Frame } from '../../observe/decode/frame.ts';
-import { wireEnds } from '../../observe/lab-view.ts';
+import type { ControlFrame } from '../../observe/decode/frame.ts';
+import { createLinkEndsLookup } from '../../observe/lab-view.ts';
 import type { WireDirection } from '../../want/want.ts';
-import type { RoomReport } from '../../wire/room.ts';
-import type { Heeded, Listener } from '../heeding.ts';
+import type { LinkNamespaceReport } from '../../wire/room.ts';
+import type { ReactionCounts, ReactionListener } from '../heeding.ts';
 
 /** Frames are reported in batches, at most so late. */
-export const REPORTED_WITHIN_NS = 0.6e9;
+export const MAX_REPORT_DELAY_NS = 0.6e9;
 
 /** Spanning tree is run by no switch: there is none whom BPDUs are for. */
-export const NO_SWITCH: Heeded = { seen: 0, hit: 0 };
+export const NO_STP_SWITCH: ReactionCounts = { seen: 0, hit: 0 };
 
 /** A switch as heard at the end of a wire where it sends. */
-interface Bridge {
+interface BpduSenderState {
   readonly lastNs: number;
-  readonly last: Extract<Frame['body'], { readonly protocol: 'bpdu' }>;
+  readonly last: Extract<ControlFrame['body'], { readonly protocol: 'bpdu' }>;
   /** when it last acknowledged a topology change */
   readonly acknowledgedNs: number;
 }
 
-type Port = Extract<RoomReport, { readonly type: 'link' }> & {
+type SwitchPortState = Extract<LinkNamespaceReport, { readonly type: 'link' }> & {
   /** since when its spanning tree is in that state */
   readonly sinceNs: number;
 };
 
 /** The ports of switches, and what these say of their spanning tree. */
-export class Switches implements Listener {
+export class SwitchTracker implements ReactionListener {
   readonly #topology: Topology;
-  readonly #endsOf: ReturnType<typeof wireEnds>;
-  readonly #bridges = new Map<string, Bridge>();
-  readonly #ports = new Map<string, Port>();
+  readonly #endsOf: ReturnType<typeof createLinkEndsLookup>;
+  readonly #bridges = new Map<string, BpduSenderState>();
+  readonly #ports = new Map<string, SwitchPortState>();
 
   constructor(topology: Topology) {
     this.#topology = topology;
-    this.#endsOf = wireEnds(topology);
+    this.#endsOf = createLinkEndsLookup(topology);
   }
 
-  onReport(report: RoomReport): void {
+  onReport(report: LinkNamespaceReport): void {
     if (report.type !== 'link') return;
     const name = endpointName(report);
     const before = this.#ports.get(name);
@@ -44,7 +44,7 @@ export class Switches implements Listener {
     this.#ports.set(name, { ...report, sinceNs });
   }
 
-  onFrame({ stage, vlans, link, direction, body, tNs }: Frame): void {
+  onFrame({ stage, vlans, link, direction, body, tNs }: ControlFrame): void {
     if (stage !== 'in' || vlans.length > 0) return;
     if (body.protocol !== 'bpdu' || body.bpduType === 'tcn') return;
     const key = `${link} ${direction}`;
@@ -55,26 +55,28 @@ export class Switches implements Listener {
   }
 
   /** Where frames of a direction come out. */
-  port(at: WireDirection): Port | undefined {
-    const ends = this.#endsOf(at);
+  findIngressPort(target: WireDirection): SwitchPortState | undefined {
+    const ends = this.#endsOf(target);
     return ends && this.#ports.get(endpointName(ends.to));
   }
 
   /** By its index, and by those of the interfaces that stand on it (VLANs): a bridge has either. */
-  indicesOf({ node, ifindex }: Port): readonly number[] {
+  getInterfaceIndexes({ node, ifindex }: SwitchPortState): readonly number[] {
     return [...this.#ports.values()]
       .filter((each) => each.node === node && [each.ifindex, each.lower].includes(ifindex))
       .map((each) => each.ifindex);
   }
 
   /** The switch that a fault speaks to: it answers against the direction of the fault. */
-  answering({ link, direction }: WireDirection): Bridge | undefined {
+  findReceivingBridge({ link, direction }: WireDirection): BpduSenderState | undefined {
     return this.#bridges.get(`${link} ${direction === 'a>b' ? 'b>a' : 'a>b'}`);
   }
 
   /** No switch but the one that a fault plays has ever said anything: those of a lab do when it comes up. */
-  isTreeless(played = ''): boolean {
-    const speaking = [...this.#bridges.values()].filter(({ last }) => last.bridgeId !== played);
-    return speaking.length === 0 && this.#topology.attached === undefined;
+  hasNoSpanningTree(rogueBridgeId = ''): boolean {
+    const realBridges = [...this.#bridges.values()].filter(
+      ({ last }) => last.bridgeId !== rogueBridgeId,
+    );
+    return realBridges.length === 0 && this.#topology.attached === undefined;
   }
 }

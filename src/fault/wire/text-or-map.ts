@@ -10,14 +10,14 @@ export function textOrMap<T, M>(text: z.ZodType<T>, map: z.ZodType<M>): z.ZodTyp
   // made when somebody asks for it: a run never does
   const meta = {
     get anyOf() {
-      return [jsonSchema(text), jsonSchema(map)];
+      return [toJsonSchema(text), toJsonSchema(map)];
     },
   };
   return z
     .unknown()
     .meta(meta)
     .transform((input, context): T | M => {
-      const result = isWrittenMap(input)
+      const result = isYamlMap(input)
         ? map.safeParse(input, PLAIN_MESSAGES)
         : text.safeParse(input, PLAIN_MESSAGES);
       if (result.success) return result.data;
@@ -28,12 +28,12 @@ export function textOrMap<T, M>(text: z.ZodType<T>, map: z.ZodType<M>): z.ZodTyp
     });
 }
 
-function jsonSchema(schema: z.ZodType): Record<string, unknown> {
+function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
   const { $schema: _, ...rest } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   return rest;
 }
 
 /** A map of YAML, and not a quantity that the plan has made of an expression. */
-function isWrittenMap(input: unknown): boolean {
+function isYamlMap(input: unknown): boolean {
   return isMap(input) && !('dimension' in input);
 }

@@ -1,63 +1,75 @@
 import { createHash } from 'node:crypto';
-import { countText, percentText } from '../../check/words.ts';
-import { quotedMarkup as text } from '../../report/markup.ts';
-import { visibleTexts } from '../../report/visible-texts.ts';
-import type { ComparedMeasure, ComparedRuns, ComparedScenario, Comparison } from '../comparison.ts';
-import { changedText, JUDGED } from '../compare-text.ts';
+import { formatCount, formatPercent } from '../../check/words.ts';
+import { escapeMarkupAndQuotes as text } from '../../report/markup.ts';
+import { sanitizeStrings } from '../../report/visible-texts.ts';
+import type {
+  ComparedMeasure,
+  ComparedRuns,
+  ComparedScenario,
+  RunComparison,
+} from '../comparison.ts';
+import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../compare-text.ts';
 import {
-  byText,
-  checkChangeText,
-  headlineText,
-  intervalText,
-  isQuiet,
-  middleText,
-  renameText,
-  RESULT_WORDS,
-  runsText,
-  scenarioText,
-  seedsText,
-  sortFigures,
-  unrepeatableText,
-  wayOf,
-  type Sorted,
-  type Way,
+  formatSignedDifference,
+  formatCheckChange,
+  formatComparisonHeadline,
+  formatConfidenceInterval,
+  hasNothingToReport,
+  formatMeanOrCounts,
+  formatRename,
+  RESULT_LABELS,
+  formatComparedRuns,
+  formatScenarioName,
+  formatSeedsNeeded,
+  classifyResults,
+  formatUnrepeatable,
+  classifyMeasureChange,
+  type ClassifiedResults,
+  type ChangeDirection,
 } from '../compare-words.ts';
-import { spreadPicture } from './spread-picture.ts';
+import { renderDotPlot } from './spread-picture.ts';
 
 /** What was compared, for people, and where its runs are from the page: '../monday'. */
-export interface ComparedPlace {
+export interface ComparedLocation {
   readonly name: string;
   readonly path: string;
 }
 
 export interface ComparisonPage {
-  readonly comparison: Comparison;
-  readonly before: ComparedPlace;
-  readonly after: ComparedPlace;
+  readonly comparison: RunComparison;
+  readonly before: ComparedLocation;
+  readonly after: ComparedLocation;
   readonly style: string;
 }
 
 /** Side by side, as one file without a script. */
-export function comparisonHtml(page: ComparisonPage): string {
-  const comparison = visibleTexts(page.comparison);
+export function renderComparisonHtml(page: ComparisonPage): string {
+  const comparison = sanitizeStrings(page.comparison);
   const { scenarios, tolerance, onlyBefore, onlyAfter, absent = [], renamed = [] } = comparison;
-  const all = scenarios.map((one) => ({ one, sorted: sortFigures(one, tolerance) }));
-  const worse = ({ sorted }: (typeof all)[number]): number =>
-    [...sorted.checks, ...sorted.measures].filter(({ way }) => way === 'worse').length;
+  const all = scenarios.map((compared) => ({
+    one: compared,
+    sorted: classifyResults(compared, tolerance),
+  }));
+  const countRegressions = ({ sorted: classified }: (typeof all)[number]): number =>
+    [...classified.checks, ...classified.measures].filter(
+      ({ way: direction }) => direction === 'worse',
+    ).length;
   const shown = all
-    .filter(({ one, sorted }) => !isQuiet(one, sorted))
-    .sort((a, b) => worse(b) - worse(a));
-  const quiet = all.filter(({ one, sorted }) => isQuiet(one, sorted));
-  const title = headlineText(comparison);
+    .filter(({ one: compared, sorted: classified }) => !hasNothingToReport(compared, classified))
+    .sort((a, b) => countRegressions(b) - countRegressions(a));
+  const quiet = all.filter(({ one: compared, sorted: classified }) =>
+    hasNothingToReport(compared, classified),
+  );
+  const title = formatComparisonHeadline(comparison);
   const hash = createHash('sha256').update(page.style).digest('base64');
   const rest = [
     [
       'No result',
       absent.map(({ scenario, what, why }) => `${scenario === '' ? what : scenario}: ${why}`),
     ],
-    ['Only in the earlier runs', onlyBefore.map(scenarioText)],
-    ['Only in the later runs', onlyAfter.map(scenarioText)],
-    ['Checks matched through “formerly”', renamed.map(renameText)],
+    ['Only in the earlier runs', onlyBefore.map(formatScenarioName)],
+    ['Only in the later runs', onlyAfter.map(formatScenarioName)],
+    ['Checks matched through “formerly”', renamed.map(formatRename)],
   ] as const;
   return `<!doctype html>
 <html lang="en">
@@ -73,10 +85,10 @@ export function comparisonHtml(page: ComparisonPage): string {
 <body>
 <main>
 <h1>${text(title)}</h1>
-<p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${percentText(tolerance)}.</p>
+<p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${formatPercent(tolerance)}.</p>
 <p class="lead legend">Each dot is a run, and the vertical line is the mean:<span><i></i>before</span><span><i class="after"></i>after</span></p>
-${shown.map(({ one, sorted }) => scenarioHtml(one, sorted, page)).join('\n')}
-${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(countText(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ one, sorted }) => quietHtml(one, sorted, page)).join('\n')}</section>`}
+${shown.map(({ one: compared, sorted: classified }) => renderScenario(compared, classified, page)).join('\n')}
+${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ one: compared, sorted: classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
 <dl class="rest">${rest.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
 </main>
 </body>
@@ -84,90 +96,109 @@ ${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 cla
 `.replace('<dl class="rest"></dl>\n', '');
 }
 
-function quietHtml(one: ComparedScenario, sorted: Sorted, page: ComparisonPage): string {
-  return `<details><summary>${text(scenarioText(one))}</summary>${scenarioHtml(one, sorted, page)}</details>`;
+function renderUnchangedScenario(
+  compared: ComparedScenario,
+  classified: ClassifiedResults,
+  page: ComparisonPage,
+): string {
+  return `<details><summary>${text(formatScenarioName(compared))}</summary>${renderScenario(compared, classified, page)}</details>`;
 }
 
-const WAYS: Readonly<Record<Way, string>> = { worse: 'worse', better: 'better', moved: 'changed' };
+const DIRECTION_LABELS: Readonly<Record<ChangeDirection, string>> = {
+  worse: 'worse',
+  better: 'better',
+  moved: 'changed',
+};
 
-function scenarioHtml(one: ComparedScenario, sorted: Sorted, page: ComparisonPage): string {
+function renderScenario(
+  compared: ComparedScenario,
+  classified: ClassifiedResults,
+  page: ComparisonPage,
+): string {
   const { tolerance } = page.comparison;
-  const name = text(scenarioText(one));
+  const name = text(formatScenarioName(compared));
   const variant =
-    one.variant.length === 0 ? '' : ` <span class="variant">${text(one.variant.join(', '))}</span>`;
-  const item = (way: Way, label: string, what: string, details: string): string =>
-    `<li><span class="way ${way}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
+    compared.variant.length === 0
+      ? ''
+      : ` <span class="variant">${text(compared.variant.join(', '))}</span>`;
+  const item = (direction: ChangeDirection, label: string, what: string, details: string): string =>
+    `<li><span class="way ${direction}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
   const checks = [
-    ...sorted.checks.map(({ check, way }) =>
-      item(way, WAYS[way], check.name, checkChangeText(check)),
+    ...classified.checks.map(({ check, way: direction }) =>
+      item(direction, DIRECTION_LABELS[direction], check.name, formatCheckChange(check)),
     ),
-    ...sorted.suspect.map((check) =>
-      item('moved', 'unknown', check.name, `${checkChangeText(check)}; ${seedsText(check)}`),
+    ...classified.suspect.map((check) =>
+      item(
+        'moved',
+        'unknown',
+        check.name,
+        `${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`,
+      ),
     ),
-    ...one.missing.map(({ what, why }) => item('moved', 'unknown', what, why)),
+    ...compared.missing.map(({ what, why }) => item('moved', 'unknown', what, why)),
   ];
-  const first = [...sorted.measures.map(({ measure }) => measure), ...sorted.differing];
-  const others = one.measures.filter((measure) => !first.includes(measure));
+  const first = [...classified.measures.map(({ measure }) => measure), ...classified.differing];
+  const others = compared.measures.filter((measure) => !first.includes(measure));
   const table = (measures: readonly ComparedMeasure[], label: string): string =>
-    measures.length === 0 ? '' : measuresHtml(measures, `${label} of ${name}`, tolerance);
-  const { unrepeatable } = one;
+    measures.length === 0 ? '' : renderMeasureTable(measures, `${label} of ${name}`, tolerance);
+  const { unrepeatable } = compared;
   return `<section class="scenario" aria-label="${name}">
-<h2>${text(one.scenario)}${variant}</h2>
+<h2>${text(compared.scenario)}${variant}</h2>
 <dl class="sides">
-<dt>before</dt><dd>${text(runsText(one.before))}${runsHtml(one.before, page.before)}</dd>
-<dt>after</dt><dd>${text(runsText(one.after))}${runsHtml(one.after, page.after)}</dd>
-<dt>changed</dt><dd>${text(changedText(one))}</dd>
+<dt>before</dt><dd>${text(formatComparedRuns(compared.before))}${renderRunLinks(compared.before, page.before)}</dd>
+<dt>after</dt><dd>${text(formatComparedRuns(compared.after))}${renderRunLinks(compared.after, page.after)}</dd>
+<dt>changed</dt><dd>${text(formatChangedInputs(compared))}</dd>
 </dl>
-${unrepeatable.length === 0 ? '' : `<p class="fault">${unrepeatableText(unrepeatable.length)}</p>`}
+${unrepeatable.length === 0 ? '' : `<p class="fault">${formatUnrepeatable(unrepeatable.length)}</p>`}
 ${checks.length === 0 ? '' : `<ul class="checks">${checks.join('')}</ul>`}
 ${table(first, 'Changed measures')}
-${others.length === 0 ? '' : `<details><summary>${countText(others.length, 'other measure')}</summary>${table(others, 'Other measures')}</details>`}
+${others.length === 0 ? '' : `<details><summary>${formatCount(others.length, 'other measure')}</summary>${table(others, 'Other measures')}</details>`}
 </section>`;
 }
 
 /** A link to each report, by its seed. */
-function runsHtml({ runs }: ComparedRuns, { path }: ComparedPlace): string {
+function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): string {
   const links = runs.map(({ seed, outcome, directory, report }) => {
-    const name = `seed ${String(seed)}: ${RESULT_WORDS[outcome] ?? outcome}`;
+    const name = `seed ${String(seed)}: ${RESULT_LABELS[outcome] ?? outcome}`;
     const label = `class="${outcome}" title="${name}" aria-label="${name}"`;
     if (report === null)
       return `<li><span class="${outcome}" title="${name}">${String(seed)}</span></li>`;
     const target = [path, directory, report].filter((part) => part !== '').join('/');
-    const address = target.split('/').map(encodeURIComponent).join('/');
-    return `<li><a ${label} href="${text(address)}">${String(seed)}</a></li>`;
+    const href = target.split('/').map(encodeURIComponent).join('/');
+    return `<li><a ${label} href="${text(href)}">${String(seed)}</a></li>`;
   });
   return `<ul class="runs">${links.join('')}</ul>`;
 }
 
-const FIGURES = ['before', 'after', 'change', '95 % confidence interval'];
+const VALUE_COLUMNS = ['before', 'after', 'change', '95 % confidence interval'];
 
-function measuresHtml(
+function renderMeasureTable(
   measures: readonly ComparedMeasure[],
   label: string,
   tolerance: number,
 ): string {
   const rows = measures.map((measure) => {
     const { name, before, after, unit } = measure;
-    const way = wayOf(measure, tolerance);
-    const said =
-      way === undefined
+    const direction = classifyMeasureChange(measure, tolerance);
+    const result =
+      direction === undefined
         ? text(
-            `${JUDGED[measure.judged]}${measure.seedsNeeded === undefined ? '' : `: ${seedsText(measure)}`}`,
+            `${SIGNIFICANCE_LABELS[measure.judged]}${measure.seedsNeeded === undefined ? '' : `: ${formatSeedsNeeded(measure)}`}`,
           )
-        : `<span class="way ${way}">${WAYS[way]}</span>`;
+        : `<span class="way ${direction}">${DIRECTION_LABELS[direction]}</span>`;
     const cells = [
-      middleText(before, unit),
-      middleText(after, unit),
-      byText(measure),
-      intervalText(measure),
+      formatMeanOrCounts(before, unit),
+      formatMeanOrCounts(after, unit),
+      formatSignedDifference(measure),
+      formatConfidenceInterval(measure),
     ];
-    const figures = cells.map((cell, i) => {
+    const valueCells = cells.map((cell, i) => {
       const kind = ['', '', ' by', ' interval'][i] ?? '';
-      return `<td class="num${kind}" data-name="${FIGURES[i] ?? ''}">${text(cell)}</td>`;
+      return `<td class="num${kind}" data-name="${VALUE_COLUMNS[i] ?? ''}">${text(cell)}</td>`;
     });
-    return `<tr><th scope="row">${text(name)}</th><td class="picture">${spreadPicture(measure)}</td>${figures.join('')}<td class="judged">${said}</td></tr>`;
+    return `<tr><th scope="row">${text(name)}</th><td class="picture">${renderDotPlot(measure)}</td>${valueCells.join('')}<td class="judged">${result}</td></tr>`;
   });
-  const head = FIGURES.map((cell) => `<th scope="col" class="num">${cell}</th>`);
+  const head = VALUE_COLUMNS.map((cell) => `<th scope="col" class="num">${cell}</th>`);
   return `<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table>
 <thead><tr><th scope="col">measure</th><th scope="col">runs</th>${head.join('')}<th scope="col">result</th></tr></thead>
 <tbody>

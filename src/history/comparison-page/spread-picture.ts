@@ -1,12 +1,12 @@
 import { mean, min, max } from 'simple-statistics';
-import type { ComparedMeasure, Value } from '../comparison.ts';
+import type { ComparedMeasure, ComparedValue } from '../comparison.ts';
 
-const [WIDTH, HEIGHT, EDGE] = [260, 38, 6];
+const [WIDTH, HEIGHT, PADDING] = [260, 38, 6];
 /** More dots than this are no picture any more, but slow. */
-const MOST_DOTS = 120;
+const MAX_DOTS = 120;
 
 /** Every run a dot, the earlier ones above, on the same scale; the strokes are their means. '' where it is no number. */
-export function spreadPicture({ before, after }: ComparedMeasure): string {
+export function renderDotPlot({ before, after }: ComparedMeasure): string {
   const sides = [before, after].map((values) =>
     values.filter((value) => typeof value === 'number'),
   );
@@ -14,12 +14,12 @@ export function spreadPicture({ before, after }: ComparedMeasure): string {
   if (all.length === 0 || all.length < before.length + after.length) return '';
   const [low, high] = [min(all), max(all)];
   const x = (value: number): string => {
-    const share = high === low ? 0.5 : (value - low) / (high - low);
-    return (EDGE + share * (WIDTH - 2 * EDGE)).toFixed(1);
+    const fraction = high === low ? 0.5 : (value - low) / (high - low);
+    return (PADDING + fraction * (WIDTH - 2 * PADDING)).toFixed(1);
   };
   const rows = sides.map((values, i) => {
     const y = i === 0 ? HEIGHT / 4 : (3 * HEIGHT) / 4;
-    const dots = thinned(values).map(
+    const dots = downsample(values).map(
       (value) => `<circle cx="${x(value)}" cy="${String(y)}" r="3.5"/>`,
     );
     const at = values.length === 0 ? undefined : x(mean(values));
@@ -37,9 +37,9 @@ export function spreadPicture({ before, after }: ComparedMeasure): string {
 }
 
 /** Evenly over the sorted values: the least and the most are always there. */
-function thinned(values: readonly Value[]): readonly number[] {
+function downsample(values: readonly ComparedValue[]): readonly number[] {
   const sorted = values.filter((value) => typeof value === 'number').sort((a, b) => a - b);
-  if (sorted.length <= MOST_DOTS) return sorted;
-  const step = (sorted.length - 1) / (MOST_DOTS - 1);
-  return Array.from({ length: MOST_DOTS }, (_, i) => sorted[Math.round(i * step)] ?? NaN);
+  if (sorted.length <= MAX_DOTS) return sorted;
+  const step = (sorted.length - 1) / (MAX_DOTS - 1);
+  return Array.from({ length: MAX_DOTS }, (_, i) => sorted[Math.round(i * step)] ?? NaN);
 }

@@ -1,14 +1,14 @@
 import { signal, type Signal } from '@preact/signals';
-import { STATES, type State } from '../board.ts';
+import { BOARD_STATES, type BoardState } from '../board.ts';
 
 /** What is shown of all runs. It lives in the address, so that a link shows the same, and back and forward work. */
-export interface Filter {
+export interface DashboardFilter {
   /** '' : all */
   readonly scenario: string;
   /** a parameter, name=value; NO_PARAMETERS: only runs without any; '': all */
   readonly variant: string;
   /** none: all */
-  readonly states: readonly State[];
+  readonly states: readonly BoardState[];
   readonly text: string;
   /** when it began, as the data has it; '': all */
   readonly night: string;
@@ -18,46 +18,51 @@ export interface Filter {
 
 export const NO_PARAMETERS = '-';
 
-export const EVERYTHING: Filter = {
+export const NO_FILTER: DashboardFilter = {
   ...{ scenario: '', variant: '', states: [], text: '', night: '', last: 0 },
 };
 
-export const filter: Signal<Filter> = signal(filterIn(location.hash));
+export const currentFilter: Signal<DashboardFilter> = signal(parseFilterHash(location.hash));
 window.addEventListener('hashchange', () => {
-  filter.value = filterIn(location.hash);
+  currentFilter.value = parseFilterHash(location.hash);
 });
 
-export function filterIn(hash: string): Filter {
-  const said = new URLSearchParams(hash.replace(/^#/u, ''));
-  const of = (name: string): string => said.get(name) ?? '';
-  const asked = of('outcome').split(',');
-  const last = Number(of('last'));
+export function parseFilterHash(hash: string): DashboardFilter {
+  const params = new URLSearchParams(hash.replace(/^#/u, ''));
+  const getParam = (name: string): string => params.get(name) ?? '';
+  const outcomes = getParam('outcome').split(',');
+  const last = Number(getParam('last'));
   return {
-    ...{ scenario: of('scenario'), variant: of('variant'), text: of('text'), night: of('night') },
-    states: STATES.filter((state) => asked.includes(state)),
+    ...{
+      scenario: getParam('scenario'),
+      variant: getParam('variant'),
+      text: getParam('text'),
+      night: getParam('night'),
+    },
+    states: BOARD_STATES.filter((state) => outcomes.includes(state)),
     last: Number.isSafeInteger(last) && last > 0 ? last : 0,
   };
 }
 
 /** The address that shows this; '#' is everything. */
-export function hrefOf(of: Partial<Filter>): string {
-  const { states = [], last = 0, ...texts } = of;
-  const said = new URLSearchParams();
+export function formatFilterHash(fields: Partial<DashboardFilter>): string {
+  const { states = [], last = 0, ...texts } = fields;
+  const params = new URLSearchParams();
   for (const name of ['scenario', 'variant', 'night', 'text'] as const) {
     const text = texts[name] ?? '';
-    if (text !== '') said.set(name, text);
+    if (text !== '') params.set(name, text);
   }
-  if (states.length > 0) said.set('outcome', states.join(','));
-  if (last > 0) said.set('last', String(last));
-  return `#${said.toString()}`;
+  if (states.length > 0) params.set('outcome', states.join(','));
+  if (last > 0) params.set('last', String(last));
+  return `#${params.toString()}`;
 }
 
 /** A step that `back` undoes. */
-export function show(change: Partial<Filter>): void {
-  location.hash = hrefOf({ ...filter.value, ...change });
+export function applyFilter(change: Partial<DashboardFilter>): void {
+  location.hash = formatFilterHash({ ...currentFilter.value, ...change });
 }
 
 /** While somebody types there is no step for each letter. */
-export function showMeanwhile(change: Partial<Filter>): void {
-  location.replace(hrefOf({ ...filter.value, ...change }));
+export function replaceFilter(change: Partial<DashboardFilter>): void {
+  location.replace(formatFilterHash({ ...currentFilter.value, ...change }));
 }

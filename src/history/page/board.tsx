@@ -1,44 +1,44 @@
 import { signal, type Signal } from '@preact/signals';
-import { countText } from '../../check/words.ts';
+import { formatCount } from '../../check/words.ts';
 import { groupBy } from '../../group-by.ts';
-import { stateOf, type Cell } from '../board.ts';
-import { filter, hrefOf } from './address.ts';
-import { history, states } from './data.ts';
-import { Legend } from './legend.tsx';
-import { nights, rows, type ShownRow } from './shown.ts';
-import { cellText, rowHref } from './summary.tsx';
-import { batchName, dayOf, rowName, STATE_WORDS } from './words.ts';
+import { getRunState, type BoardCell } from '../board.ts';
+import { currentFilter, formatFilterHash } from './address.ts';
+import { dashboard, presentStates } from './data.ts';
+import { DashboardLegend } from './legend.tsx';
+import { visibleBatches, visibleRows, type VisibleRow } from './shown.ts';
+import { describeBoardCell, rowHref } from './summary.tsx';
+import { formatBatchName, formatBatchDay, formatRowName, STATE_LABELS } from './words.ts';
 
 /** Rows that are drawn at once; others follow when somebody asks for them. */
-const ROWS_AT_ONCE = 60;
-const shownRows: Signal<number> = signal(ROWS_AT_ONCE);
+const INITIAL_ROWS = 60;
+const shownRows: Signal<number> = signal(INITIAL_ROWS);
 /** As many nights as the window has room for. */
-const room: Signal<number> = signal(roomNow());
+const maxColumns: Signal<number> = signal(computeMaxColumns());
 window.addEventListener('resize', () => {
-  room.value = roomNow();
+  maxColumns.value = computeMaxColumns();
 });
 
-function roomNow(): number {
+function computeMaxColumns(): number {
   const width = document.documentElement.clientWidth;
   if (width < 720) return Math.floor((width - 58) / 15);
   return Math.max(12, Math.floor((Math.min(width, 1800) - 64) * 0.4 / 15)); // prettier-ignore
 }
 
 /** Scenarios from night to night, those that fail first. */
-export function Board() {
-  const all = rows.value;
-  const columns = nights.value.slice(-room.value);
-  if (history.value.rows.length === 0) return null;
+export function ScenarioBoard() {
+  const all = visibleRows.value;
+  const columns = visibleBatches.value.slice(-maxColumns.value);
+  if (dashboard.value.rows.length === 0) return null;
   // what it says stands above already
-  const isOne = filter.value.scenario !== '' && all.length === 1;
+  const isSingleRow = currentFilter.value.scenario !== '' && all.length === 1;
   return (
     <section aria-labelledby="scenarios">
-      <h2 id="scenarios">{isOne ? 'Batches' : 'Scenarios'}</h2>
+      <h2 id="scenarios">{isSingleRow ? 'Batches' : 'Scenarios'}</h2>
       {all.length === 0 && <p class="lead">No scenario matches the filters.</p>}
       {all.length > 0 && <BoardLegend />}
       {all.length > 0 && (
-        <div class={`board ${isOne ? 'one' : ''}`} onKeyDown={moveInBoard}>
-          {columns.length > 2 && <Days columns={columns} />}
+        <div class={`board ${isSingleRow ? 'one' : ''}`} onKeyDown={moveFocus}>
+          {columns.length > 2 && <DayLabels columns={columns} />}
           <ul>
             {all.slice(0, shownRows.value).map((row) => (
               <BoardRow key={row.index} row={row} columns={columns} />
@@ -54,7 +54,7 @@ export function Board() {
             shownRows.value += 200;
           }}
         >
-          Show more ({countText(all.length - shownRows.value, 'row')} hidden)
+          Show more ({formatCount(all.length - shownRows.value, 'row')} hidden)
         </button>
       )}
     </section>
@@ -62,25 +62,25 @@ export function Board() {
 }
 
 function BoardLegend() {
-  const items = states.value.map((state) => [`part ${state}`, STATE_WORDS[state]] as const);
+  const items = presentStates.value.map((state) => [`part ${state}`, STATE_LABELS[state]] as const);
   return (
-    <Legend items={[...items, ['absent', 'Not in this batch']]}>
+    <DashboardLegend items={[...items, ['absent', 'Not in this batch']]}>
       Each bar is one batch of runs, with the newest on the right.
-    </Legend>
+    </DashboardLegend>
   );
 }
 
 /** A day above each seventh night or so: the others are said by their cells. */
-function Days({ columns }: { readonly columns: readonly number[] }) {
+function DayLabels({ columns }: { readonly columns: readonly number[] }) {
   const step = 5;
   return (
     <div class="days" aria-hidden="true">
       <div class="strip">
-        {columns.map((night, i) => {
-          const isSaid = (columns.length - 1 - i) % step === 0 && i >= 2;
+        {columns.map((batch, i) => {
+          const isLabeled = (columns.length - 1 - i) % step === 0 && i >= 2;
           return (
-            <span key={night} class="day">
-              {isSaid && <span>{dayOf(night)}</span>}
+            <span key={batch} class="day">
+              {isLabeled && <span>{formatBatchDay(batch)}</span>}
             </span>
           );
         })}
@@ -90,66 +90,68 @@ function Days({ columns }: { readonly columns: readonly number[] }) {
 }
 
 interface BoardRowProps {
-  readonly row: ShownRow;
+  readonly row: VisibleRow;
   readonly columns: readonly number[];
 }
 
 function BoardRow({ row, columns }: BoardRowProps) {
   const { newest } = row;
-  const byNight = new Map(row.cells.map((cell) => [cell.night, cell]));
-  const last = columns.findLast((night) => byNight.has(night));
+  const byBatch = new Map(row.cells.map((cell) => [cell.night, cell]));
+  const last = columns.findLast((batch) => byBatch.has(batch));
   return (
     <li class="board-row">
       <h3>
-        <a href={rowHref(row)}>{rowName(row)}</a>
+        <a href={rowHref(row)}>{formatRowName(row)}</a>
       </h3>
       <div class="strip">
-        {columns.map((night) => {
-          const cell = byNight.get(night);
-          if (cell === undefined) return <span key={night} class="cell none" />;
-          return <Tile key={night} cell={cell} row={row} isFirstStop={night === last} />;
+        {columns.map((batch) => {
+          const cell = byBatch.get(batch);
+          if (cell === undefined) return <span key={batch} class="cell none" />;
+          return <BatchTile key={batch} cell={cell} row={row} isFirstStop={batch === last} />;
         })}
       </div>
       <p class="now">
-        <span class={`badge ${newest.state}`}>{STATE_WORDS[newest.state]}</span>
-        {cellText(newest)}
-        {newest.night !== nights.value.at(-1) && (
-          <span class="dim"> Last result: {batchName(newest.night)}.</span>
+        <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
+        {describeBoardCell(newest)}
+        {newest.night !== visibleBatches.value.at(-1) && (
+          <span class="dim"> Last result: {formatBatchName(newest.night)}.</span>
         )}
       </p>
     </li>
   );
 }
 
-interface TileProps {
-  readonly cell: Cell;
-  readonly row: ShownRow;
+interface BatchTileProps {
+  readonly cell: BoardCell;
+  readonly row: VisibleRow;
   /** Tab stops once in each row; arrows go on from there */
   readonly isFirstStop: boolean;
 }
 
 /** A night of a row: of one run its report, of several their list. */
-function Tile({ cell, row, isFirstStop }: TileProps) {
-  const { night, runs, notRun } = cell;
+function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
+  const { night: batch, runs, notRun } = cell;
   const [only] = runs;
-  const at = history.value.nights[night] ?? '';
-  const { scenario, variant } = { ...filter.value, scenario: row.scenario };
-  const list = hrefOf({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, night: at }); // prettier-ignore
-  const counts = [...groupBy(runs, stateOf)].map(([state, { length }]) => [state, length] as const);
+  const at = dashboard.value.nights[batch] ?? '';
+  const { scenario, variant } = { ...currentFilter.value, scenario: row.scenario };
+  const list = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, night: at }); // prettier-ignore
+  const counts = [...groupBy(runs, getRunState)].map(
+    ([state, { length }]) => [state, length] as const,
+  );
   const all = notRun.length > 0 ? [...counts, ['not-run', notRun.length] as const] : counts;
-  const words = all.map(([state, n]) => {
-    const word = STATE_WORDS[state].toLowerCase();
-    return runs.length + notRun.length === 1 ? word : `${String(n)} ${word}`;
+  const labels = all.map(([state, n]) => {
+    const stateLabel = STATE_LABELS[state].toLowerCase();
+    return runs.length + notRun.length === 1 ? stateLabel : `${String(n)} ${stateLabel}`;
   });
-  const said = `${batchName(night)}: ${words.join(', ')}`;
+  const label = `${formatBatchName(batch)}: ${labels.join(', ')}`;
   return (
     <a
       class="cell"
       href={runs.length === 1 ? (only?.href ?? list) : list}
-      title={said}
-      aria-label={`${rowName(row)}, ${said}`}
+      title={label}
+      aria-label={`${formatRowName(row)}, ${label}`}
       tabIndex={isFirstStop ? 0 : -1}
-      data-night={night}
+      data-night={batch}
     >
       {all.map(([state, n]) => (
         <span key={state} class={`part ${state}`} style={{ flexGrow: n }} />
@@ -158,15 +160,15 @@ function Tile({ cell, row, isFirstStop }: TileProps) {
   );
 }
 
-const STEPS: Readonly<Record<string, readonly [rows: number, nights: number]>> = {
+const ARROW_STEPS: Readonly<Record<string, readonly [rows: number, nights: number]>> = {
   ArrowLeft: [0, -1],
   ArrowRight: [0, 1],
   ArrowUp: [-1, 0],
   ArrowDown: [1, 0],
 };
 
-function moveInBoard(event: KeyboardEvent & { readonly currentTarget: HTMLElement }): void {
-  const step = STEPS[event.key];
+function moveFocus(event: KeyboardEvent & { readonly currentTarget: HTMLElement }): void {
+  const step = ARROW_STEPS[event.key];
   const cell = document.activeElement?.closest<HTMLElement>('a.cell');
   const strip = cell?.closest('.board-row');
   if (step === undefined || cell == null || strip == null) return;
@@ -175,7 +177,10 @@ function moveInBoard(event: KeyboardEvent & { readonly currentTarget: HTMLElemen
   const strips = [...event.currentTarget.querySelectorAll('.board-row')];
   const next = strips[strips.indexOf(strip) + down];
   const cells = [...(next?.querySelectorAll<HTMLElement>('a.cell') ?? [])];
-  const night = Number(cell.dataset['night']);
+  const batch = Number(cell.dataset['night']);
   if (right !== 0) cells[cells.indexOf(cell) + right]?.focus();
-  else (cells.find((one) => Number(one.dataset['night']) >= night) ?? cells.at(-1))?.focus();
+  else
+    (
+      cells.find((candidate) => Number(candidate.dataset['night']) >= batch) ?? cells.at(-1)
+    )?.focus();
 }

@@ -1,36 +1,44 @@
 import { computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import { groupBy } from '../../group-by.ts';
-import { boardOf, stateOf, STATES, type Cell, type State } from '../board.ts';
+import {
+  buildBoard,
+  getRunState,
+  BOARD_STATES,
+  type BoardCell,
+  type BoardState,
+} from '../board.ts';
 import { latestCells, type DashboardData } from '../dashboard-data.ts';
-import { unpackRuns, type PageRun } from '../packed.ts';
+import { unpackRuns, type DashboardRun } from '../packed.ts';
 
 const element = document.getElementById('data');
-const packed: Signal<DashboardData> = signal(parsed());
+const packed: Signal<DashboardData> = signal(parseEmbeddedData());
 // `chaos serve` writes it anew when there are other runs, and says so by this event
 element?.addEventListener('change', () => {
-  packed.value = parsed();
+  packed.value = parseEmbeddedData();
 });
 
-function parsed(): DashboardData {
+function parseEmbeddedData(): DashboardData {
   return JSON.parse(element?.textContent ?? '') as DashboardData;
 }
 
-export const history: ReadonlySignal<DashboardData> = packed;
-export const runs: ReadonlySignal<readonly PageRun[]> = computed(() => unpackRuns(packed.value));
+export const dashboard: ReadonlySignal<DashboardData> = packed;
+export const dashboardRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() =>
+  unpackRuns(packed.value),
+);
 /** Row -> its cells, the oldest first. */
-export const board: ReadonlySignal<ReadonlyMap<number, readonly Cell[]>> = computed(() =>
-  boardOf(runs.value, packed.value),
+export const boardCells: ReadonlySignal<ReadonlyMap<number, readonly BoardCell[]>> = computed(() =>
+  buildBoard(dashboardRuns.value, packed.value),
 );
 /** Maps each row to its latest results. */
-export const latest: ReadonlySignal<ReadonlyMap<number, Cell>> = computed(() =>
-  latestCells(packed.value, runs.value),
+export const latestCellByRow: ReadonlySignal<ReadonlyMap<number, BoardCell>> = computed(() =>
+  latestCells(packed.value, dashboardRuns.value),
 );
 /** Those that there are: what nobody has met needs no explanation. */
-export const states: ReadonlySignal<readonly State[]> = computed(() => {
-  const found = new Set(runs.value.map(stateOf));
+export const presentStates: ReadonlySignal<readonly BoardState[]> = computed(() => {
+  const found = new Set(dashboardRuns.value.map(getRunState));
   if (packed.value.notRun.length > 0) found.add('not-run');
-  return STATES.filter((state) => found.has(state));
+  return BOARD_STATES.filter((state) => found.has(state));
 });
-export const runsOfRow: ReadonlySignal<ReadonlyMap<number, readonly PageRun[]>> = computed(() =>
-  groupBy(runs.value, ({ row }) => row),
+export const runsByRow: ReadonlySignal<ReadonlyMap<number, readonly DashboardRun[]>> = computed(
+  () => groupBy(dashboardRuns.value, ({ row }) => row),
 );

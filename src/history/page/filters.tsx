@@ -1,16 +1,23 @@
-import { EVERYTHING, filter, hrefOf, NO_PARAMETERS, show, showMeanwhile } from './address.ts';
-import { history, states } from './data.ts';
-import { batchName, STATE_WORDS } from './words.ts';
+import {
+  NO_FILTER,
+  currentFilter,
+  formatFilterHash,
+  NO_PARAMETERS,
+  applyFilter,
+  replaceFilter,
+} from './address.ts';
+import { dashboard, presentStates } from './data.ts';
+import { formatBatchName, STATE_LABELS } from './words.ts';
 
 const RANGES = [7, 30, 100];
 
 /** What is shown; all of it is in the address. */
-export function Filters() {
-  const asked = filter.value;
-  const { rows, nights, runs, notRun } = history.value;
+export function FilterBar() {
+  const selected = currentFilter.value;
+  const { rows, nights: batches, runs, notRun } = dashboard.value;
   const scenarios = [...new Set(rows.map(({ scenario }) => scenario))].sort();
   const variants = [...new Set(rows.flatMap(({ variant }) => variant))].sort();
-  const chosen = nights.indexOf(asked.night);
+  const chosen = batches.indexOf(selected.night);
   if (runs.length + notRun.length === 0) return null;
   return (
     <form
@@ -24,52 +31,52 @@ export function Filters() {
         type="search"
         aria-label="Search"
         placeholder="Search names and results"
-        value={asked.text}
+        value={selected.text}
         onInput={(event) => {
-          showMeanwhile({ text: event.currentTarget.value });
+          replaceFilter({ text: event.currentTarget.value });
         }}
       />
-      <Choice
+      <FilterSelect
         name="Scenario"
-        value={asked.scenario}
+        value={selected.scenario}
         options={[['', 'All scenarios'], ...scenarios.map((name) => [name, name] as const)]}
         onChoice={(scenario) => {
-          show({ scenario });
+          applyFilter({ scenario });
         }}
       />
       {variants.length > 0 && (
-        <Choice
+        <FilterSelect
           name="Parameters"
-          value={asked.variant}
+          value={selected.variant}
           options={[
             ['', 'Any parameters'],
             [NO_PARAMETERS, 'Default parameters'],
             ...variants.map((name) => [name, name] as const),
           ]}
           onChoice={(variant) => {
-            show({ variant });
+            applyFilter({ variant });
           }}
         />
       )}
-      <Choice
+      <FilterSelect
         name="Time"
-        value={asked.night === '' ? String(asked.last) : asked.night}
+        value={selected.night === '' ? String(selected.last) : selected.night}
         options={[
           ['0', 'All batches'],
           ['1', 'Latest batch'],
-          ...RANGES.filter((last) => last < nights.length).map(
+          ...RANGES.filter((last) => last < batches.length).map(
             (last) => [String(last), `Last ${String(last)} batches`] as const,
           ),
-          ...(chosen < 0 ? [] : [[asked.night, `Batch of ${batchName(chosen)}`] as const]),
+          ...(chosen < 0 ? [] : [[selected.night, `Batch of ${formatBatchName(chosen)}`] as const]),
         ]}
         onChoice={(last) => {
-          show({ last: Number(last), night: '' });
+          applyFilter({ last: Number(last), night: '' });
         }}
       />
       <span class="states" role="group" aria-label="Result">
-        {states.value.map((state) => {
-          const isOn = asked.states.includes(state);
-          const others = asked.states.filter((one) => one !== state);
+        {presentStates.value.map((state) => {
+          const isOn = selected.states.includes(state);
+          const others = selected.states.filter((other) => other !== state);
           return (
             <button
               key={state}
@@ -77,15 +84,15 @@ export function Filters() {
               class={`state ${state}`}
               aria-pressed={isOn}
               onClick={() => {
-                show({ states: isOn ? others : [...others, state] });
+                applyFilter({ states: isOn ? others : [...others, state] });
               }}
             >
-              <i class={`part ${state}`} aria-hidden="true" /> {STATE_WORDS[state]}
+              <i class={`part ${state}`} aria-hidden="true" /> {STATE_LABELS[state]}
             </button>
           );
         })}
       </span>
-      {hrefOf(asked) !== hrefOf(EVERYTHING) && (
+      {formatFilterHash(selected) !== formatFilterHash(NO_FILTER) && (
         <a class="reset" href="#">
           Clear filters
         </a>
@@ -94,14 +101,14 @@ export function Filters() {
   );
 }
 
-interface ChoiceProps {
+interface FilterSelectProps {
   readonly name: string;
   readonly value: string;
   readonly options: readonly (readonly [value: string, text: string])[];
   readonly onChoice: (value: string) => void;
 }
 
-function Choice({ name, value, options, onChoice }: ChoiceProps) {
+function FilterSelect({ name, value, options, onChoice }: FilterSelectProps) {
   return (
     <select
       aria-label={name}

@@ -1,10 +1,10 @@
-interface LegendProps {
+interface DashboardLegendProps {
   /** the CSS classes of each symbol, and its meaning */
   readonly items: readonly (readonly [classes: string, label: string])[];
   readonly children?: string;
 }
 
-export function Legend({ items, children }: LegendProps) {
+export function DashboardLegend({ items, children }: DashboardLegendProps) {
   return (
     <p class="lead legend">
       {children}

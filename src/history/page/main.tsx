@@ -1,18 +1,18 @@
 import { render } from 'preact';
-import { Board } from './board.tsx';
-import { Filters } from './filters.tsx';
-import { Measures } from './measures.tsx';
+import { ScenarioBoard } from './board.tsx';
+import { FilterBar } from './filters.tsx';
+import { TrendsSection } from './measures.tsx';
 import { RunList } from './run-list.tsx';
-import { Summary } from './summary.tsx';
+import { DashboardSummary } from './summary.tsx';
 
-function Page() {
+function DashboardPage() {
   return (
     <>
-      <Summary />
+      <DashboardSummary />
       <main>
-        <Filters />
-        <Board />
-        <Measures />
+        <FilterBar />
+        <ScenarioBoard />
+        <TrendsSection />
         <RunList />
       </main>
     </>
@@ -22,5 +22,5 @@ function Page() {
 const root = document.getElementById('page');
 if (root !== null) {
   root.replaceChildren();
-  render(<Page />, root);
+  render(<DashboardPage />, root);
 }

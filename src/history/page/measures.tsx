@@ -1,25 +1,25 @@
 import { signal, type Signal } from '@preact/signals';
-import { countText, listText } from '../../check/words.ts';
-import { measureText } from '../../report/figures.ts';
+import { formatCount, formatList } from '../../check/words.ts';
+import { formatMeasure } from '../../report/figures.ts';
 import type { TrendChange } from '../trends.ts';
-import { changeText, inputLabel } from '../what-changed.ts';
-import { filter } from './address.ts';
-import { history } from './data.ts';
-import { Legend } from './legend.tsx';
-import { nights, rows, type ShownRow } from './shown.ts';
+import { formatInputChange, inputLabel } from '../what-changed.ts';
+import { currentFilter } from './address.ts';
+import { dashboard } from './data.ts';
+import { DashboardLegend } from './legend.tsx';
+import { visibleBatches, visibleRows, type VisibleRow } from './shown.ts';
 import { rowHref } from './summary.tsx';
-import { Spread, TrendPicture } from './trend-picture.tsx';
+import { SeedSpread, TrendChart } from './trend-picture.tsx';
 import { TrendTable } from './trend-table.tsx';
-import { found, keyOf, trendsOf, type MeasureTrend } from './trends-shown.ts';
-import { batchName, rowName } from './words.ts';
+import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './trends-shown.ts';
+import { formatBatchName, formatRowName } from './words.ts';
 
 /** Sets of parameters whose figures are drawn at once. */
-const ROWS_AT_ONCE = 3;
-const shownRows: Signal<number> = signal(ROWS_AT_ONCE);
+const ROWS_PER_PAGE = 3;
+const shownRows: Signal<number> = signal(ROWS_PER_PAGE);
 
 function TrendLegend() {
   return (
-    <Legend
+    <DashboardLegend
       items={[
         ['median', 'Median of each batch'],
         ['band', 'Lowest to highest value'],
@@ -31,47 +31,48 @@ function TrendLegend() {
 }
 
 /** How the figures of a scenario went; of all of them, those that took another level lately. */
-export function Measures() {
-  if (filter.value.scenario === '') return <Moved />;
-  const own = rows.value.filter(({ measures }) => measures.length > 0);
-  if (own.length === 0) return null;
+export function TrendsSection() {
+  if (currentFilter.value.scenario === '') return <RecentChanges />;
+  const rowsWithMeasures = visibleRows.value.filter(({ measures }) => measures.length > 0);
+  if (rowsWithMeasures.length === 0) return null;
   return (
     <section aria-labelledby="measures">
       <h2 id="measures">Measures</h2>
       <TrendLegend />
-      {own.slice(0, shownRows.value).map((row) => (
-        <RowMeasures key={row.index} row={row} isNamed={own.length > 1} />
+      {rowsWithMeasures.slice(0, shownRows.value).map((row) => (
+        <RowMeasures key={row.index} row={row} isNamed={rowsWithMeasures.length > 1} />
       ))}
-      {own.length > shownRows.value && (
+      {rowsWithMeasures.length > shownRows.value && (
         <button
           type="button"
           class="more"
           onClick={() => {
-            shownRows.value += ROWS_AT_ONCE;
+            shownRows.value += ROWS_PER_PAGE;
           }}
         >
-          Show more ({countText(own.length - shownRows.value, 'parameter combination')} hidden)
+          Show more (
+          {formatCount(rowsWithMeasures.length - shownRows.value, 'parameter combination')} hidden)
         </button>
       )}
     </section>
   );
 }
 
-const MOST_MOVED = 8;
+const MAX_RECENT_CHANGES = 8;
 /** What is older has been seen on other mornings. */
-const LATELY_NIGHTS = 14;
+const RECENT_BATCHES = 14;
 
-function Moved() {
-  const since = (nights.value.at(-1) ?? 0) - LATELY_NIGHTS;
-  const shown = new Set(rows.value.map(({ index }) => index));
-  const moved = [...found.value.values()]
+function RecentChanges() {
+  const since = (visibleBatches.value.at(-1) ?? 0) - RECENT_BATCHES;
+  const shown = new Set(visibleRows.value.map(({ index }) => index));
+  const recent = [...detectedChanges.value.values()]
     .map(({ trend, changes }) => {
       return { trend, night: trend.points[changes.at(-1)?.index ?? -1]?.night ?? -1 };
     })
     .filter(({ trend, night }) => night >= 0 && night > since && shown.has(trend.row.index))
     .sort((a, b) => b.night - a.night);
   const last = new Map(
-    moved.map((one) => [`${String(one.trend.row.index)} ${one.trend.name}`, one]),
+    recent.map((item) => [`${String(item.trend.row.index)} ${item.trend.name}`, item]),
   );
   if (last.size === 0) return null;
   return (
@@ -79,71 +80,73 @@ function Moved() {
       <h2 id="moved">Measures that changed recently</h2>
       <TrendLegend />
       <ul class="measures">
-        {[...last.values()].slice(0, MOST_MOVED).map(({ trend }) => (
-          <Measure key={keyOf(trend)} trend={trend} isNamed />
+        {[...last.values()].slice(0, MAX_RECENT_CHANGES).map(({ trend }) => (
+          <TrendCard key={trendKey(trend)} trend={trend} isNamed />
         ))}
       </ul>
-      {last.size > MOST_MOVED && (
+      {last.size > MAX_RECENT_CHANGES && (
         <p class="hint">
-          {countText(last.size - MOST_MOVED, 'more measure')} changed. Choose a scenario to see all
-          of its measures.
+          {formatCount(last.size - MAX_RECENT_CHANGES, 'more measure')} changed. Choose a scenario
+          to see all of its measures.
         </p>
       )}
     </section>
   );
 }
 
-function RowMeasures({ row, isNamed }: { readonly row: ShownRow; readonly isNamed: boolean }) {
-  const all = trendsOf(row);
-  const isStill = ({ points }: MeasureTrend): boolean => {
+function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNamed: boolean }) {
+  const all = buildRowTrends(row);
+  const isConstant = ({ points }: MeasureTrend): boolean => {
     const first = points[0]?.min;
     return points.length > 1 && points.every(({ min, max }) => min === first && max === first);
   };
-  const moving = all.filter((trend) => trend.points.length > 0 && !isStill(trend));
-  const still = all.filter(isStill);
+  const varying = all.filter((trend) => trend.points.length > 0 && !isConstant(trend));
+  const constant = all.filter(isConstant);
   const unknown = all.filter(({ points }) => points.length === 0);
   return (
     <>
-      {isNamed && <h3>{rowName(row)}</h3>}
-      {moving.length > 0 && (
+      {isNamed && <h3>{formatRowName(row)}</h3>}
+      {varying.length > 0 && (
         <ul class="measures">
-          {moving.map((trend) => (
-            <Measure key={trend.name} trend={trend} />
+          {varying.map((trend) => (
+            <TrendCard key={trend.name} trend={trend} />
           ))}
         </ul>
       )}
-      {still.length > 0 && (
+      {constant.length > 0 && (
         <p class="hint">
           Same value in every run:{' '}
-          {listText(
-            still.map(({ name, unit, points }) => `${name} = ${figure(points[0]?.median, unit)}`),
+          {formatList(
+            constant.map(
+              ({ name, unit, points }) => `${name} = ${formatValue(points[0]?.median, unit)}`,
+            ),
           )}
           .
         </p>
       )}
       {unknown.length > 0 && (
-        <p class="hint">No numeric value: {listText(unknown.map(({ name }) => name))}.</p>
+        <p class="hint">No numeric value: {formatList(unknown.map(({ name }) => name))}.</p>
       )}
     </>
   );
 }
 
-function figure(value: number | undefined, unit: string): string {
-  return measureText({ value: value ?? null, unit });
+function formatValue(value: number | undefined, unit: string): string {
+  return formatMeasure({ value: value ?? null, unit });
 }
 
-interface MeasureProps {
+interface TrendCardProps {
   readonly trend: MeasureTrend;
   /** with its scenario */
   readonly isNamed?: boolean;
 }
 
 /** Older ones have been read. */
-const MOST_CHANGES = 3;
+const MAX_CHANGES = 3;
 
-function Measure({ trend, isNamed = false }: MeasureProps) {
+function TrendCard({ trend, isNamed = false }: TrendCardProps) {
   const { row, name, unit, points } = trend;
-  const changes = found.value.get(keyOf(trend))?.changes ?? [];
+  const changes = detectedChanges.value.get(trendKey(trend))?.changes ?? [];
   const [previous, newest] = [points.at(-2), points.at(-1)];
   if (newest === undefined) return null;
   const marked = changes.map((change, i) => ({ change, mark: i + 1 }));
@@ -151,8 +154,8 @@ function Measure({ trend, isNamed = false }: MeasureProps) {
     <li class="measure">
       <h3>
         {isNamed && (
-          <a class="owner" href={rowHref(history.value.rows[row.index] ?? row)}>
-            {rowName(row)}
+          <a class="owner" href={rowHref(dashboard.value.rows[row.index] ?? row)}>
+            {formatRowName(row)}
           </a>
         )}
         {name}
@@ -160,29 +163,30 @@ function Measure({ trend, isNamed = false }: MeasureProps) {
       <p class="figures">
         <strong>
           <span class="dim">latest </span>
-          {figure(newest.median, unit)}
+          {formatValue(newest.median, unit)}
         </strong>
         {newest.min !== newest.max && (
           <span class="dim">
-            {figure(newest.min, unit)} to {figure(newest.max, unit)}
+            {formatValue(newest.min, unit)} to {formatValue(newest.max, unit)}
           </span>
         )}
         {previous !== undefined && (
-          <span class="dim previous">previous {figure(previous.median, unit)}</span>
+          <span class="dim previous">previous {formatValue(previous.median, unit)}</span>
         )}
       </p>
-      <TrendPicture trend={trend} changes={changes} />
-      <Spread point={newest} points={points} />
+      <TrendChart trend={trend} changes={changes} />
+      <SeedSpread point={newest} points={points} />
       {marked.length > 0 && (
         <ol class="changes">
           {marked
-            .slice(-MOST_CHANGES)
+            .slice(-MAX_CHANGES)
             .reverse()
             .map(({ change, mark }) => (
               <li key={mark}>
                 <span class="mark-number">{mark}</span>{' '}
-                {batchName(points[change.index]?.night ?? -1)}: {figure(change.from, unit)} →{' '}
-                {figure(change.to, unit)}. {changedText(change.what)}
+                {formatBatchName(points[change.index]?.night ?? -1)}:{' '}
+                {formatValue(change.from, unit)} → {formatValue(change.to, unit)}.{' '}
+                {describeChangedInputs(change.what)}
               </li>
             ))}
         </ol>
@@ -192,12 +196,12 @@ function Measure({ trend, isNamed = false }: MeasureProps) {
   );
 }
 
-function changedText({ changes, unknown }: TrendChange['what']): string {
+function describeChangedInputs({ changes, unknown }: TrendChange['what']): string {
   const changed =
     changes.length === 0
       ? 'No recorded input changed at that time.'
-      : `Changed at the same time: ${listText(changes.map(changeText))}.`;
+      : `Changed at the same time: ${formatList(changes.map(formatInputChange))}.`;
   return unknown.length === 0
     ? changed
-    : `${changed} Not recorded: ${listText(unknown.map(inputLabel))}.`;
+    : `${changed} Not recorded: ${formatList(unknown.map(inputLabel))}.`;
 }

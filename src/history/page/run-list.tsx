@@ -1,32 +1,32 @@
 import { signal, useSignal, type Signal } from '@preact/signals';
-import { countText } from '../../check/words.ts';
+import { formatCount } from '../../check/words.ts';
 import { groupBy } from '../../group-by.ts';
-import { msText } from '../../report/figures.ts';
-import { stateOf } from '../board.ts';
-import { linkTo, type PageRun } from '../packed.ts';
+import { formatMs } from '../../report/figures.ts';
+import { getRunState } from '../board.ts';
+import { encodePathAsUrl, type DashboardRun } from '../packed.ts';
 import { groupRuns, type RunGroup } from '../run-groups.ts';
-import { filter } from './address.ts';
-import { history, runs } from './data.ts';
-import { nights, shownRuns } from './shown.ts';
-import { runText } from './summary.tsx';
-import { batchName, rowName, shortMoment, STATE_WORDS } from './words.ts';
+import { currentFilter } from './address.ts';
+import { dashboard, dashboardRuns } from './data.ts';
+import { visibleBatches, visibleRuns } from './shown.ts';
+import { describeDashboardRun } from './summary.tsx';
+import { formatBatchName, formatRowName, formatShortDateTime, STATE_LABELS } from './words.ts';
 
-const ROWS_AT_ONCE = 40;
-const shown: Signal<number> = signal(ROWS_AT_ONCE);
-const SEEDS_AT_ONCE = 12;
+const INITIAL_ROWS = 40;
+const rowLimit: Signal<number> = signal(INITIAL_ROWS);
+const INITIAL_SEEDS = 12;
 
 /** Every run that the filter lets through, each a link to its report. */
 export function RunList() {
-  const all = shownRuns.value;
-  if (runs.value.length === 0) return null;
+  const all = visibleRuns.value;
+  if (dashboardRuns.value.length === 0) return null;
   const groups = groupRuns(all);
-  const hidden = groups.slice(shown.value).reduce((sum, group) => sum + group.length, 0);
+  const hidden = groups.slice(rowLimit.value).reduce((sum, group) => sum + group.length, 0);
   return (
     <section aria-labelledby="runs">
       <h2 id="runs">
         Runs <span class="count">{all.length.toLocaleString('en-GB')}</span>
       </h2>
-      <Tables />
+      <RunTableLink />
       {all.length > 0 && (
         <div class="scroll" tabIndex={0} role="group" aria-label="List of runs">
           <table class="runs">
@@ -44,8 +44,8 @@ export function RunList() {
               </tr>
             </thead>
             <tbody>
-              {groups.slice(0, shown.value).map((group) => (
-                <GroupLine key={group[0].index} group={group} />
+              {groups.slice(0, rowLimit.value).map((group) => (
+                <RunGroupRow key={group[0].index} group={group} />
               ))}
             </tbody>
           </table>
@@ -56,54 +56,58 @@ export function RunList() {
           type="button"
           class="more"
           onClick={() => {
-            shown.value += 200;
+            rowLimit.value += 200;
           }}
         >
-          Show more ({countText(hidden, 'run')} hidden)
+          Show more ({formatCount(hidden, 'run')} hidden)
         </button>
       )}
-      {history.value.leftOut > 0 && (
-        <p class="hint">This page leaves out {countText(history.value.leftOut, 'older run')}.</p>
+      {dashboard.value.leftOut > 0 && (
+        <p class="hint">
+          This page leaves out {formatCount(dashboard.value.leftOut, 'older run')}.
+        </p>
       )}
     </section>
   );
 }
 
-interface GroupProps {
+interface RunGroupProps {
   readonly group: RunGroup;
 }
 
-function GroupLine({ group }: GroupProps) {
+function RunGroupRow({ group }: RunGroupProps) {
   const [first] = group;
-  const row = history.value.rows[first.row];
-  const state = stateOf(first);
+  const row = dashboard.value.rows[first.row];
+  const state = getRunState(first);
   return (
     <tr>
       <td>
-        <span class={`badge ${state}`}>{STATE_WORDS[state]}</span>
+        <span class={`badge ${state}`}>{STATE_LABELS[state]}</span>
       </td>
       <th scope="row">
-        <Seeds group={group} name={row === undefined ? '' : rowName(row)} />
+        <SeedLinks group={group} name={row === undefined ? '' : formatRowName(row)} />
       </th>
       <td>
         <GroupSummary group={group} />
-        {first.differsFrom >= 0 && <Original index={first.differsFrom} />}
+        {first.differsFrom >= 0 && <UnrepeatableNote index={first.differsFrom} />}
       </td>
-      <td class="num">{shortMoment(Math.min(...group.map(({ startedMs }) => startedMs)))}</td>
-      <td class="num lab-time">{first.outcome === 'unfinished' ? '' : labTimeText(group)}</td>
+      <td class="num">
+        {formatShortDateTime(Math.min(...group.map(({ startedMs }) => startedMs)))}
+      </td>
+      <td class="num lab-time">{first.outcome === 'unfinished' ? '' : formatLabTime(group)}</td>
     </tr>
   );
 }
 
-function labTimeText(group: RunGroup): string {
+function formatLabTime(group: RunGroup): string {
   const durations = group.map(({ durationMs }) => durationMs);
-  const [least, most] = [msText(Math.min(...durations)), msText(Math.max(...durations))];
-  return least === most ? most : `up to ${most}`;
+  const [shortest, longest] = [formatMs(Math.min(...durations)), formatMs(Math.max(...durations))];
+  return shortest === longest ? longest : `up to ${longest}`;
 }
 
-function Seeds({ group, name }: GroupProps & { readonly name: string }) {
+function SeedLinks({ group, name }: RunGroupProps & { readonly name: string }) {
   const isExpanded = useSignal(false);
-  const listed = isExpanded.value ? group : group.slice(0, SEEDS_AT_ONCE);
+  const listed = isExpanded.value ? group : group.slice(0, INITIAL_SEEDS);
   return (
     <>
       {name}{' '}
@@ -126,8 +130,8 @@ function Seeds({ group, name }: GroupProps & { readonly name: string }) {
   );
 }
 
-function SeedLink({ run, name }: { readonly run: PageRun; readonly name: string }) {
-  const seed = `seed ${String(run.seed)}${history.value.replays.includes(run.index) ? ' (replay)' : ''}`;
+function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: string }) {
+  const seed = `seed ${String(run.seed)}${dashboard.value.replays.includes(run.index) ? ' (replay)' : ''}`;
   if (run.href === null) {
     return <span class="dim">{run.outcome === 'unfinished' ? seed : `${seed} (removed)`}</span>;
   }
@@ -139,12 +143,14 @@ function SeedLink({ run, name }: { readonly run: PageRun; readonly name: string 
 }
 
 /** Shows the summary of the first seed. Summaries that differ from it, usually only in their values, are folded. */
-function GroupSummary({ group }: GroupProps) {
+function GroupSummary({ group }: RunGroupProps) {
   const isOpen = useSignal(false);
-  const [first = '', ...others] = [...groupBy(group, runText)].map(([text, own]) => {
-    if (own.length === group.length) return text;
-    return `${own.length === 1 ? 'Seed' : 'Seeds'} ${own.map(({ seed }) => seed).join(', ')}: ${text}`;
-  });
+  const [first = '', ...others] = [...groupBy(group, describeDashboardRun)].map(
+    ([text, matching]) => {
+      if (matching.length === group.length) return text;
+      return `${matching.length === 1 ? 'Seed' : 'Seeds'} ${matching.map(({ seed }) => seed).join(', ')}: ${text}`;
+    },
+  );
   return (
     <>
       {first}
@@ -154,7 +160,7 @@ function GroupSummary({ group }: GroupProps) {
             isOpen.value = event.currentTarget.open;
           }}
         >
-          <summary>{countText(others.length, 'more summary', 'more summaries')}</summary>
+          <summary>{formatCount(others.length, 'more summary', 'more summaries')}</summary>
           {isOpen.value && others.map((text) => <p key={text}>{text}</p>)}
         </details>
       )}
@@ -162,10 +168,10 @@ function GroupSummary({ group }: GroupProps) {
   );
 }
 
-function Original({ index }: { readonly index: number }) {
-  const original = runs.value[index];
+function UnrepeatableNote({ index }: { readonly index: number }) {
+  const original = dashboardRuns.value[index];
   if (original === undefined) return null;
-  const when = batchName(original.night);
+  const when = formatBatchName(original.night);
   return (
     <span class="differs">
       This run differs from the run of{' '}
@@ -176,25 +182,26 @@ function Original({ index }: { readonly index: number }) {
 }
 
 /** Loops write their runs side by side. */
-function Tables() {
-  const { scenario } = filter.value;
+function RunTableLink() {
+  const { scenario } = currentFilter.value;
   if (scenario === '') return null;
-  const last = nights.value.at(-1);
-  const places = new Set(
-    runs.value.flatMap(({ href, night }) => {
-      return href === null || night !== last ? [] : [href.split('/').slice(0, -2).join('/')];
+  const last = visibleBatches.value.at(-1);
+  const directories = new Set(
+    dashboardRuns.value.flatMap(({ href, night: batch }) => {
+      return href === null || batch !== last ? [] : [href.split('/').slice(0, -2).join('/')];
     }),
   );
-  const found = history.value.tables.find((table) => {
-    const path = linkTo(table).split('/');
+  const found = dashboard.value.tables.find((table) => {
+    const path = encodePathAsUrl(table).split('/');
     return (
-      places.has(path.slice(0, -1).join('/')) && path.at(-1) === linkTo(`table-${scenario}.html`)
+      directories.has(path.slice(0, -1).join('/')) &&
+      path.at(-1) === encodePathAsUrl(`table-${scenario}.html`)
     );
   });
   if (found === undefined) return null;
   return (
     <p class="lead">
-      <a href={linkTo(found)}>Compare these runs side by side</a>
+      <a href={encodePathAsUrl(found)}>Compare these runs side by side</a>
     </p>
   );
 }

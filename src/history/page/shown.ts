@@ -1,33 +1,33 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import { bySeverity, stateOf, type Cell } from '../board.ts';
-import type { PageRun, Row } from '../packed.ts';
-import { filter, NO_PARAMETERS, type Filter } from './address.ts';
-import { board, history, latest, runs } from './data.ts';
+import { bySeverity, getRunState, type BoardCell } from '../board.ts';
+import type { DashboardRun, DashboardRow } from '../packed.ts';
+import { currentFilter, NO_PARAMETERS, type DashboardFilter } from './address.ts';
+import { boardCells, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
 
 /** The nights that the filter lets through, the oldest first. */
-export const nights: ReadonlySignal<readonly number[]> = computed(() => {
-  const { night, last } = filter.value;
-  const all = history.value.nights.map((_, index) => index);
-  if (night !== '') return all.filter((index) => history.value.nights[index] === night);
+export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => {
+  const { night, last } = currentFilter.value;
+  const all = dashboard.value.nights.map((_, index) => index);
+  if (night !== '') return all.filter((index) => dashboard.value.nights[index] === night);
   return last === 0 ? all : all.slice(-last);
 });
 
-export interface ShownRow extends Row {
+export interface VisibleRow extends DashboardRow {
   readonly index: number;
-  readonly cells: readonly Cell[];
-  readonly newest: Cell;
+  readonly cells: readonly BoardCell[];
+  readonly newest: BoardCell;
 }
 
 /** Rows that the filter lets through, those first that somebody has to look at. */
-export const rows: ReadonlySignal<readonly ShownRow[]> = computed(() => {
-  const [first = 0, last = -1] = [nights.value[0], nights.value.at(-1)];
-  const found = history.value.rows.flatMap((row, index) => {
-    if (!isRowShown(row, filter.value)) return [];
-    const own = board.value.get(index) ?? [];
+export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() => {
+  const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
+  const found = dashboard.value.rows.flatMap((row, index) => {
+    if (!rowMatchesFilter(row, currentFilter.value)) return [];
+    const own = boardCells.value.get(index) ?? [];
     const cells = own.filter(({ night }) => night >= first && night <= last);
-    const current = filter.value.night === '' ? latest.value.get(index) : undefined;
+    const current = currentFilter.value.night === '' ? latestCellByRow.value.get(index) : undefined;
     const newest = current ?? cells.at(-1);
-    if (cells.length === 0 || newest === undefined || !isCellShown(newest, row)) return [];
+    if (cells.length === 0 || newest === undefined || !cellMatchesFilter(newest, row)) return [];
     return [{ ...row, index, cells, newest }];
   });
   return found.sort(
@@ -38,51 +38,62 @@ export const rows: ReadonlySignal<readonly ShownRow[]> = computed(() => {
   );
 });
 
-function isRowShown({ scenario, variant }: Row, asked: Filter): boolean {
-  if (asked.scenario !== '' && asked.scenario !== scenario) return false;
-  if (asked.variant === NO_PARAMETERS) return variant.length === 0;
-  return asked.variant === '' || variant.includes(asked.variant);
+function rowMatchesFilter({ scenario, variant }: DashboardRow, selected: DashboardFilter): boolean {
+  if (selected.scenario !== '' && selected.scenario !== scenario) return false;
+  if (selected.variant === NO_PARAMETERS) return variant.length === 0;
+  return selected.variant === '' || variant.includes(selected.variant);
 }
 
-function isCellShown({ state, runs: own, notRun }: Cell, row: Row): boolean {
-  const { states, text } = filter.value;
+function cellMatchesFilter(
+  { state, runs: cellRuns, notRun }: BoardCell,
+  row: DashboardRow,
+): boolean {
+  const { states, text } = currentFilter.value;
   if (
     states.length > 0 &&
     !states.includes(state) &&
-    !own.some((run) => states.includes(stateOf(run)))
+    !cellRuns.some((run) => states.includes(getRunState(run)))
   )
     return false;
   return (
-    text === '' || hasText([row.about, ...notRun], row) || own.some((run) => isFound(run, row))
+    text === '' ||
+    matchesSearch([row.about, ...notRun], row) ||
+    cellRuns.some((run) => runMatchesSearch(run, row))
   );
 }
 
-function hasText(texts: readonly string[], { scenario, variant }: Row): boolean {
+function matchesSearch(texts: readonly string[], { scenario, variant }: DashboardRow): boolean {
   const all = [scenario, ...variant, ...texts].join(' ').toLowerCase();
-  return filter.value.text
+  return currentFilter.value.text
     .toLowerCase()
     .split(/\s+/u)
     .every((word) => all.includes(word));
 }
 
-function isFound({ seed, answer, judgement, failedChecks }: PageRun, row: Row): boolean {
-  return hasText([`seed ${String(seed)}`, answer, judgement, failedChecks], row);
+function runMatchesSearch(
+  { seed, answer, judgement, failedChecks }: DashboardRun,
+  row: DashboardRow,
+): boolean {
+  return matchesSearch([`seed ${String(seed)}`, answer, judgement, failedChecks], row);
 }
 
 /** Single runs, the newest night first and in it those that somebody has to look at. */
-export const shownRuns: ReadonlySignal<readonly PageRun[]> = computed(() => {
-  const [first = 0, last = -1] = [nights.value[0], nights.value.at(-1)];
-  const { states, text } = filter.value;
-  const isShown = history.value.rows.map((row) => isRowShown(row, filter.value));
-  const found = runs.value.filter((run) => {
-    const row = history.value.rows[run.row];
+export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => {
+  const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
+  const { states, text } = currentFilter.value;
+  const isShown = dashboard.value.rows.map((row) => rowMatchesFilter(row, currentFilter.value));
+  const found = dashboardRuns.value.filter((run) => {
+    const row = dashboard.value.rows[run.row];
     if (row === undefined || isShown[run.row] !== true) return false;
     if (run.night < first || run.night > last) return false;
-    if (states.length > 0 && !states.includes(stateOf(run))) return false;
-    return text === '' || isFound(run, row);
+    if (states.length > 0 && !states.includes(getRunState(run))) return false;
+    return text === '' || runMatchesSearch(run, row);
   });
   return found.sort(
     (a, b) =>
-      b.night - a.night || bySeverity(stateOf(a), stateOf(b)) || a.row - b.row || a.seed - b.seed,
+      b.night - a.night ||
+      bySeverity(getRunState(a), getRunState(b)) ||
+      a.row - b.row ||
+      a.seed - b.seed,
   );
 });

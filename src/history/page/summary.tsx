@@ -1,24 +1,30 @@
-import { countText, listText, sentence } from '../../check/words.ts';
-import { newsOf, stateOf, type Cell, type News, type NewsKind } from '../board.ts';
-import { headlineOf } from '../headline.ts';
-import type { PageRun, Row } from '../packed.ts';
-import { filter, hrefOf, NO_PARAMETERS } from './address.ts';
-import { board, history, latest, runs as allRuns } from './data.ts';
-import { nights, rows } from './shown.ts';
-import { batchName, momentOf, rowName, STATE_WORDS } from './words.ts';
+import { formatCount, formatList, toSentence } from '../../check/words.ts';
+import {
+  getRowStatus,
+  getRunState,
+  type BoardCell,
+  type RowStatus,
+  type RowStatusKind,
+} from '../board.ts';
+import { buildDashboardHeadline } from '../headline.ts';
+import type { DashboardRun, DashboardRow } from '../packed.ts';
+import { currentFilter, formatFilterHash, NO_PARAMETERS } from './address.ts';
+import { boardCells, dashboard, latestCellByRow, dashboardRuns as allRuns } from './data.ts';
+import { visibleBatches, visibleRows } from './shown.ts';
+import { formatBatchName, formatBatchDateTime, formatRowName, STATE_LABELS } from './words.ts';
 
 /** What somebody wants to know first: of a night, or of the scenario that was chosen. */
-export function Summary() {
-  const { scenario } = filter.value;
-  return scenario === '' ? <NightSummary /> : <ScenarioSummary name={scenario} />;
+export function DashboardSummary() {
+  const { scenario } = currentFilter.value;
+  return scenario === '' ? <BatchSummary /> : <ScenarioSummary name={scenario} />;
 }
 
-function Brand() {
+function DashboardBreadcrumb() {
   return (
     <p class="brand">
       <span class="mark" aria-hidden="true" /> chaos <span class="sep">/</span>{' '}
-      {filter.value.scenario === '' ? (
-        `${countText(history.value.runs.length, 'run')} in total`
+      {currentFilter.value.scenario === '' ? (
+        `${formatCount(dashboard.value.runs.length, 'run')} in total`
       ) : (
         <a href="#">all scenarios</a>
       )}
@@ -26,95 +32,109 @@ function Brand() {
   );
 }
 
-function NightSummary() {
-  const night = nights.value.at(-1);
-  if (night === undefined) {
+function BatchSummary() {
+  const batch = visibleBatches.value.at(-1);
+  if (batch === undefined) {
     return (
       <header class="hero">
         <div class="hero-in">
-          <Brand />
+          <DashboardBreadcrumb />
           <h1>No runs</h1>
-          {filter.value.night !== '' && <p class="when">The batch in the URL does not exist.</p>}
+          {currentFilter.value.night !== '' && (
+            <p class="when">The batch in the URL does not exist.</p>
+          )}
         </div>
       </header>
     );
   }
-  const isOneNight = filter.value.night !== '';
-  const all = isOneNight ? newsOfNight(night) : latestNews(night);
+  const isSingleBatch = currentFilter.value.night !== '';
+  const all = isSingleBatch ? statusesInBatch(batch) : latestStatuses(batch);
   const runs = all.flatMap(({ cell }) => cell.runs);
-  const running = history.value.latest.running
+  const running = dashboard.value.latest.running
     .flatMap((index) => allRuns.value[index] ?? [])
-    .filter((run) => !isOneNight || run.night === night);
-  const { text, outcome } = headlineOf(
-    all.map(({ cell }) => ({ scenario: scenarioOf(cell), state: cell.state })),
-    running.map(scenarioOf),
+    .filter((run) => !isSingleBatch || run.night === batch);
+  const { text, outcome } = buildDashboardHeadline(
+    all.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
+    running.map(getScenarioName),
   );
   return (
     <header class={`hero ${outcome}`}>
       <div class="hero-in">
-        <Brand />
+        <DashboardBreadcrumb />
         <h1>{text}</h1>
         <p class="when">
-          {!isOneNight && 'Latest result of each scenario · '}
-          {momentOf(night)} · {countText(runs.length, 'run')}
-          {isOneNight && (
+          {!isSingleBatch && 'Latest result of each scenario · '}
+          {formatBatchDateTime(batch)} · {formatCount(runs.length, 'run')}
+          {isSingleBatch && (
             <>
               {' '}
               · <a href="#">latest results</a>
             </>
           )}
         </p>
-        {KINDS.map(([kind, title]) => (
-          <NewsList
+        {STATUS_GROUPS.map(([kind, title]) => (
+          <StatusList
             key={kind}
             title={title}
             // what does not repeat has a place of its own
-            news={all.filter((one) => one.kind === kind && one.cell.state !== 'not-repeatable')}
+            news={all.filter(
+              (status) => status.kind === kind && status.cell.state !== 'not-repeatable',
+            )}
           />
         ))}
-        <Unrepeatable runs={runs} />
+        <UnrepeatableRuns runs={runs} />
       </div>
     </header>
   );
 }
 
-const KINDS: readonly (readonly [NewsKind, string])[] = [
+const STATUS_GROUPS: readonly (readonly [RowStatusKind, string])[] = [
   ['new', 'New failures'],
   ['still', 'Still failing'],
   ['unknown', 'Inconclusive'],
   ['fixed', 'Fixed'],
 ];
 
-function scenarioOf({ row }: { readonly row: number }): string {
-  return history.value.rows[row]?.scenario ?? '';
+function getScenarioName({ row }: { readonly row: number }): string {
+  return dashboard.value.rows[row]?.scenario ?? '';
 }
 
-function newsOfNight(night: number): readonly News[] {
-  return [...board.value.values()].flatMap((cells) => newsOf(cells, night) ?? []);
+function statusesInBatch(batch: number): readonly RowStatus[] {
+  return [...boardCells.value.values()].flatMap((cells) => getRowStatus(cells, batch) ?? []);
 }
 
-function latestNews(newestNight: number): readonly News[] {
-  return [...latest.value].flatMap(([row, cell]) => {
-    const earlier = (board.value.get(row) ?? []).filter(({ night }) => night < cell.night);
-    const news = newsOf([...earlier, cell], cell.night);
-    if (news === undefined) return [];
+function latestStatuses(newestBatch: number): readonly RowStatus[] {
+  return [...latestCellByRow.value].flatMap(([row, cell]) => {
+    const earlier = (boardCells.value.get(row) ?? []).filter(
+      ({ night: batch }) => batch < cell.night,
+    );
+    const status = getRowStatus([...earlier, cell], cell.night);
+    if (status === undefined) return [];
     // A fix is news only until the next batch.
-    return news.kind === 'fixed' && cell.night < newestNight ? { ...news, kind: 'good' } : news;
+    return status.kind === 'fixed' && cell.night < newestBatch
+      ? { ...status, kind: 'good' }
+      : status;
   });
 }
 
 /** More of them are in the list of scenarios. */
-const MOST_NEWS = 8;
+const MAX_STATUS_ITEMS = 8;
 
-function NewsList({ title, news }: { readonly title: string; readonly news: readonly News[] }) {
+function StatusList({
+  title,
+  news,
+}: {
+  readonly title: string;
+  readonly news: readonly RowStatus[];
+}) {
   if (news.length === 0) return null;
-  const more = news.length - MOST_NEWS;
+  const more = news.length - MAX_STATUS_ITEMS;
   return (
     <section class="news" aria-label={title}>
       <h2>{title}</h2>
       <ul>
-        {news.slice(0, MOST_NEWS).map((one) => (
-          <NewsItem key={one.cell.row} news={one} />
+        {news.slice(0, MAX_STATUS_ITEMS).map((status) => (
+          <StatusItem key={status.cell.row} news={status} />
         ))}
         {more > 0 && <li class="dim">and {more} more</li>}
       </ul>
@@ -122,51 +142,51 @@ function NewsList({ title, news }: { readonly title: string; readonly news: read
   );
 }
 
-function NewsItem({ news: { kind, cell, since } }: { readonly news: News }) {
-  const row = history.value.rows[cell.row];
+function StatusItem({ news: { kind, cell, since } }: { readonly news: RowStatus }) {
+  const row = dashboard.value.rows[cell.row];
   if (row === undefined) return null;
   return (
     <li>
       <a class="name" href={rowHref(row)}>
-        {rowName(row)}
+        {formatRowName(row)}
       </a>{' '}
       <span class="says">
-        {kind === 'fixed' ? `Last failed on ${batchName(since)}. ` : ''}
-        {cellText(cell)}
+        {kind === 'fixed' ? `Last failed on ${formatBatchName(since)}. ` : ''}
+        {describeBoardCell(cell)}
       </span>{' '}
-      {kind === 'still' && <span class="dim">Failing since {batchName(since)}. </span>}
+      {kind === 'still' && <span class="dim">Failing since {formatBatchName(since)}. </span>}
       <CellLinks cell={cell} />
     </li>
   );
 }
 
 /** 'flaky-wan' with these parameters, and no others */
-export function rowHref({ scenario, variant: [first = NO_PARAMETERS] }: Row): string {
-  const several = history.value.rows.filter((row) => row.scenario === scenario).length > 1;
-  return hrefOf({ scenario, ...(several && { variant: first }) });
+export function rowHref({ scenario, variant: [first = NO_PARAMETERS] }: DashboardRow): string {
+  const hasVariants = dashboard.value.rows.filter((row) => row.scenario === scenario).length > 1;
+  return formatFilterHash({ scenario, ...(hasVariants && { variant: first }) });
 }
 
 /** What a night says of a row: of the gravest run, and how many are like it. */
-export function cellText({ state, runs, notRun }: Cell): string {
+export function describeBoardCell({ state, runs, notRun }: BoardCell): string {
   const [first] = runs;
-  if (state === 'not-run' || first === undefined) return sentence(notRun[0] ?? '');
-  const same = runs.filter((run) => stateOf(run) === state).length;
-  const share = state !== 'pass' && runs.length > 1 ? `(${String(same)} of ${String(runs.length)} seeds) ` : ''; // prettier-ignore
-  return share + runText(first);
+  if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
+  const same = runs.filter((run) => getRunState(run) === state).length;
+  const seedCount = state !== 'pass' && runs.length > 1 ? `(${String(same)} of ${String(runs.length)} seeds) ` : ''; // prettier-ignore
+  return seedCount + describeDashboardRun(first);
 }
 
 /** The answer, and what the checks made of it where that is no matter of course. */
-export function runText({ answer, judgement, outcome }: PageRun): string {
-  if (answer === '') return sentence(judgement);
-  return outcome === 'pass' ? sentence(answer) : `${sentence(judgement)} ${sentence(answer)}`;
+export function describeDashboardRun({ answer, judgement, outcome }: DashboardRun): string {
+  if (answer === '') return toSentence(judgement);
+  return outcome === 'pass' ? toSentence(answer) : `${toSentence(judgement)} ${toSentence(answer)}`;
 }
 
-function CellLinks({ cell: { state, runs } }: { readonly cell: Cell }) {
+function CellLinks({ cell: { state, runs } }: { readonly cell: BoardCell }) {
   if (state === 'pass') return null;
-  return <RunLinks runs={runs.filter((run) => stateOf(run) === state)} />;
+  return <RunLinks runs={runs.filter((run) => getRunState(run) === state)} />;
 }
 
-function RunLinks({ runs }: { readonly runs: readonly PageRun[] }) {
+function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {
   const linked = runs.filter(({ href }) => href !== null);
   return (
     <span class="links">
@@ -183,16 +203,16 @@ function RunLinks({ runs }: { readonly runs: readonly PageRun[] }) {
 }
 
 /** Said apart, whatever else there is: no user can do anything about it but tell us. */
-function Unrepeatable({ runs }: { readonly runs: readonly PageRun[] }) {
+function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) {
   const found = runs.filter(({ differsFrom }) => differsFrom >= 0);
   if (found.length === 0) return null;
-  const names = [...new Set(found.map(scenarioOf))];
+  const names = [...new Set(found.map(getScenarioName))];
   return (
     <section class="fault-of-ours" aria-label="Not repeatable">
       <h2>Not repeatable</h2>
       <p>
-        {countText(found.length, 'run')} of {listText(names)} differed from an earlier run with the
-        same seed, scenario and build (<RunLinks runs={found} />
+        {formatCount(found.length, 'run')} of {formatList(names)} differed from an earlier run with
+        the same seed, scenario and build (<RunLinks runs={found} />
         ). This is a bug in chaos, not a problem in your scenario or network. Run{' '}
         <code>chaos replay</code> to find the first difference.
       </p>
@@ -201,17 +221,17 @@ function Unrepeatable({ runs }: { readonly runs: readonly PageRun[] }) {
 }
 
 function ScenarioSummary({ name }: { readonly name: string }) {
-  const own = rows.value;
-  const newest = own[0]?.newest;
-  const about = history.value.rows.find(({ scenario }) => scenario === name)?.about ?? '';
+  const scenarioRows = visibleRows.value;
+  const newest = scenarioRows[0]?.newest;
+  const about = dashboard.value.rows.find(({ scenario }) => scenario === name)?.about ?? '';
   return (
     <header class={`hero ${newest?.state ?? ''}`}>
       <div class="hero-in">
-        <Brand />
+        <DashboardBreadcrumb />
         <div class="title">
           <h1>{name}</h1>
           {newest !== undefined && (
-            <span class={`pill ${newest.state}`}>{STATE_WORDS[newest.state]}</span>
+            <span class={`pill ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
           )}
         </div>
         {about !== '' && <p class="about">{about}</p>}
@@ -219,9 +239,9 @@ function ScenarioSummary({ name }: { readonly name: string }) {
           <p class="when">No run of this scenario matches the filters.</p>
         ) : (
           <>
-            <p class="verdict">{cellText(newest)}</p>
+            <p class="verdict">{describeBoardCell(newest)}</p>
             <p class="when">
-              {momentOf(newest.night)} <CellLinks cell={newest} />
+              {formatBatchDateTime(newest.night)} <CellLinks cell={newest} />
             </p>
           </>
         )}

@@ -1,54 +1,55 @@
-import { measureText } from '../../report/figures.ts';
+import { formatMeasure } from '../../report/figures.ts';
 import { axisTicks } from '../trend-axis.ts';
 import type { TrendChange, TrendPoint } from '../trends.ts';
 import type { MeasureTrend } from './trends-shown.ts';
-import { batchName } from './words.ts';
+import { formatBatchName } from './words.ts';
 
 const WIDTH = 600;
 const HEIGHT = 88;
-const EDGE = 8;
+const PADDING = 8;
 /** With more batches than this, the dots would merge into a line. */
 const MAX_DOTS = 40;
 
-interface Axis {
+interface TrendAxis {
   readonly ticks: readonly number[];
   readonly y: (value: number) => number;
 }
 
-function axisOf(points: readonly TrendPoint[]): Axis {
+function createAxis(points: readonly TrendPoint[]): TrendAxis {
   const ticks = axisTicks(
     Math.min(...points.map(({ min }) => min)),
     Math.max(...points.map(({ max }) => max)),
   );
   const [low = 0, high = 0] = [ticks[0], ticks.at(-1)];
-  const share = (value: number): number => (high === low ? 0.5 : (value - low) / (high - low));
-  return { ticks, y: (value) => HEIGHT - EDGE - share(value) * (HEIGHT - 2 * EDGE) };
+  const fraction = (value: number): number => (high === low ? 0.5 : (value - low) / (high - low));
+  return { ticks, y: (value) => HEIGHT - PADDING - fraction(value) * (HEIGHT - 2 * PADDING) };
 }
 
-interface TrendPictureProps {
+interface TrendChartProps {
   readonly trend: MeasureTrend;
   readonly changes: readonly TrendChange[];
 }
 
 /** A measure from night to night. */
-export function TrendPicture({ trend, changes }: TrendPictureProps) {
+export function TrendChart({ trend, changes }: TrendChartProps) {
   const { name, unit, points } = trend;
   if (points.length < 2) return <p class="no-trend dim">A trend needs at least two batches.</p>;
-  const { ticks, y } = axisOf(points);
-  const x = (i: number): number => EDGE + (i / (points.length - 1)) * (WIDTH - 2 * EDGE);
+  const { ticks, y } = createAxis(points);
+  const x = (i: number): number => PADDING + (i / (points.length - 1)) * (WIDTH - 2 * PADDING);
   const at = (i: number, value: number): string => `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
   const upper = points.map(({ max }, i) => at(i, max));
   const lower = points.map(({ min }, i) => at(i, min)).reverse();
-  const figure = (value: number | undefined): string => measureText({ value: value ?? null, unit });
-  const pointText = (point: TrendPoint | undefined): string =>
-    `${figure(point?.median)} on ${batchName(point?.night ?? -1)}`;
+  const formatValue = (value: number | undefined): string =>
+    formatMeasure({ value: value ?? null, unit });
+  const describePoint = (point: TrendPoint | undefined): string =>
+    `${formatValue(point?.median)} on ${formatBatchName(point?.night ?? -1)}`;
   const [first, last] = [points[0], points.at(-1)];
   return (
     <div class="chart">
       <div class="y-axis" aria-hidden="true">
         {ticks.map((tick) => (
           <span key={tick} style={{ top: `${y(tick).toFixed(1)}px` }}>
-            {figure(tick)}
+            {formatValue(tick)}
           </span>
         ))}
       </div>
@@ -58,7 +59,7 @@ export function TrendPicture({ trend, changes }: TrendPictureProps) {
           height={HEIGHT}
           preserveAspectRatio="none"
           role="img"
-          aria-label={`${name}: ${pointText(first)}, ${pointText(last)}`}
+          aria-label={`${name}: ${describePoint(first)}, ${describePoint(last)}`}
         >
           {ticks.map((tick) => (
             <line key={tick} class="grid" x1={0} x2={WIDTH} y1={y(tick)} y2={y(tick)} />
@@ -82,7 +83,7 @@ export function TrendPicture({ trend, changes }: TrendPictureProps) {
             points.map((point, i) => (
               // A line of length 0 with round caps stays a circle when the chart is stretched.
               <path key={point.night} class="dot" d={`M${at(i, point.median)}h0`}>
-                <title>{pointText(point)}</title>
+                <title>{describePoint(point)}</title>
               </path>
             ))}
         </svg>
@@ -98,22 +99,22 @@ export function TrendPicture({ trend, changes }: TrendPictureProps) {
           ))}
         </div>
         <p class="range" aria-hidden="true">
-          <span>{batchName(first?.night ?? -1)}</span>
-          <span>{batchName(last?.night ?? -1)}</span>
+          <span>{formatBatchName(first?.night ?? -1)}</span>
+          <span>{formatBatchName(last?.night ?? -1)}</span>
         </p>
       </div>
     </div>
   );
 }
 
-interface SpreadProps {
+interface SeedSpreadProps {
   readonly point: TrendPoint;
   readonly points: readonly TrendPoint[];
 }
 
 /** Each seed of a night as a dot, on the scale of the trend beside it. */
-export function Spread({ point, points }: SpreadProps) {
-  const { y } = axisOf(points);
+export function SeedSpread({ point, points }: SeedSpreadProps) {
+  const { y } = createAxis(points);
   const [width, middle] = [26, 13];
   return (
     <svg class="spread" width={width} height={HEIGHT} aria-hidden="true">

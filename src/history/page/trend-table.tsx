@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
-import { measureText } from '../../report/figures.ts';
+import { formatMeasure } from '../../report/figures.ts';
 import type { MeasureTrend } from './trends-shown.ts';
-import { batchName } from './words.ts';
+import { formatBatchName } from './words.ts';
 
 const COLUMNS = ['Median', 'Lowest', 'Highest', 'Runs'];
 
@@ -29,11 +29,11 @@ export function TrendTable({ trend: { unit, points } }: { readonly trend: Measur
             </tr>
           </thead>
           <tbody>
-            {points.toReversed().map(({ night, median, min, max, values }) => (
-              <tr key={night}>
-                <th scope="row">{batchName(night)}</th>
+            {points.toReversed().map(({ night: batch, median, min, max, values }) => (
+              <tr key={batch}>
+                <th scope="row">{formatBatchName(batch)}</th>
                 {[median, min, max].map((value, i) => (
-                  <td key={i}>{measureText({ value, unit })}</td>
+                  <td key={i}>{formatMeasure({ value, unit })}</td>
                 ))}
                 <td>{values.length}</td>
               </tr>

@@ -1,66 +1,66 @@
 import { effect, signal, type Signal } from '@preact/signals';
-import { changesIn, trendOf, type TrendChange, type TrendPoint } from '../trends.ts';
-import { runsOfRow } from './data.ts';
-import { nights, rows, type ShownRow } from './shown.ts';
+import { detectTrendChanges, buildTrend, type TrendChange, type TrendPoint } from '../trends.ts';
+import { runsByRow } from './data.ts';
+import { visibleBatches, visibleRows, type VisibleRow } from './shown.ts';
 
 /** Further back nobody sees a night in a picture of this size. */
-const MOST_NIGHTS = 200;
+const MAX_BATCHES = 200;
 
 export interface MeasureTrend {
-  readonly row: ShownRow;
+  readonly row: VisibleRow;
   readonly name: string;
   readonly unit: string;
   readonly points: readonly TrendPoint[];
 }
 
 /** Of each measure of a row, in the nights that are shown. */
-export function trendsOf(row: ShownRow): readonly MeasureTrend[] {
-  const shown = nights.value.slice(-MOST_NIGHTS);
+export function buildRowTrends(row: VisibleRow): readonly MeasureTrend[] {
+  const shown = visibleBatches.value.slice(-MAX_BATCHES);
   const [first = 0, last = -1] = [shown[0], shown.at(-1)];
-  const runs = runsOfRow.value.get(row.index) ?? [];
-  const own = runs.filter(({ night }) => night >= first && night <= last);
-  return row.measures.map((measure, i) => ({ row, ...measure, points: trendOf(own, i) }));
+  const runs = runsByRow.value.get(row.index) ?? [];
+  const visible = runs.filter(({ night: batch }) => batch >= first && batch <= last);
+  return row.measures.map((measure, i) => ({ row, ...measure, points: buildTrend(visible, i) }));
 }
 
-export interface FoundChanges {
+export interface DetectedTrendChanges {
   readonly trend: MeasureTrend;
   readonly changes: readonly TrendChange[];
 }
 
 /** By `keyOf`: looked for one after the other, while the page is there already. */
-export const found: Signal<ReadonlyMap<string, FoundChanges>> = signal(new Map());
+export const detectedChanges: Signal<ReadonlyMap<string, DetectedTrendChanges>> = signal(new Map());
 
-export function keyOf({ row, name, points }: MeasureTrend): string {
+export function trendKey({ row, name, points }: MeasureTrend): string {
   return [row.index, name, points[0]?.night, points.at(-1)?.night].join('\0');
 }
 
 /** So long at a time: who scrolls or types meanwhile does not notice. */
 const SLICE_MS = 12;
 
-let goesOn = 0;
+let timer = 0;
 effect(() => {
   // both, for another set of runs may have the same rows
-  const waiting = runsOfRow.value.size === 0 ? [].values() : rows.value.values();
-  clearTimeout(goesOn);
-  const known = new Map(found.peek());
+  const pendingRows = runsByRow.value.size === 0 ? [].values() : visibleRows.value.values();
+  clearTimeout(timer);
+  const known = new Map(detectedChanges.peek());
   let trends: MeasureTrend[] = [];
-  const look = (): void => {
+  const detectNextSlice = (): void => {
     const untilMs = performance.now() + SLICE_MS;
     while (performance.now() < untilMs) {
       const trend = trends.pop();
       if (trend === undefined) {
-        const next = waiting.next();
+        const next = pendingRows.next();
         if (next.done === true) {
-          found.value = known;
+          detectedChanges.value = known;
           return;
         }
-        trends = [...trendsOf(next.value)].reverse();
-      } else if (!known.has(keyOf(trend))) {
-        known.set(keyOf(trend), { trend, changes: changesIn(trend.points) });
+        trends = [...buildRowTrends(next.value)].reverse();
+      } else if (!known.has(trendKey(trend))) {
+        known.set(trendKey(trend), { trend, changes: detectTrendChanges(trend.points) });
       }
     }
-    goesOn = window.setTimeout(look);
+    timer = window.setTimeout(detectNextSlice);
   };
   // the page comes first
-  goesOn = window.setTimeout(look, 50);
+  timer = window.setTimeout(detectNextSlice, 50);
 });

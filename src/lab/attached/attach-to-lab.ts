@@ -1,20 +1,20 @@
 import { ChaosError } from '../../errors.ts';
-import { processesIn } from '../../host/processes.ts';
+import { processesInNetns } from '../../host/processes.ts';
 import { TC_ROOT, classId } from '../../host/qdisc.ts';
-import { dockerAt } from '../../undo/docker.ts';
-import { markOf } from '../../undo/mark.ts';
-import { withSocket } from '../../undo/network.ts';
+import { createDockerClient } from '../../undo/docker.ts';
+import { toNodeRef } from '../../undo/mark.ts';
+import { withNodeNetlink } from '../../undo/network.ts';
 import { ContainerEvents } from '../containerlab/container-events.ts';
 import { ContainerNode } from '../containerlab/container-node.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
 import { endpointName, type AttachedLab, type Topology } from '../topology.ts';
-import { linkOf } from '../../wire/links/take-pairs.ts';
-import { TREE } from '../../wire/queue/tree.ts';
-import { wireSpecs } from '../wire-specs.ts';
+import { requireInterface } from '../../wire/links/take-pairs.ts';
+import { TREE_HANDLE } from '../../wire/queue/tree.ts';
+import { toWireSpecs } from '../wire-specs.ts';
 import { AttachedService } from './attached-service.ts';
 
 /** The lab's links have no rate: the queue of a fault must not give them one. */
-const NO_LIMIT_BIT_PER_SEC = 100e9;
+const UNLIMITED_BIT_PER_SEC = 100e9;
 
 /** Nothing is deployed: its nodes are entered, and their links are the room's to act on where frames leave a node. */
 export async function attachToLab(topology: Topology, context: LabContext): Promise<StartedLab> {
@@ -25,18 +25,19 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
     });
   }
   const address = `unix://${attached.socket}`;
-  const docker = await dockerAt(address);
+  const docker = await createDockerClient(address);
   const events = await ContainerEvents.watch(docker, attached.lab);
   const nodes = new Map<string, ContainerNode>();
   for (const { name, container } of attached.nodes) {
-    const own = topology.nodes.find((each) => each.name === name);
-    if (own === undefined) throw new ChaosError('bug', `attached to unknown node '${name}'`);
-    const node = await ContainerNode.of(own, container, { docker, address, events });
-    node.services = servicesIn(node);
+    const topologyNode = topology.nodes.find((each) => each.name === name);
+    if (topologyNode === undefined)
+      throw new ChaosError('bug', `attached to unknown node '${name}'`);
+    const node = await ContainerNode.open(topologyNode, container, { docker, address, events });
+    node.services = findRunningServices(node);
     nodes.set(name, node);
     context.onEvent({ type: 'node-up', node: name, level: 'pid' });
   }
-  await connect(topology, attached.limits, nodes, events, context);
+  await connectAttachedNodes(topology, attached.limits, nodes, events, context);
   return {
     topology,
     node(name: string): StartedNode {
@@ -57,20 +58,20 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
  * The queueing trees that faults may plant where frames leave a node, written down before any does. (Our rules end with
  * the process that made them: the kernel sees to that.)
  */
-async function journalTrees(
+async function journalFaultQdiscs(
   node: ContainerNode,
   interfaces: readonly string[],
   context: LabContext,
 ): Promise<void> {
-  const ends = withSocket(node, (socket) =>
-    interfaces.map((name) => linkOf(socket, name, node.name)),
+  const ends = withNodeNetlink(node, (socket) =>
+    interfaces.map((name) => requireInterface(socket, name, node.name)),
   );
   for (const { name, queueLength } of ends) {
     await context.journal?.(`${node.name}:${name}: remove the fault qdisc`, {
       do: 'remove-qdisc',
-      node: markOf(node),
+      node: toNodeRef(node),
       interface: name,
-      handle: classId(TREE.RATE, 0),
+      handle: classId(TREE_HANDLE.RATE, 0),
       parent: TC_ROOT,
       queueLength,
     });
@@ -78,17 +79,17 @@ async function journalTrees(
 }
 
 /** The programs that run in it, the first of each name. */
-function servicesIn(node: ContainerNode): readonly AttachedService[] {
-  const first = new Map(
-    processesIn(node.netnsFd)
+function findRunningServices(node: ContainerNode): readonly AttachedService[] {
+  const firstByName = new Map(
+    processesInNetns(node.netnsFd)
       .filter(({ pid, state }) => pid !== node.initPid && state !== 'Z')
       .toReversed()
-      .map((one) => [one.command, one] as const),
+      .map((entry) => [entry.command, entry] as const),
   );
-  return [...first.values()].map((one) => new AttachedService(node, one));
+  return [...firstByName.values()].map((entry) => new AttachedService(node, entry));
 }
 
-async function connect(
+async function connectAttachedNodes(
   topology: Topology,
   limits: AttachedLab['limits'],
   nodes: ReadonlyMap<string, ContainerNode>,
@@ -96,27 +97,29 @@ async function connect(
   context: LabContext,
 ): Promise<void> {
   for (const node of nodes.values()) {
-    await context.room.watchNode(node.name, node.netnsFd);
-    events.onLife(node.container.id, {
+    await context.linkNamespace.watchNode(node.name, node.netnsFd);
+    events.onLifecycle(node.container.id, {
       died: (end) => {
         if (context.signal.aborted) return;
         node.leave();
-        context.room.setNodeAlive(node.name, false);
+        context.linkNamespace.setNodeAlive(node.name, false);
         context.onEvent({ type: 'node-down', node: node.name, end });
       },
       // without its links, which containerlab made: it stays down for this run
       started: () => undefined,
     });
   }
-  const barred = new Set(limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])));
+  const blockedEnds = new Set(limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])));
   const links = topology.links
-    .filter(({ a, b }) => !barred.has(endpointName(a)) && !barred.has(endpointName(b)))
-    .map((link) => ({ ...link, rateBitPerSec: NO_LIMIT_BIT_PER_SEC }));
+    .filter(({ a, b }) => !blockedEnds.has(endpointName(a)) && !blockedEnds.has(endpointName(b)))
+    .map((link) => ({ ...link, rateBitPerSec: UNLIMITED_BIT_PER_SEC }));
   for (const node of nodes.values()) {
-    const own = links.flatMap(({ a, b }) => [a, b]).filter((end) => end.node === node.name);
-    const interfaces = own.map((end) => end.interface);
-    await journalTrees(node, interfaces, context);
+    const nodeEnds = links.flatMap(({ a, b }) => [a, b]).filter((end) => end.node === node.name);
+    const interfaces = nodeEnds.map((end) => end.interface);
+    await journalFaultQdiscs(node, interfaces, context);
   }
   const netnsFds = new Map([...nodes.values()].map((node) => [node.name, node.netnsFd]));
-  await context.room.addWires(wireSpecs({ ...topology, links }, { netnsFds, isDirect: true }));
+  await context.linkNamespace.addWires(
+    toWireSpecs({ ...topology, links }, { netnsFds, isDirect: true }),
+  );
 }

@@ -1,18 +1,18 @@
-import { processesIn, readProcess, type ProcessSeen } from '../../host/processes.ts';
-import { markOf } from '../../undo/mark.ts';
-import { cannotRestartText, startCommand } from '../../undo/programs.ts';
+import { processesInNetns, readProcess, type ProcessInfo } from '../../host/processes.ts';
+import { toNodeRef } from '../../undo/mark.ts';
+import { formatCannotRestart, buildProgramStartCommand } from '../../undo/programs.ts';
 import { saveProgram, type SavedProgram } from '../../undo/saved-program.ts';
-import type { UndoAct } from '../../undo/undo-act.ts';
+import type { UndoAction } from '../../undo/undo-act.ts';
 import type { NodeService } from '../lab.ts';
 import type { ContainerNode } from '../containerlab/container-node.ts';
 
-const RUNS_AGAIN_WITHIN_S = 5;
+const RESTART_TIMEOUT_S = 5;
 
 /**
  * Waits until the program `$1` runs again, which is its supervisor's business (watchfrr, an init); where nobody starts it
  * for so long, the rest of the arguments does. A zombie does not run.
  */
-const UNLESS_IT_RUNS = `name=$1; shift; tries=$((${String(RUNS_AGAIN_WITHIN_S)} * 10))
+const START_UNLESS_RUNNING_SCRIPT = `name=$1; shift; tries=$((${String(RESTART_TIMEOUT_S)} * 10))
 while [ $tries -gt 0 ]; do
   for status in /proc/[0-9]*/status; do
     seen=; state=
@@ -26,7 +26,7 @@ done
 exec "$@"
 `;
 
-const FAIL = 'echo "$1" >&2; exit 1';
+const FAIL_SCRIPT = 'echo "$1" >&2; exit 1';
 
 /** A program that the node's own init, or somebody, has started: known by its name, and how it was called. */
 export class AttachedService implements NodeService {
@@ -35,26 +35,26 @@ export class AttachedService implements NodeService {
   /** how it was started, read while it runs */
   #program: SavedProgram | undefined;
 
-  constructor(node: ContainerNode, { command }: ProcessSeen) {
+  constructor(node: ContainerNode, { command }: ProcessInfo) {
     this.#node = node;
     this.name = command;
   }
 
   /** of several of that name the first */
   get pid(): number | null {
-    const found = processesIn(this.#node.netnsFd).find(
+    const found = processesInNetns(this.#node.netnsFd).find(
       ({ command, state }) => command === this.name && state !== 'Z',
     );
     return found?.pid ?? null;
   }
 
-  startAgain(): UndoAct {
+  restartAction(): UndoAction {
     const shown = `${this.#node.name}: ${this.name} is running`;
-    const node = markOf(this.#node);
-    return { do: 'run', node, argv: this.#again, rc: 0, shown, starts: this.name };
+    const node = toNodeRef(this.#node);
+    return { do: 'run', node, argv: this.#restartCommand, rc: 0, shown, starts: this.name };
   }
 
-  get #again(): readonly string[] {
+  get #restartCommand(): readonly string[] {
     const { pid } = this;
     const running = pid === null ? undefined : readProcess(pid);
     if (running !== undefined) this.#program = saveProgram(running, this.#node.initPid);
@@ -62,13 +62,13 @@ export class AttachedService implements NodeService {
     if (program === undefined) throw new Error(`${this.#node.name}: ${this.name} is not running`);
     const start =
       program.unknown === undefined
-        ? startCommand(program)
-        : ['sh', '-c', FAIL, 'sh', cannotRestartText(program)];
-    return ['sh', '-c', UNLESS_IT_RUNS, 'sh', this.name, ...start];
+        ? buildProgramStartCommand(program)
+        : ['sh', '-c', FAIL_SCRIPT, 'sh', formatCannotRestart(program)];
+    return ['sh', '-c', START_UNLESS_RUNNING_SCRIPT, 'sh', this.name, ...start];
   }
 
   async start(): Promise<void> {
-    const { code, stderr } = await this.#node.exec(this.#again);
+    const { code, stderr } = await this.#node.exec(this.#restartCommand);
     if (code !== 0) throw new Error(`${this.#node.name}: ${this.name} failed to start: ${stderr}`);
   }
 }

@@ -18,30 +18,30 @@ export interface LabContainer {
 const LABEL = { lab: 'containerlab', node: 'clab-node-name', file: 'clab-topo-file' } as const;
 
 /** What Docker says of a container. */
-type Listed = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'State'>;
+type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'State'>;
 
 /**
  * The containers of the lab of that name, by the names of their nodes.
  * @param held the file of a lab of that name that `chaos lab up` holds
  * @throws ChaosError 'cannot-run-here' when there is no such lab, not all of it runs, or it is one of ours
  */
-export async function findLab(
+export async function findLabContainers(
   docker: Docker,
   lab: string,
-  held: string | undefined,
+  heldLabFile: string | undefined,
 ): Promise<readonly LabContainer[]> {
   const all = await docker.listContainers({ all: true, filters: { label: [LABEL.lab] } });
-  return labAmong(all, lab, held);
+  return selectLabContainers(all, lab, heldLabFile);
 }
 
 /** See findLab. */
-export function labAmong(
-  all: readonly Listed[],
+export function selectLabContainers(
+  all: readonly ListedContainer[],
   lab: string,
-  held: string | undefined,
+  heldLabFile: string | undefined,
 ): readonly LabContainer[] {
-  const theirs = all.filter(({ Labels }) => Labels[RUN_LABEL] === undefined);
-  const found = theirs
+  const external = all.filter(({ Labels }) => Labels[RUN_LABEL] === undefined);
+  const found = external
     .filter(({ Labels }) => Labels[LABEL.lab] === lab)
     .map(({ Id, Names, Labels, State }) => ({
       id: Id,
@@ -52,8 +52,12 @@ export function labAmong(
     }))
     .sort((a, b) => (a.node < b.node ? -1 : 1));
   if (found.length === 0) {
-    if (held !== undefined || all.some((one) => isOurs(one, lab))) throw labOfOurs(lab, held);
-    throw noSuchLab(lab, [...new Set(theirs.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort());
+    if (heldLabFile !== undefined || all.some((container) => isStartedByChaos(container, lab)))
+      throw labStartedByChaosError(lab, heldLabFile);
+    throw labNotFoundError(
+      lab,
+      [...new Set(external.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort(),
+    );
   }
   const down = found.filter(({ state }) => state !== 'running');
   if (down.length === 0) return found;
@@ -62,33 +66,33 @@ export function labAmong(
     'cannot-run-here',
     `some containers of lab '${lab}' are not running: ${list}`,
     {
-      hint: down.map(({ name, state }) => remedy(name, state)).join('\n  or: '),
+      hint: down.map(({ name, state }) => restartHint(name, state)).join('\n  or: '),
     },
   );
 }
 
 /** Of a run, or of `chaos lab up`: containerlab knows it as 'chaos-<lab>-<run>' (start-lab.ts). */
-function isOurs({ Labels }: Listed, lab: string): boolean {
-  const { [RUN_LABEL]: run, [LABEL.lab]: known } = Labels;
-  return run !== undefined && (known === lab || known === `chaos-${lab}-${run}`);
+function isStartedByChaos({ Labels }: ListedContainer, lab: string): boolean {
+  const { [RUN_LABEL]: run, [LABEL.lab]: deployedName } = Labels;
+  return run !== undefined && (deployedName === lab || deployedName === `chaos-${lab}-${run}`);
 }
 
 /** Its links end in the wire room of whoever has raised it, where another run has no part. */
-export function labOfOurs(lab: string, file = 'LAB.clab.yml'): ChaosError {
-  const what = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
-  return new ChaosError('cannot-run-here', what, {
+export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): ChaosError {
+  const message = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
+  return new ChaosError('cannot-run-here', message, {
     hint: `write lab: ${file} in the scenario to start the lab for the run\n  or: containerlab deploy --topo ${file}`,
   });
 }
 
 /** A container of containerlab that starts again has lost its links. */
-function remedy(container: string, state: string): string {
+function restartHint(container: string, state: string): string {
   return state === 'paused'
     ? `docker unpause ${container}`
     : 'containerlab deploy --reconfigure --topo LAB.clab.yml';
 }
 
-function noSuchLab(lab: string, labs: readonly string[]): ChaosError {
+function labNotFoundError(lab: string, labs: readonly string[]): ChaosError {
   const others =
     labs.length === 0 ? 'no containerlab lab is running' : `running labs: ${labs.join(', ')}`;
   return new ChaosError('cannot-run-here', `lab '${lab}' was not found; ${others}`, {

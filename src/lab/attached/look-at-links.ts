@@ -3,7 +3,7 @@ import { inNetns } from '../../host/namespaces.ts';
 import { NetlinkSocket } from '../../host/netlink-socket.ts';
 import { Nftables } from '../../host/nftables.ts';
 import { TC_ROOT, decodeQdisc, dumpQdiscs, type QdiscState } from '../../host/qdisc.ts';
-import { decodeVeth, dumpLinks, type VethSeen } from '../../host/rtnetlink-link.ts';
+import { decodeVeth, dumpLinks, type VethInfo } from '../../host/rtnetlink-link.ts';
 import { lookUpNsid } from '../../host/rtnetlink-namespace.ts';
 import { NODE_RULES } from '../../wire/rules/rule-place.ts';
 import { endpointName, type EndLimit, type Topology, type TopologyLink } from '../topology.ts';
@@ -11,59 +11,62 @@ import { endpointName, type EndLimit, type Topology, type TopologyLink } from '.
 /** The first processes of the nodes that are containers; others (bridges of the host) are not in it. */
 export type NodePids = ReadonlyMap<string, number>;
 
-interface Looked {
-  readonly links: readonly VethSeen[];
+interface NetworkSnapshot {
+  readonly links: readonly VethInfo[];
   readonly qdiscs: readonly QdiscState[];
   /** it has the table of a run that is there already */
-  readonly isTaken: boolean;
+  readonly hasAttachedRun: boolean;
 }
 
 /**
  * What really stands of the links of a lab: each should be a veth pair from one of its nodes to the other. Nothing is
  * changed by looking. Needs CAP_SYS_ADMIN over the containers.
  */
-export function lookAtLinks({ links }: Topology, pids: NodePids): readonly EndLimit[] {
-  const nodes = new Map([...pids].map(([name, pid]) => [name, new NodeNetwork(pid)]));
+export function inspectLinks({ links }: Topology, pids: NodePids): readonly EndLimit[] {
+  const nodes = new Map([...pids].map(([name, pid]) => [name, new ContainerNetwork(pid)]));
   try {
-    return links.flatMap((link) => limitsOf(link, nodes));
+    return links.flatMap((link) => findEndLimits(link, nodes));
   } finally {
     for (const node of nodes.values()) node.close();
   }
 }
 
-function limitsOf(link: TopologyLink, nodes: ReadonlyMap<string, NodeNetwork>): EndLimit[] {
+function findEndLimits(
+  link: TopologyLink,
+  nodes: ReadonlyMap<string, ContainerNetwork>,
+): EndLimit[] {
   const [a, b] = [nodes.get(link.a.node), nodes.get(link.b.node)];
   const ends = [endpointName(link.a), endpointName(link.b)] as const;
-  const why = whyNoPair(link, a, b);
+  const why = findVethPairProblem(link, a, b);
   if (why !== undefined) return ends.map((end) => ({ end, bars: 'all', why }));
   return [link.a, link.b].flatMap((end): EndLimit[] => {
     const node = nodes.get(end.node);
     if (node === undefined) return [];
-    if (node.looked.isTaken) {
+    if (node.snapshot.hasAttachedRun) {
       const why = `another run is attached to ${end.node} (it has the nftables table '${NODE_RULES.table}')`;
       return [{ end: endpointName(end), bars: 'all', why }];
     }
     const root = node.rootQdisc(end.interface);
     if (root === undefined) return [];
     const handle = (root.place.handle >>> 16).toString(16);
-    const theirs = `${endpointName(end)} already has a root qdisc (${root.kind} ${handle}:), which chaos does not replace`;
-    return [{ end: endpointName(end), bars: 'queue', why: theirs }];
+    const reason = `${endpointName(end)} already has a root qdisc (${root.kind} ${handle}:), which chaos does not replace`;
+    return [{ end: endpointName(end), bars: 'queue', why: reason }];
   });
 }
 
-function whyNoPair(
+function findVethPairProblem(
   { a, b }: TopologyLink,
-  nodeA: NodeNetwork | undefined,
-  nodeB: NodeNetwork | undefined,
+  nodeA: ContainerNetwork | undefined,
+  nodeB: ContainerNetwork | undefined,
 ): string | undefined {
   for (const [end, node] of [
     [a, nodeA],
     [b, nodeB],
   ] as const) {
     if (node === undefined) return `${end.node} is not a container in the lab`;
-    const seen = node.link(end.interface);
-    if (seen === undefined) return `interface ${endpointName(end)} does not exist`;
-    if (!seen.isVeth) return `${endpointName(end)} is not a veth interface`;
+    const veth = node.link(end.interface);
+    if (veth === undefined) return `interface ${endpointName(end)} does not exist`;
+    if (!veth.isVeth) return `${endpointName(end)} is not a veth interface`;
   }
   const [endA, endB] = [nodeA?.link(a.interface), nodeB?.link(b.interface)];
   const isPair =
@@ -71,16 +74,16 @@ function whyNoPair(
     nodeB !== undefined &&
     endA?.peerIndex === endB?.index &&
     endB?.peerIndex === endA?.index &&
-    nodeA.leadsTo(a.interface, nodeB) &&
-    nodeB.leadsTo(b.interface, nodeA);
+    nodeA.isConnectedTo(a.interface, nodeB) &&
+    nodeB.isConnectedTo(b.interface, nodeA);
   return isPair
     ? undefined
     : `${endpointName(a)} and ${endpointName(b)} are not connected to each other`;
 }
 
 /** The network namespace of a container. */
-class NodeNetwork {
-  readonly looked: Looked;
+class ContainerNetwork {
+  readonly snapshot: NetworkSnapshot;
   readonly #netnsFd: number;
   readonly #socket: NetlinkSocket;
 
@@ -88,20 +91,23 @@ class NodeNetwork {
     this.#netnsFd = openSync(`/proc/${String(pid)}/ns/net`, 'r');
     const nft = inNetns(this.#netnsFd, () => new Nftables());
     this.#socket = inNetns(this.#netnsFd, () => new NetlinkSocket());
-    this.looked = {
+    this.snapshot = {
       links: this.#socket.dump(dumpLinks(), decodeVeth),
       qdiscs: this.#socket.dump(dumpQdiscs(), decodeQdisc),
-      isTaken: nft.run('list tables').split('\n').includes(`table netdev ${NODE_RULES.table}`),
+      hasAttachedRun: nft
+        .run('list tables')
+        .split('\n')
+        .includes(`table netdev ${NODE_RULES.table}`),
     };
     nft.close();
   }
 
-  link(name: string): VethSeen | undefined {
-    return this.looked.links.find((each) => each.name === name);
+  link(name: string): VethInfo | undefined {
+    return this.snapshot.links.find((each) => each.name === name);
   }
 
   /** Is the far end of this pair in that node? */
-  leadsTo(name: string, other: NodeNetwork): boolean {
+  isConnectedTo(name: string, other: ContainerNetwork): boolean {
     const nsid = this.link(name)?.peerNsid;
     return nsid !== undefined && nsid === lookUpNsid(this.#socket, other.#netnsFd);
   }
@@ -109,7 +115,7 @@ class NodeNetwork {
   /** One that somebody has put there: the kernel's own has no handle. */
   rootQdisc(name: string): QdiscState | undefined {
     const index = this.link(name)?.index;
-    return this.looked.qdiscs.find(
+    return this.snapshot.qdiscs.find(
       ({ place }) => place.device === index && place.parent === TC_ROOT && place.handle !== 0,
     );
   }

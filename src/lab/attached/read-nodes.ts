@@ -1,12 +1,17 @@
 import type Docker from 'dockerode';
 import { ChaosError } from '../../errors.ts';
-import { processesBeside } from '../../host/processes.ts';
+import { processesSharingNetns } from '../../host/processes.ts';
 import type { AttachedLab, Topology, TopologyNode } from '../topology.ts';
 import type { LabContainer } from './find-lab.ts';
-import { lookAtLinks } from './look-at-links.ts';
+import { inspectLinks } from './look-at-links.ts';
 
 /** Kinds of containerlab that are no containers of its own. */
-const NO_CONTAINER: readonly string[] = ['bridge', 'ovs-bridge', 'host', 'ext-container'];
+const KINDS_WITHOUT_CONTAINER: readonly string[] = [
+  'bridge',
+  'ovs-bridge',
+  'host',
+  'ext-container',
+];
 
 export interface RunningLab {
   /** containerlab's name of it */
@@ -24,7 +29,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   const { lab, containers, docker, socket } = running;
   const byNode = new Map(containers.map((container) => [container.node, container]));
   const missing = topology.nodes.filter(
-    ({ name, kind }) => !byNode.has(name) && !NO_CONTAINER.includes(kind),
+    ({ name, kind }) => !byNode.has(name) && !KINDS_WITHOUT_CONTAINER.includes(kind),
   );
   if (missing.length > 0) {
     const names = missing.map(({ name }) => name).join(', ');
@@ -41,12 +46,12 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     if (!topology.nodes.some(({ name }) => name === node)) continue;
     pids.set(node, (await docker.getContainer(id).inspect()).State.Pid);
   }
-  const limits = lookAtLinks(topology, pids);
+  const limits = inspectLinks(topology, pids);
   const nodes = [...pids].map(([name, pid]) => ({
     name,
     container: byNode.get(name)?.id ?? '',
     // by their names, each once
-    programs: [...new Set(processesBeside(pid).map(({ command }) => command))].sort(),
+    programs: [...new Set(processesSharingNetns(pid).map(({ command }) => command))].sort(),
   }));
   const attached: AttachedLab = { lab, socket, nodes, limits };
   return {
@@ -55,14 +60,14 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     nodes: topology.nodes.map((node) => ({
       ...node,
       binds: [],
-      mappedImage: imageOf(node, nodes.find(({ name }) => name === node.name)?.programs ?? []),
+      mappedImage: detectImage(node, nodes.find(({ name }) => name === node.name)?.programs ?? []),
     })),
     attached,
   };
 }
 
 /** What an image is called says less than what runs. */
-function imageOf(node: TopologyNode, programs: readonly string[]): string {
+function detectImage(node: TopologyNode, programs: readonly string[]): string {
   if (programs.includes('zebra')) return 'frr';
   return programs.includes('keepalived') ? 'keepalived' : node.mappedImage;
 }

@@ -1,5 +1,5 @@
 import { basename, posix, resolve } from 'node:path';
-import type { Written } from './definition.ts';
+import type { LocatedString } from './definition.ts';
 import type { LabFile } from './lab-file.ts';
 import type { TopologyBind } from '../topology.ts';
 
@@ -13,30 +13,38 @@ export interface BindContext {
 }
 
 /** The machine's own trees: a node of namespaces has them already, and a run must not copy them. */
-const MACHINE = ['/dev', '/proc', '/sys', '/lib/modules', '/usr/lib/modules', '/run', '/var/run'];
+const HOST_SYSTEM_PATHS = [
+  '/dev',
+  '/proc',
+  '/sys',
+  '/lib/modules',
+  '/usr/lib/modules',
+  '/run',
+  '/var/run',
+];
 
 /**
  * The binds of a node, keyed by where they end (a more specific level replaces a more general one), in the order of
  * their targets. A bind of the machine's own files is handed to `leaveOut`.
  */
-export function readBinds(
+export function readNodeBinds(
   file: LabFile,
-  written: readonly Written[],
+  written: readonly LocatedString[],
   context: BindContext,
-  leaveOut: (bind: Written, message: string) => void,
+  reportIgnored: (bind: LocatedString, message: string) => void,
 ): readonly TopologyBind[] {
-  const binds = new Map<string, { bind: TopologyBind; from: Written }>();
+  const binds = new Map<string, { bind: TopologyBind; from: LocatedString }>();
   for (const from of written) {
     const bind = readBind(file, from, context);
     if (bind !== undefined) binds.set(bind.target, { bind, from });
   }
   const kept: TopologyBind[] = [];
   for (const [, { bind, from }] of [...binds].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const machine = MACHINE.find(
-      (tree) => bind.source === tree || bind.source.startsWith(`${tree}/`),
+    const systemPath = HOST_SYSTEM_PATHS.find(
+      (path) => bind.source === path || bind.source.startsWith(`${path}/`),
     );
-    if (machine !== undefined) {
-      leaveOut(
+    if (systemPath !== undefined) {
+      reportIgnored(
         from,
         `'${bind.source}' is a system path of the host and is not bound; the node gets the kernel's version, if any`,
       );
@@ -44,12 +52,12 @@ export function readBinds(
     }
     if (context.exists?.(bind.source) === false && isGenerated(bind.source, context)) {
       const message = `containerlab generates '${basename(bind.source)}' when it deploys a lab, but chaos does not`;
-      leaveOut(from, `${message}, so the node has no '${bind.target}'`);
+      reportIgnored(from, `${message}, so the node has no '${bind.target}'`);
       continue;
     }
     if (context.exists?.(bind.source) === false) {
       const message = `'${bind.source}' does not exist`;
-      file.complain(from.path, {
+      file.report(from.path, {
         message,
         expected: 'a file or directory, relative to the lab file',
       });
@@ -61,39 +69,43 @@ export function readBinds(
 }
 
 /** What a lab may bind before there is any: containerlab makes them in the lab's directory (core/config.go). */
-const GENERATED = ['ansible-inventory.yml', 'topology-data.json', '.tls/ca'];
+const GENERATED_FILES = ['ansible-inventory.yml', 'topology-data.json', '.tls/ca'];
 
 function isGenerated(source: string, { expand }: BindContext): boolean {
-  return GENERATED.some((name) => resolve(expand('__clabDir__'), name) === source);
+  return GENERATED_FILES.some((name) => resolve(expand('__clabDir__'), name) === source);
 }
 
-function readBind(file: LabFile, from: Written, context: BindContext): TopologyBind | undefined {
+function readBind(
+  file: LabFile,
+  from: LocatedString,
+  context: BindContext,
+): TopologyBind | undefined {
   const [written = '', target, options, ...rest] = from.text.split(':');
   const source = context.expand(written);
-  const refuse = (message: string): undefined => {
-    file.complain(from.path, {
+  const reject = (message: string): undefined => {
+    file.report(from.path, {
       message,
       expected: 'source:target[:ro], where target is an absolute path',
     });
     return undefined;
   };
   if (target === undefined || source === '' || rest.length > 0) {
-    return refuse(`'${from.text}' is not a valid bind`);
+    return reject(`'${from.text}' is not a valid bind`);
   }
-  if (!target.startsWith('/')) return refuse(`the target '${target}' is not an absolute path`);
-  const normal = posix.normalize(target).replace(/(?<=.)\/$/, '');
-  if (normal === '/') return refuse('a bind cannot replace the root directory');
-  const absolute = pathOnMachine(source, context);
-  if (absolute === undefined) return refuse("cannot expand '~': HOME is not set");
+  if (!target.startsWith('/')) return reject(`the target '${target}' is not an absolute path`);
+  const normalized = posix.normalize(target).replace(/(?<=.)\/$/, '');
+  if (normalized === '/') return reject('a bind cannot replace the root directory');
+  const absolute = resolveHostPath(source, context);
+  if (absolute === undefined) return reject("cannot expand '~': HOME is not set");
   return {
     source: absolute,
-    target: normal,
+    target: normalized,
     readOnly: (options ?? '').split(',').includes('ro'),
   };
 }
 
 /** A path of the lab file as containerlab finds it: beside the file, or below `~`; undefined: nobody is at home */
-export function pathOnMachine(
+export function resolveHostPath(
   source: string,
   { directory, home }: Pick<BindContext, 'directory' | 'home'>,
 ): string | undefined {

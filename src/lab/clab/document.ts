@@ -1,11 +1,11 @@
 import type { YamlMapping, YamlNode, YamlScalar } from '../../scenario/yaml-node.ts';
-import { goFlag, goInteger, goNumber } from './go-number.ts';
+import { parseGoBoolean, parseGoInteger, parseGoNumber } from './go-number.ts';
 import { labFields } from './keys.ts';
-import { elementOf, fieldsOf } from './shape.ts';
-import type { Fields, Shape } from './shape.ts';
+import { getElementShape, getShapeFields } from './shape.ts';
+import type { FieldShapes, ValueShape } from './shape.ts';
 
 /** A number where containerlab takes any value (`vars`): its text, because 1 and 1.0 are two things to it. */
-export class NumberText {
+export class NumberLiteral {
   readonly text: string;
 
   constructor(text: string) {
@@ -18,7 +18,7 @@ export type DocumentValue =
   | number
   | boolean
   | null
-  | NumberText
+  | NumberLiteral
   | readonly DocumentValue[]
   | { readonly [key: string]: DocumentValue };
 
@@ -30,23 +30,23 @@ export type DocumentValue =
 export type LabDocument = Readonly<Record<string, DocumentValue>>;
 
 /** Of a tree that `checkStrictly` has nothing to say about. */
-export function documentOf(root: YamlNode): LabDocument {
-  return root.type === 'mapping' ? fieldValues(root, labFields) : {};
+export function toLabDocument(root: YamlNode): LabDocument {
+  return root.type === 'mapping' ? toStructValue(root, labFields) : {};
 }
 
-function valueOf(node: YamlNode, shape: Shape): DocumentValue {
+function toDocumentValue(node: YamlNode, shape: ValueShape): DocumentValue {
   switch (node.type) {
     case 'scalar':
-      return scalarValue(node, shape);
+      return toScalarValue(node, shape);
     case 'sequence':
-      return node.items.map((item) => valueOf(item.node, elementOf(shape)));
+      return node.items.map((item) => toDocumentValue(item.node, getElementShape(shape)));
     case 'mapping': {
       const type = node.entries.get('type')?.node;
-      const fields = fieldsOf(shape, type?.type === 'scalar' ? type.text : undefined);
-      if (fields !== undefined) return fieldValues(node, fields);
-      const element = elementOf(shape);
+      const fields = getShapeFields(shape, type?.type === 'scalar' ? type.text : undefined);
+      if (fields !== undefined) return toStructValue(node, fields);
+      const element = getElementShape(shape);
       return Object.fromEntries(
-        [...node.entries].map(([key, entry]) => [key, valueOf(entry.node, element)]),
+        [...node.entries].map(([key, entry]) => [key, toDocumentValue(entry.node, element)]),
       );
     }
     default:
@@ -55,12 +55,12 @@ function valueOf(node: YamlNode, shape: Shape): DocumentValue {
 }
 
 /** Of a Go struct: a field of null is one that is not there. */
-function fieldValues(node: YamlMapping, fields: Fields): Record<string, DocumentValue> {
+function toStructValue(node: YamlMapping, fields: FieldShapes): Record<string, DocumentValue> {
   const values: Record<string, DocumentValue> = {};
   for (const [key, entry] of node.entries) {
     const shape = fields[key];
     if (shape === undefined || isNull(entry.node)) continue;
-    values[key] = valueOf(entry.node, shape);
+    values[key] = toDocumentValue(entry.node, shape);
   }
   return values;
 }
@@ -69,30 +69,32 @@ function isNull(node: YamlNode): boolean {
   return node.type === 'scalar' && node.value === null;
 }
 
-function scalarValue(node: YamlScalar, shape: Shape): DocumentValue {
+function toScalarValue(node: YamlScalar, shape: ValueShape): DocumentValue {
   const { text } = node;
-  if (fieldsOf(shape) !== undefined) return {};
-  if (shape === 'any') return anyScalar(node);
+  if (getShapeFields(shape) !== undefined) return {};
+  if (shape === 'any') return toUntypedScalar(node);
   if (isNull(node)) return '';
   switch (shape) {
     case 'whole':
     case 'unsigned':
-      return Math.trunc(goNumber(text) ?? 0);
+      return Math.trunc(parseGoNumber(text) ?? 0);
     case 'number':
-      return goNumber(text) ?? 0;
+      return parseGoNumber(text) ?? 0;
     case 'flag':
-      return goFlag(text) ?? false;
+      return parseGoBoolean(text) ?? false;
     default:
       return text;
   }
 }
 
-function anyScalar(node: YamlScalar): DocumentValue {
+function toUntypedScalar(node: YamlScalar): DocumentValue {
   const { text } = node;
   if (isNull(node)) return null;
   if (!node.plain || typeof node.value === 'string') {
-    const isNumber = node.plain && (goInteger(text) ?? goNumber(text)) !== undefined;
-    return isNumber ? new NumberText(text) : text;
+    const isNumber = node.plain && (parseGoInteger(text) ?? parseGoNumber(text)) !== undefined;
+    return isNumber ? new NumberLiteral(text) : text;
   }
-  return goFlag(text) ?? (goNumber(text) === undefined ? text : new NumberText(text));
+  return (
+    parseGoBoolean(text) ?? (parseGoNumber(text) === undefined ? text : new NumberLiteral(text))
+  );
 }

@@ -26,55 +26,57 @@ const TO_END_OF_LINE = /[^\n]*/uy;
  * comments, single or double quotes over several lines, `$NAME` of the lines before. What is no statement ends the file
  * there, and containerlab refuses the lab.
  */
-export function readEnvFile(written: string): EnvFile {
-  const text = written.replaceAll(/\r\n?/gu, '\n');
+export function parseEnvFile(source: string): EnvFile {
+  const text = source.replaceAll(/\r\n?/gu, '\n');
   const variables = new Map<string, string>();
-  const refuse = (at: number, message: string, expected?: string): EnvFile => {
-    const lines = text.slice(0, at).split('\n');
-    const place = { line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
-    const problem = { ...place, message, ...(expected !== undefined && { expected }) };
+  const reject = (offset: number, message: string, expected?: string): EnvFile => {
+    const lines = text.slice(0, offset).split('\n');
+    const position = { line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
+    const problem = { ...position, message, ...(expected !== undefined && { expected }) };
     return { variables: Object.fromEntries(variables), problems: [problem] };
   };
-  for (let at = 0; ;) {
-    at += matchAt(IGNORED, text, at).length;
-    if (at >= text.length) return { variables: Object.fromEntries(variables), problems: [] };
-    STATEMENT.lastIndex = at;
+  for (let offset = 0; ;) {
+    offset += matchAt(IGNORED, text, offset).length;
+    if (offset >= text.length) return { variables: Object.fromEntries(variables), problems: [] };
+    STATEMENT.lastIndex = offset;
     const statement = STATEMENT.exec(text);
     if (statement?.[1] === undefined) {
-      return refuse(
-        at,
+      return reject(
+        offset,
         'this line is not a variable assignment',
         'NAME=value, or a comment that starts with #',
       );
     }
-    at += statement[0].length;
-    const quote = text[at];
+    offset += statement[0].length;
+    const quote = text[offset];
     const isQuoted = quote === '"' || quote === "'";
-    const end = isQuoted ? closing(text, at) : at + matchAt(TO_END_OF_LINE, text, at).length;
-    if (end === undefined) return refuse(at, `this ${quote ?? ''} is never closed`);
+    const end = isQuoted
+      ? findClosingQuote(text, offset)
+      : offset + matchAt(TO_END_OF_LINE, text, offset).length;
+    if (end === undefined) return reject(offset, `this ${quote ?? ''} is never closed`);
     const value = isQuoted
-      ? unquoted(text.slice(at, end), quote, variables)
-      : expanded(withoutComment(text.slice(at, end)), variables);
+      ? unquote(text.slice(offset, end), quote, variables)
+      : expandVariables(stripComment(text.slice(offset, end)), variables);
     variables.set(statement[1], value);
-    at = isQuoted ? end + 1 : end;
+    offset = isQuoted ? end + 1 : end;
   }
 }
 
-function matchAt(pattern: RegExp, text: string, at: number): string {
-  pattern.lastIndex = at;
+function matchAt(pattern: RegExp, text: string, offset: number): string {
+  pattern.lastIndex = offset;
   return pattern.exec(text)?.[0] ?? '';
 }
 
 /** Where the quote that opens at `from` is closed; a backslash before it keeps it open. */
-function closing(text: string, from: number): number | undefined {
-  for (let at = from + 1; at < text.length; at++) {
-    if (text[at] === text[from] && text[at - 1] !== '\\') return at;
+function findClosingQuote(text: string, from: number): number | undefined {
+  for (let offset = from + 1; offset < text.length; offset++) {
+    if (text[offset] === text[from] && text[offset - 1] !== '\\') return offset;
   }
   return undefined;
 }
 
 /** The last `#` after a blank begins a comment; one that begins the value does not. */
-function withoutComment(line: string): string {
+function stripComment(line: string): string {
   const found = new RegExp(`^(.*${BLANK})#.*$`, 'su').exec(line)?.[1] ?? line;
   let [start, end] = [0, found.length];
   while (start < end && IS_BLANK.test(found[start] ?? '')) start += 1;
@@ -83,18 +85,18 @@ function withoutComment(line: string): string {
 }
 
 /** @param text with the quote that opens it */
-function unquoted(text: string, quote: string, variables: ReadonlyMap<string, string>): string {
+function unquote(text: string, quote: string, variables: ReadonlyMap<string, string>): string {
   const inner = text.replace(new RegExp(`^${quote}+|${quote}+$`, 'gu'), '');
   if (quote === "'") return inner;
-  const feeds: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r' };
+  const lineBreaks: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r' };
   const escaped = inner
-    .replaceAll(/\\./gu, (pair) => feeds[pair] ?? pair)
+    .replaceAll(/\\./gu, (pair) => lineBreaks[pair] ?? pair)
     .replaceAll(/\\([^$])/gu, '$1');
-  return expanded(escaped, variables);
+  return expandVariables(escaped, variables);
 }
 
 /** `$NAME` and `${NAME}` in capitals; one that is not set is empty, and a backslash keeps the dollar sign. */
-function expanded(text: string, variables: ReadonlyMap<string, string>): string {
+function expandVariables(text: string, variables: ReadonlyMap<string, string>): string {
   return text.replaceAll(
     /(\\)?\$\(?\{?([A-Z0-9_]+)?\}?/gu,
     (all: string, backslash?: string, name?: string) => {

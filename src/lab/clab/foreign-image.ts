@@ -1,13 +1,13 @@
-import type { ForeignImage } from '../topology.ts';
+import type { ForeignImageSettings } from '../topology.ts';
 import type { InheritedNode } from './inherit.ts';
 
-const KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
+const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
 
 /** Of a node whose image runs as it is these keys are containerlab's to read. */
-export function readForeignImage(node: InheritedNode): ForeignImage {
-  const written = KEYS.flatMap((key) => {
+export function readForeignImage(node: InheritedNode): ForeignImageSettings {
+  const entries = FOREIGN_IMAGE_KEYS.flatMap((key) => {
     const text = node.text(key)?.text;
     return text === undefined ? [] : [[key, text] as const];
   });
-  return Object.fromEntries(written);
+  return Object.fromEntries(entries);
 }

@@ -2,7 +2,7 @@
  * The integer that yaml.v2 reads for a plain scalar: strconv.ParseInt with base 0 ('0x10', '0b11', '0o17', '017' are 16, 3,
  * 15, 15), underscores left out. undefined for what is none.
  */
-export function goInteger(text: string): bigint | undefined {
+export function parseGoInteger(text: string): bigint | undefined {
   const plain = text.replaceAll('_', '');
   const [, sign = '', digits = ''] = /^([-+]?)(\w+)$/.exec(plain) ?? [];
   const isInteger =
@@ -13,19 +13,19 @@ export function goInteger(text: string): bigint | undefined {
   return signed >= -(2n ** 63n) && signed < 2n ** 64n ? signed : undefined;
 }
 
-const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
+const FLOAT_PATTERN = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
 /** The number that yaml.v2 reads for a plain scalar; undefined for what is none. */
-export function goNumber(text: string): number | undefined {
-  const integer = goInteger(text);
+export function parseGoNumber(text: string): number | undefined {
+  const integer = parseGoInteger(text);
   if (integer !== undefined) return Number(integer);
   const plain = text.replaceAll('_', '');
-  if (/^[-+.\d]/.test(text) && float.test(plain)) return Number(plain);
+  if (/^[-+.\d]/.test(text) && FLOAT_PATTERN.test(plain)) return Number(plain);
   if (/^[-+]?\.(?:inf|Inf|INF)$/.test(text)) return text.startsWith('-') ? -Infinity : Infinity;
   return /^\.(?:nan|NaN|NAN)$/.test(text) ? NaN : undefined;
 }
 
-export function goFlag(text: string): boolean | undefined {
+export function parseGoBoolean(text: string): boolean | undefined {
   if (/^(?:y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true;
   if (/^(?:n|N|no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false;
   return undefined;

@@ -1,6 +1,6 @@
-import { Definition } from './definition.ts';
-import type { Written } from './definition.ts';
-import { goFlag, goNumber } from './go-number.ts';
+import { NodeDefinition } from './definition.ts';
+import type { LocatedString } from './definition.ts';
+import { parseGoBoolean, parseGoNumber } from './go-number.ts';
 import type { LabFile } from './lab-file.ts';
 
 /**
@@ -9,51 +9,52 @@ import type { LabFile } from './lab-file.ts';
  */
 export class InheritedNode {
   readonly name: string;
-  readonly kind: Written | undefined;
+  readonly kind: LocatedString | undefined;
   /** a mere label where no group is defined by that name */
-  readonly group: Written | undefined;
-  readonly levels: readonly Definition[];
+  readonly group: LocatedString | undefined;
+  readonly levels: readonly NodeDefinition[];
   /** `r1:` with nothing below it, which inherits less than one with something */
   readonly #isEmpty: boolean;
 
   constructor(file: LabFile, name: string) {
     this.name = name;
-    const at = (...path: string[]): Definition => new Definition(file, ['topology', ...path]);
-    const node = at('nodes', name);
+    const definitionAt = (...path: string[]): NodeDefinition =>
+      new NodeDefinition(file, ['topology', ...path]);
+    const node = definitionAt('nodes', name);
     this.#isEmpty = file.valueAt(node.path) === null;
-    const defaults = at('defaults');
-    const kindOfGroup = (group: Written | undefined): Written | undefined =>
-      group && at('groups', group.text).text('kind');
+    const defaults = definitionAt('defaults');
+    const kindOfGroup = (group: LocatedString | undefined): LocatedString | undefined =>
+      group && definitionAt('groups', group.text).text('kind');
     this.kind =
       node.text('kind') ??
       kindOfGroup(node.text('group')) ??
       kindOfGroup(defaults.text('group')) ??
       defaults.text('kind');
-    const kind = this.kind && at('kinds', this.kind.text);
-    const ofKind = this.#isEmpty ? undefined : kind?.text('group');
-    this.group = node.text('group') ?? ofKind ?? defaults.text('group');
-    const levels = [node, this.group && at('groups', this.group.text), kind, defaults];
+    const kind = this.kind && definitionAt('kinds', this.kind.text);
+    const groupOfKind = this.#isEmpty ? undefined : kind?.text('group');
+    this.group = node.text('group') ?? groupOfKind ?? defaults.text('group');
+    const levels = [node, this.group && definitionAt('groups', this.group.text), kind, defaults];
     this.levels = levels.filter((level) => level !== undefined);
   }
 
   /** Scalars: the most specific wins. */
-  text(key: string): Written | undefined {
-    return this.#first(key, () => true);
+  text(key: string): LocatedString | undefined {
+    return this.#findFirst(key, () => true);
   }
 
   /** Numbers: to Go 0 is one that nobody has set. */
   number(key: string): number | undefined {
-    const found = this.#first(key, ({ text }) => goNumber(text) !== 0);
-    return found && goNumber(found.text);
+    const found = this.#findFirst(key, ({ text }) => parseGoNumber(text) !== 0);
+    return found && parseGoNumber(found.text);
   }
 
   /** true and false: a node without any key has those of `defaults` alone. */
   flag(key: string): boolean | undefined {
     const found = this.#isEmpty ? this.levels.at(-1)?.text(key) : this.text(key);
-    return found && goFlag(found.text);
+    return found && parseGoBoolean(found.text);
   }
 
-  #first(key: string, isSet: (written: Written) => boolean): Written | undefined {
+  #findFirst(key: string, isSet: (written: LocatedString) => boolean): LocatedString | undefined {
     for (const level of this.levels) {
       const found = level.text(key);
       if (found !== undefined && isSet(found)) return found;
@@ -62,8 +63,8 @@ export class InheritedNode {
   }
 
   /** Lists: put together, the general ones first; of equal entries the first is kept. */
-  list(key: string): readonly Written[] {
-    const entries = new Map<string, Written>();
+  list(key: string): readonly LocatedString[] {
+    const entries = new Map<string, LocatedString>();
     for (const written of this.levels.toReversed().flatMap((level) => level.list(key))) {
       if (!entries.has(written.text)) entries.set(written.text, written);
     }
@@ -71,8 +72,8 @@ export class InheritedNode {
   }
 
   /** Maps: key by key, the most specific wins; in the order defaults, kind, group, node. */
-  map(key: string): ReadonlyMap<string, Written> {
-    const merged = new Map<string, Written>();
+  map(key: string): ReadonlyMap<string, LocatedString> {
+    const merged = new Map<string, LocatedString>();
     for (const level of this.levels.toReversed()) {
       for (const [name, value] of level.map(key)) merged.set(name, value);
     }
@@ -80,7 +81,7 @@ export class InheritedNode {
   }
 
   /** The most specific level that has the key, whatever its shape. */
-  definitionOf(key: string): Definition | undefined {
+  findDefinition(key: string): NodeDefinition | undefined {
     return this.levels.find((level) => level.keys().includes(key));
   }
 

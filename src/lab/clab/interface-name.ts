@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 import type { TopologyEndpoint } from '../topology.ts';
-import type { Complaint } from './lab-file.ts';
+import type { LabFileProblem } from './lab-file.ts';
 
 /** IFNAMSIZ without the NUL at its end; the kernel counts bytes */
-const LONGEST = 15;
+const MAX_NAME_BYTES = 15;
 /** ALTIFNAMSIZ, likewise */
-const LONGEST_ALTERNATIVE = 127;
+const MAX_ALT_NAME_BYTES = 127;
 
 /**
  * Why nothing can be called so: neither an interface (dev_valid_name in net/core/dev.c) nor, where a name is too long for
  * one or has a blank or a slash, an alternative name.
  */
-export function whyNoInterface(name: string): Complaint | undefined {
+export function validateInterfaceName(name: string): LabFileProblem | undefined {
   const bytes = Buffer.byteLength(name);
   const isAscii = /^[ -~]*$/u.test(name);
   if (/[\p{Cc}\u2028\u2029]/u.test(name)) {
@@ -22,22 +22,22 @@ export function whyNoInterface(name: string): Complaint | undefined {
     return { message, expected: "a name without '%'" };
   }
   // a byte of it is a blank to the kernel
-  if (name.includes(':') || name === '.' || name === '..' || hasBlankByte(name)) {
+  if (name.includes(':') || name === '.' || name === '..' || hasNonBreakingSpaceByte(name)) {
     const message = `'${name}' is not a valid interface name`;
     return { message, expected: "a name without spaces or ':'" };
   }
-  if (!isAscii && bytes > LONGEST) {
+  if (!isAscii && bytes > MAX_NAME_BYTES) {
     const message = `the interface name '${name}' is too long: ${String(bytes)} bytes`;
-    return { message, expected: `at most ${String(LONGEST)} (IFNAMSIZ)` };
+    return { message, expected: `at most ${String(MAX_NAME_BYTES)} (IFNAMSIZ)` };
   }
-  if (bytes > LONGEST_ALTERNATIVE) {
+  if (bytes > MAX_ALT_NAME_BYTES) {
     const message = `the interface name '${name}' is too long: ${String(bytes)} characters`;
-    return { message, expected: `at most ${String(LONGEST_ALTERNATIVE)} (ALTIFNAMSIZ)` };
+    return { message, expected: `at most ${String(MAX_ALT_NAME_BYTES)} (ALTIFNAMSIZ)` };
   }
   return undefined;
 }
 
-function hasBlankByte(name: string): boolean {
+function hasNonBreakingSpaceByte(name: string): boolean {
   return !/^[ -~]*$/u.test(name) && Buffer.from(name).includes(0xa0);
 }
 
@@ -45,11 +45,11 @@ function hasBlankByte(name: string): boolean {
  * What an interface is called. One with too long a name, a blank or a slash gets another, and its own as an alternative
  * name with hyphens, as under containerlab: `ip` finds it by both.
  */
-export function interfaceOf(
+export function resolveInterfaceName(
   node: string,
   name: string,
 ): Pick<TopologyEndpoint, 'interface' | 'altName'> {
-  if (Buffer.byteLength(name) <= LONGEST && !/[ /]/u.test(name)) return { interface: name };
+  if (Buffer.byteLength(name) <= MAX_NAME_BYTES && !/[ /]/u.test(name)) return { interface: name };
   const digest = createHash('sha256').update(`${node}:${name}`).digest('hex');
   return { interface: `clab-${digest.slice(0, 8)}`, altName: name.replaceAll(/[ /]/gu, '-') };
 }

@@ -1,10 +1,12 @@
-import { linkUses } from './link-uses.ts';
-import { nodeKeys, TABLE_DRIVERS, type KeyUse } from './node-keys.ts';
+import { linkTypeDescriptions } from './link-uses.ts';
+import { nodeKeys, LAB_FILE_DRIVERS, type KeySupport } from './node-keys.ts';
 
 /** What docs/reference/lab-keys.md says: every key of a node, by driver, and every type of link, from the tables. Markdown. */
-export function keyDocs(): string {
-  const rows = Object.entries(nodeKeys).map(([key, use]) => {
-    const [netns = '', containers = ''] = TABLE_DRIVERS.map((driver) => textOf(use[driver]));
+export function renderLabKeyDocs(): string {
+  const rows = Object.entries(nodeKeys).map(([key, support]) => {
+    const [netns = '', containers = ''] = LAB_FILE_DRIVERS.map((driver) =>
+      formatKeySupport(support[driver]),
+    );
     return `| \`${key}\` | ${netns} | ${containers === netns ? 'same as netns' : containers} |`;
   });
   return [
@@ -30,14 +32,16 @@ export function keyDocs(): string {
     '',
     '| type | behavior |',
     '| --- | --- |',
-    ...Object.entries(linkUses).map(([type, use]) => `| \`${type}\` | ${use} |`),
+    ...Object.entries(linkTypeDescriptions).map(
+      ([type, support]) => `| \`${type}\` | ${support} |`,
+    ),
     '',
   ].join('\n');
 }
 
-function textOf(use: KeyUse): string {
-  if ('does' in use) return use.does;
-  const unless = use.unless === undefined ? '' : ` (\`${use.unless}\` works as expected)`;
-  const but = use.but === undefined ? '' : `. Exception: ${use.but}`;
-  return `**ignored**: ${use.lost}${unless}${but}`;
+function formatKeySupport(support: KeySupport): string {
+  if ('does' in support) return support.does;
+  const unless = support.unless === undefined ? '' : ` (\`${support.unless}\` works as expected)`;
+  const exception = support.but === undefined ? '' : `. Exception: ${support.but}`;
+  return `**ignored**: ${support.lost}${unless}${exception}`;
 }

@@ -1,13 +1,13 @@
 import { nodeKeys } from './node-keys.ts';
 import { textMap } from './shape.ts';
-import type { Fields, Shape } from './shape.ts';
+import type { FieldShapes, ValueShape } from './shape.ts';
 
 /** A node definition: of a node, a kind, a group, or `defaults`. */
-export const nodeShape: Shape = {
+export const nodeShape: ValueShape = {
   fields: Object.fromEntries(Object.entries(nodeKeys).map(([key, { shape }]) => [key, shape])),
 };
 
-export const topologyFields: Fields = {
+export const topologyFields: FieldShapes = {
   defaults: nodeShape,
   kinds: { map: nodeShape },
   groups: { map: nodeShape },
@@ -15,7 +15,7 @@ export const topologyFields: Fields = {
   links: { list: 'link' },
 };
 
-const mgmt: Shape = {
+const mgmt: ValueShape = {
   fields: {
     network: 'text',
     bridge: 'text',
@@ -35,7 +35,7 @@ const mgmt: Shape = {
   },
 };
 
-const settings: Shape = {
+const settings: ValueShape = {
   fields: {
     'certificate-authority': {
       fields: { cert: 'text', key: 'text', 'key-size': 'whole', 'validity-duration': 'duration' },
@@ -44,7 +44,7 @@ const settings: Shape = {
 };
 
 /** A whole lab file (core/config.go). */
-export const labFields: Fields = {
+export const labFields: FieldShapes = {
   name: 'text',
   prefix: 'text',
   mgmt,

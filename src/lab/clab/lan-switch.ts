@@ -1,30 +1,32 @@
-import { imageFor } from '../../service/registry.ts';
+import { findBuiltInImage } from '../../service/registry.ts';
 import type { TopologyNode } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
-import type { ReadLinks } from './links.ts';
-import { macOf } from './mac.ts';
-import type { Lan } from './one-ended-link.ts';
+import type { ParsedLinks } from './links.ts';
+import { deriveMac } from './mac.ts';
+import type { ExternalLan } from './one-ended-link.ts';
 
 /** The switch that stands in for what several nodes share out of the lab, and the links to it. */
-export function switchOf(
+export function createLanSwitch(
   file: LabFile,
-  { name: wanted, ends }: Lan,
+  { name: preferredName, ends }: ExternalLan,
   names: readonly string[],
-): { readonly node: TopologyNode; readonly links: ReadLinks['links'] } {
+): { readonly node: TopologyNode; readonly links: ParsedLinks['links'] } {
   // a node of the lab may have that name
-  let name = wanted;
+  let name = preferredName;
   while (names.includes(name)) name += '-lan';
   const position = file.positionOf(ends[0]?.path ?? ['topology', 'links']);
   const node: TopologyNode = {
     ...{ name, kind: 'bridge', image: '', mappedImage: 'bridge', binds: [], exec: [] },
     ...{ env: {}, labels: {}, position },
-    sysctls: imageFor('bridge')?.image.sysctls ?? {},
+    sysctls: findBuiltInImage('bridge')?.image.sysctls ?? {},
   };
-  const links = ends.map(({ end, path, mtu, rateBitPerSec, queueLimitPackets, name: given }, n) => {
-    const port = `port${String(n + 1)}`;
-    const b = { node: name, interface: port, mac: macOf(name, port) };
-    const vars = { mtu, rateBitPerSec, queueLimitPackets };
-    return { ...vars, name: given, path, a: end, b, position: file.positionOf(path) };
-  });
+  const links = ends.map(
+    ({ end, path, mtu, rateBitPerSec, queueLimitPackets, name: linkName }, n) => {
+      const port = `port${String(n + 1)}`;
+      const b = { node: name, interface: port, mac: deriveMac(name, port) };
+      const vars = { mtu, rateBitPerSec, queueLimitPackets };
+      return { ...vars, name: linkName, path, a: end, b, position: file.positionOf(path) };
+    },
+  );
   return { node, links };
 }

@@ -1,10 +1,10 @@
 import { isMap } from '../../scenario/is-map.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { TopologyEndpoint } from '../topology.ts';
-import type { Complaint, LabFile } from './lab-file.ts';
-import { interfaceOf, whyNoInterface } from './interface-name.ts';
-import { macOf } from './mac.ts';
+import type { LabFileProblem, LabFile } from './lab-file.ts';
+import { resolveInterfaceName, validateInterfaceName } from './interface-name.ts';
+import { deriveMac } from './mac.ts';
 import { endpointFields } from './shape.ts';
 import { checkStrictly } from './strict.ts';
 
@@ -16,7 +16,7 @@ export interface LinkNodes {
 }
 
 /** Reads the ends of links and sees to it that each interface is used once. */
-export class EndReader {
+export class EndpointReader {
   readonly #file: LabFile;
   readonly #nodes: LinkNodes;
   readonly #names: ReadonlySet<string>;
@@ -37,19 +37,19 @@ export class EndReader {
     }
     const colon = text.indexOf(':');
     if (colon <= 0 || colon === text.length - 1) {
-      this.#file.complain(path, {
+      this.#file.report(path, {
         message: `'${text}' is not a valid endpoint`,
         expected: "'node:interface'",
       });
       return undefined;
     }
     const end = { node: text.slice(0, colon), interface: text.slice(colon + 1) };
-    return this.#end(path, path, end.node, end.interface, undefined);
+    return this.#readEndpoint(path, path, end.node, end.interface, undefined);
   }
 
-  extended(path: YamlPath): TopologyEndpoint | undefined {
+  readExtended(path: YamlPath): TopologyEndpoint | undefined {
     if (!isMap(this.#file.valueAt(path))) {
-      this.#file.complain(path, {
+      this.#file.report(path, {
         message: "in a link with 'type', each endpoint must be a map",
         expected: '{node: a, interface: eth1}',
       });
@@ -62,19 +62,19 @@ export class EndReader {
       ['node', node],
       ['interface', name],
     ] as const) {
-      if (text === '') this.#file.complain(path, { message: `the endpoint has no ${key}` });
+      if (text === '') this.#file.report(path, { message: `the endpoint has no ${key}` });
     }
     if (node === '' || name === '') return undefined;
-    return this.#end(
+    return this.#readEndpoint(
       [...path, 'node'],
       [...path, 'interface'],
       node,
       name,
-      this.#mac([...path, 'mac']),
+      this.#readMac([...path, 'mac']),
     );
   }
 
-  #end(
+  #readEndpoint(
     nodePath: YamlPath,
     interfacePath: YamlPath,
     node: string,
@@ -84,31 +84,31 @@ export class EndReader {
     if (!this.#names.has(node)) {
       // a lab without nodes has one mistake, and not one for each end
       if (this.#names.size === 0) return undefined;
-      const near = nearName(node, this.#nodes.names);
+      const near = suggestName(node, this.#nodes.names);
       const message = `the link refers to the unknown node '${node}'`;
-      this.#file.complain(nodePath, { message, ...(near !== undefined && { near }) });
+      this.#file.report(nodePath, { message, ...(near !== undefined && { near }) });
       return undefined;
     }
-    const wrong = this.#wrongInterface(node, name);
-    if (wrong !== undefined) {
-      this.#file.complain(interfacePath, wrong);
+    const problem = this.#validateInterface(node, name);
+    if (problem !== undefined) {
+      this.#file.report(interfacePath, problem);
       return undefined;
     }
     const id = `${node}:${name}`;
-    const first = this.#used.get(id);
-    if (first !== undefined) {
-      this.#file.complain(interfacePath, {
-        message: `endpoint '${id}' is used by two links (first on line ${String(first)})`,
+    const firstLine = this.#used.get(id);
+    if (firstLine !== undefined) {
+      this.#file.report(interfacePath, {
+        message: `endpoint '${id}' is used by two links (first on line ${String(firstLine)})`,
       });
       return undefined;
     }
     this.#used.set(id, this.#file.positionOf(interfacePath).line);
-    return { node, ...interfaceOf(node, name), mac: mac ?? macOf(node, name) };
+    return { node, ...resolveInterfaceName(node, name), mac: mac ?? deriveMac(node, name) };
   }
 
-  #wrongInterface(node: string, name: string): Complaint | undefined {
-    const wrong = whyNoInterface(name);
-    if (wrong !== undefined) return wrong;
+  #validateInterface(node: string, name: string): LabFileProblem | undefined {
+    const problem = validateInterfaceName(name);
+    if (problem !== undefined) return problem;
     if (['lo', 'br0', 'all', 'default'].includes(name)) {
       return { message: `the interface name '${name}' is reserved` };
     }
@@ -119,12 +119,12 @@ export class EndReader {
     return undefined;
   }
 
-  #mac(path: YamlPath): string | undefined {
+  #readMac(path: YamlPath): string | undefined {
     const text = this.#file.textAt(path)?.toLowerCase();
     if (text === undefined || text === '') return undefined;
     const isUnicast = /^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/.test(text);
     if (isUnicast && text !== '00:00:00:00:00:00') return text;
-    this.#file.complain(path, {
+    this.#file.report(path, {
       message: `'${text}' is not a unicast MAC address`,
       expected: 'an address such as aa:c1:ab:00:00:01',
     });

@@ -30,27 +30,27 @@ const schemas = {
 } as const;
 
 export function readChaosVars(file: LabFile, path: YamlPath): ChaosVars {
-  const at = [...path, 'chaos'];
-  const value = file.valueAt(at);
+  const chaosPath = [...path, 'chaos'];
+  const value = file.valueAt(chaosPath);
   if (value !== undefined && value !== null && !isMap(value)) {
-    file.complain(at, {
+    file.report(chaosPath, {
       message: "'chaos' must be a map",
       expected: '{name: wan, rate: 10mbit, limit: 1000, mtu: 1500}',
     });
   }
-  const keys = file.keysAt(at);
+  const keys = file.keysAt(chaosPath);
   for (const key of keys) {
     if (!Object.hasOwn(schemas, key))
-      file.complainUnknownKey([...at, key], Object.keys(schemas), 'chaos vars');
+      file.reportUnknownKey([...chaosPath, key], Object.keys(schemas), 'chaos vars');
   }
   const read = <K extends keyof typeof schemas>(
     key: K,
   ): z.infer<(typeof schemas)[K]> | undefined => {
     if (!keys.includes(key)) return undefined;
-    const result = schemas[key].safeParse(file.valueAt([...at, key]), PLAIN_MESSAGES);
+    const result = schemas[key].safeParse(file.valueAt([...chaosPath, key]), PLAIN_MESSAGES);
     if (result.success) return result.data as z.infer<(typeof schemas)[K]>;
     const message = `'${key}': ${result.error.issues[0]?.message ?? 'wrong'}`;
-    file.complain([...at, key], { message });
+    file.report([...chaosPath, key], { message });
     return undefined;
   };
   return {

@@ -1,43 +1,43 @@
 import { isMap } from '../../scenario/is-map.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { NotHonoured, TopologyEndpoint, TopologyLink } from '../topology.ts';
+import type { IgnoredSetting, TopologyEndpoint, TopologyLink } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
 import { readChaosVars } from './link-vars.ts';
-import { EndReader } from './link-end.ts';
+import { EndpointReader } from './link-end.ts';
 import type { LinkNodes } from './link-end.ts';
 import { OneEndedLinks } from './one-ended-link.ts';
-import type { Lan, LooseEnd, OneEndedLink } from './one-ended-link.ts';
-import { linkTypeOf, linkTypes } from './shape.ts';
+import type { ExternalLan, ParsedLooseEnd, OneEndedLink } from './one-ended-link.ts';
+import { parseLinkType, linkTypes } from './shape.ts';
 import { checkStrictly } from './strict.ts';
 
 /** containerlab's default for links between nodes */
 export const DEFAULT_MTU = 9500;
 
-export interface ReadLinks {
+export interface ParsedLinks {
   /** with `name` where `vars.chaos` gives one; ids are given when all links are known */
   readonly links: readonly (Omit<TopologyLink, 'id'> & {
     readonly name: string | undefined;
     readonly path: YamlPath;
   })[];
   /** interfaces that lead nowhere: dummies, and those whose other end is out of the lab */
-  readonly looseEnds: readonly LooseEnd[];
+  readonly looseEnds: readonly ParsedLooseEnd[];
   /** several ends at one thing out of the lab: a switch stands in for it */
-  readonly lans: readonly Lan[];
-  readonly notHonoured: readonly NotHonoured[];
+  readonly lans: readonly ExternalLan[];
+  readonly notHonoured: readonly IgnoredSetting[];
 }
 
-const NOTHING: ReadLinks = { links: [], looseEnds: [], lans: [], notHonoured: [] };
+const NO_LINKS: ParsedLinks = { links: [], looseEnds: [], lans: [], notHonoured: [] };
 
-export function readLinks(file: LabFile, nodes: LinkNodes): ReadLinks {
+export function readLinks(file: LabFile, nodes: LinkNodes): ParsedLinks {
   const links = file.valueAt(['topology', 'links']);
-  if (links === undefined || links === null) return NOTHING;
+  if (links === undefined || links === null) return NO_LINKS;
   if (!Array.isArray(links)) {
-    file.complain(['topology', 'links'], {
+    file.report(['topology', 'links'], {
       message: "'links' must be a list",
       expected: "- endpoints: ['a:eth1', 'b:eth1']",
     });
-    return NOTHING;
+    return NO_LINKS;
   }
   const reader = new LinkReader(file, nodes);
   return {
@@ -51,29 +51,29 @@ export function readLinks(file: LabFile, nodes: LinkNodes): ReadLinks {
 class LinkReader {
   readonly oneEnded: OneEndedLinks;
   readonly #file: LabFile;
-  readonly #ends: EndReader;
+  readonly #ends: EndpointReader;
 
   constructor(file: LabFile, nodes: LinkNodes) {
     this.#file = file;
-    this.#ends = new EndReader(file, nodes);
+    this.#ends = new EndpointReader(file, nodes);
     this.oneEnded = new OneEndedLinks(file, this.#ends);
   }
 
-  read(path: YamlPath): ReadLinks['links'][number] | undefined {
+  read(path: YamlPath): ParsedLinks['links'][number] | undefined {
     const value = this.#file.valueAt(path);
     if (!isMap(value)) {
-      this.#file.complain(path, {
+      this.#file.report(path, {
         message: 'a link must be a map',
         expected: "endpoints: ['a:eth1', 'b:eth1']",
       });
       return undefined;
     }
-    const written = this.#file.textAt([...path, 'type']);
-    const type = linkTypeOf(written);
+    const typeName = this.#file.textAt([...path, 'type']);
+    const type = parseLinkType(typeName);
     if (type === undefined) {
-      const near = nearName(written ?? '', Object.keys(linkTypes));
-      this.#file.complain([...path, 'type'], {
-        message: `unknown link type '${written ?? ''}'`,
+      const near = suggestName(typeName ?? '', Object.keys(linkTypes));
+      this.#file.report([...path, 'type'], {
+        message: `unknown link type '${typeName ?? ''}'`,
         expected: Object.keys(linkTypes).join(', '),
         ...(near !== undefined && { near }),
       });
@@ -81,13 +81,13 @@ class LinkReader {
     }
     checkStrictly(this.#file, path, 'link', 'a link');
     const vars = readChaosVars(this.#file, [...path, 'vars']);
-    const mtu = vars.mtu ?? this.#mtu(path) ?? DEFAULT_MTU;
+    const mtu = vars.mtu ?? this.#readMtu(path) ?? DEFAULT_MTU;
     if (type !== 'brief' && type !== 'veth' && type !== 'veth-stitch') {
       this.oneEnded.read(path, type, { ...vars, mtu });
       return undefined;
     }
     if (type === 'brief') this.#checkAddresses(path);
-    const ends = this.#endpoints(path, type === 'brief', { ...vars, mtu });
+    const ends = this.#readEndpoints(path, type === 'brief', { ...vars, mtu });
     if (ends === undefined) return undefined;
     const [a, b] = ends;
     return {
@@ -102,20 +102,20 @@ class LinkReader {
     };
   }
 
-  #endpoints(
+  #readEndpoints(
     path: YamlPath,
     brief: boolean,
     link: OneEndedLink,
   ): readonly [TopologyEndpoint, TopologyEndpoint] | undefined {
-    const at = [...path, 'endpoints'];
-    const value = this.#file.valueAt(at);
+    const endpointsPath = [...path, 'endpoints'];
+    const value = this.#file.valueAt(endpointsPath);
     if (!Array.isArray(value) || value.length !== 2) {
       const count = Array.isArray(value) ? value.length : undefined;
       const found = count === undefined ? 'has no endpoint list' : `has ${String(count)}`;
       const expected = brief
         ? "endpoints: ['a:eth1', 'b:eth1']"
         : 'two entries such as {node: a, interface: eth1}';
-      this.#file.complain(Array.isArray(value) ? at : path, {
+      this.#file.report(Array.isArray(value) ? endpointsPath : path, {
         message: `a link needs two endpoints, but this link ${found}`,
         expected,
       });
@@ -123,7 +123,9 @@ class LinkReader {
     }
     if (brief && this.oneEnded.readBrief(path, link)) return undefined;
     const [a, b] = [0, 1].map((i) =>
-      brief ? this.#ends.brief([...at, i]) : this.#ends.extended([...at, i]),
+      brief
+        ? this.#ends.brief([...endpointsPath, i])
+        : this.#ends.readExtended([...endpointsPath, i]),
     );
     return a === undefined || b === undefined ? undefined : [a, b];
   }
@@ -136,7 +138,7 @@ class LinkReader {
       list.forEach((_, index) => {
         const text = (this.#file.textAt([...path, family, index]) ?? '').trim();
         if (index < 2 && (text === '' || isPrefix(text, family))) return;
-        this.#file.complain([...path, family, index], {
+        this.#file.report([...path, family, index], {
           message:
             index < 2
               ? `'${text}' is not a valid endpoint address`
@@ -147,12 +149,12 @@ class LinkReader {
     }
   }
 
-  #mtu(path: YamlPath): number | undefined {
+  #readMtu(path: YamlPath): number | undefined {
     const mtu = this.#file.valueAt([...path, 'mtu']);
     if (mtu === undefined || mtu === null || mtu === 0) return undefined;
     if (typeof mtu !== 'number') return undefined;
     if (Number.isInteger(mtu) && mtu >= 68 && mtu <= 65535) return mtu;
-    this.#file.complain([...path, 'mtu'], {
+    this.#file.report([...path, 'mtu'], {
       message: 'invalid MTU',
       expected: 'a number of bytes from 68 to 65535',
     });

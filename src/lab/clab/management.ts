@@ -1,43 +1,44 @@
-import type { Management } from '../topology.ts';
+import type { ManagementInterface } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
-import { macOf } from './mac.ts';
-import type { ReadNode } from './node.ts';
+import { deriveMac } from './mac.ts';
+import type { ParsedNode } from './node.ts';
 
 /** containerlab's own; the first address is the bridge's */
-const SUBNET = '172.20.20.0/24';
+const DEFAULT_SUBNET = '172.20.20.0/24';
 
 /** The management address of each node, in the order of the file where it names none: `mgmt.ipv4-subnet`, `mgmt-ipv4`. */
 export function readManagement(
   lab: LabFile,
-  nodes: readonly Pick<ReadNode, 'node'>[],
+  nodes: readonly Pick<ParsedNode, 'node'>[],
   { isRunning }: { readonly isRunning: boolean },
-): ReadonlyMap<string, Management> {
-  const written = lab.textAt(['mgmt', 'ipv4-subnet']) ?? '';
+): ReadonlyMap<string, ManagementInterface> {
+  const configuredSubnet = lab.textAt(['mgmt', 'ipv4-subnet']) ?? '';
   // Docker has taken what a running lab says
-  const subnet = isRunning || ['', 'auto'].includes(written) ? SUBNET : written;
+  const subnet =
+    isRunning || ['', 'auto'].includes(configuredSubnet) ? DEFAULT_SUBNET : configuredSubnet;
   const [base = '', prefix = ''] = subnet.split('/');
-  const first = numberOf(base);
+  const first = parseIpv4(base);
   const length = Number(prefix);
   if (first === undefined || !Number.isInteger(length) || length < 1 || length > 30) {
     const message = `'${subnet}' is not a valid IPv4 subnet`;
-    lab.complain(['mgmt', 'ipv4-subnet'], { message, expected: SUBNET });
+    lab.report(['mgmt', 'ipv4-subnet'], { message, expected: DEFAULT_SUBNET });
     return new Map();
   }
   // containerlab ends where a subnet is full; a large lab gets a larger one instead
-  const needed = 32 - Math.ceil(Math.log2(nodes.length + 3));
-  const asked = isRunning ? new Map<string, string>() : askedAddresses(lab, nodes);
-  const taken = new Set(asked.values());
+  const maxPrefixLength = 32 - Math.ceil(Math.log2(nodes.length + 3));
+  const configured = isRunning ? new Map<string, string>() : readConfiguredAddresses(lab, nodes);
+  const taken = new Set(configured.values());
   let next = first + 2;
   return new Map(
     nodes.map(({ node: { name } }) => {
-      let address = asked.get(name);
+      let address = configured.get(name);
       if (address === undefined) {
-        while (taken.has(textOf(next))) next++;
-        address = textOf(next++);
+        while (taken.has(formatIpv4(next))) next++;
+        address = formatIpv4(next++);
       }
       const management = {
-        address: `${address}/${String(Math.min(length, needed))}`,
-        mac: macOf(name, 'eth0'),
+        address: `${address}/${String(Math.min(length, maxPrefixLength))}`,
+        mac: deriveMac(name, 'eth0'),
       };
       return [name, management] as const;
     }),
@@ -45,9 +46,9 @@ export function readManagement(
 }
 
 /** `mgmt-ipv4` by node: nobody inherits it. Routers may take it for their id, so it is one, and one node's. */
-function askedAddresses(
+function readConfiguredAddresses(
   lab: LabFile,
-  nodes: readonly Pick<ReadNode, 'node'>[],
+  nodes: readonly Pick<ParsedNode, 'node'>[],
 ): ReadonlyMap<string, string> {
   const owners = new Map<string, string>();
   for (const { node } of nodes) {
@@ -55,23 +56,23 @@ function askedAddresses(
     const address = lab.textAt(path) ?? '';
     if (address === '') continue;
     const owner = owners.get(address);
-    if (numberOf(address) === undefined) {
+    if (parseIpv4(address) === undefined) {
       const expected = 'an address without a prefix length, such as 172.20.20.2';
-      lab.complain(path, { message: `'${address}' is not a valid IPv4 address`, expected });
+      lab.report(path, { message: `'${address}' is not a valid IPv4 address`, expected });
     } else if (owner !== undefined) {
-      lab.complain(path, { message: `'${address}' is already used by '${owner}'` });
+      lab.report(path, { message: `'${address}' is already used by '${owner}'` });
     } else owners.set(address, node.name);
   }
   return new Map([...owners].map(([address, name]) => [name, address]));
 }
 
-function numberOf(text: string): number | undefined {
+function parseIpv4(text: string): number | undefined {
   if (!/^\d{1,3}(?:\.\d{1,3}){3}$/u.test(text)) return undefined;
   const bytes = text.split('.').map(Number);
   if (bytes.some((byte) => byte > 255)) return undefined;
   return bytes.reduce((sum, byte) => sum * 256 + byte, 0);
 }
 
-function textOf(address: number): string {
+function formatIpv4(address: number): string {
   return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 }

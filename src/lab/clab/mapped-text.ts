@@ -8,22 +8,22 @@ export interface MappedText {
 }
 
 /** A run of the new text: copied as it was, or put in the place of something. */
-interface Piece {
+interface TextSegment {
   readonly start: number;
   readonly sourceStart: number;
   readonly copied: boolean;
 }
 
 /** Puts a mapped text together, from left to right. */
-export class TextMaker {
+export class MappedTextBuilder {
   readonly #parts: string[] = [];
   #length = 0;
-  readonly #pieces: Piece[] = [];
+  readonly #segments: TextSegment[] = [];
 
   /** `copied`: the text stands in the source as it is, from `sourceStart` on */
   add(text: string, sourceStart: number, copied: boolean): void {
     if (text === '') return;
-    this.#pieces.push({ start: this.#length, sourceStart, copied });
+    this.#segments.push({ start: this.#length, sourceStart, copied });
     this.#parts.push(text);
     this.#length += text.length;
   }
@@ -33,25 +33,25 @@ export class TextMaker {
     return this.#length;
   }
 
-  made(): MappedText {
+  build(): MappedText {
     return {
       text: this.#parts.join(''),
-      originalOffset: (offset) => originalOffset(this.#pieces, offset),
+      originalOffset: (offset) => originalOffset(this.#segments, offset),
     };
   }
 }
 
-function originalOffset(pieces: readonly Piece[], offset: number): number {
+function originalOffset(segments: readonly TextSegment[], offset: number): number {
   let low = 0;
-  let high = pieces.length - 1;
+  let high = segments.length - 1;
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
-    if ((pieces[middle]?.start ?? 0) <= offset) low = middle;
+    if ((segments[middle]?.start ?? 0) <= offset) low = middle;
     else high = middle - 1;
   }
-  const piece = pieces[low];
-  if (piece === undefined) return 0;
-  return piece.copied ? piece.sourceStart + offset - piece.start : piece.sourceStart;
+  const segment = segments[low];
+  if (segment === undefined) return 0;
+  return segment.copied ? segment.sourceStart + offset - segment.start : segment.sourceStart;
 }
 
 /** Offsets and positions of one text; lines end as YAML's do. */

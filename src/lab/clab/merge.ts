@@ -1,7 +1,7 @@
-import type { YamlEntry, YamlMapping, YamlNode, YamlUse } from '../../scenario/yaml-node.ts';
-import { YamlRefusal } from '../../scenario/yaml-tree.ts';
-import { elementOf, fieldsOf, linkTypes } from './shape.ts';
-import type { Fields, Shape } from './shape.ts';
+import type { YamlEntry, YamlMapping, YamlNode, YamlNodeRef } from '../../scenario/yaml-node.ts';
+import { YamlParseError } from '../../scenario/yaml-tree.ts';
+import { getElementShape, getShapeFields, linkTypes } from './shape.ts';
+import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
  * Resolve `<<` as yaml.v2 does in strict mode, which is not what YAML 1.1 says: a merge is decoded into what is there
@@ -10,19 +10,19 @@ import type { Fields, Shape } from './shape.ts';
  * again ("already set in map").
  * @throws YamlRefusal for such a key
  */
-export function mergeAsGo(root: YamlUse, shape: Shape): YamlUse {
+export function resolveMergeKeys(root: YamlNodeRef, shape: ValueShape): YamlNodeRef {
   return { ...root, node: decode(undefined, root.node, shape) };
 }
 
 /** Links of all types at once: only what lies below their keys matters here. */
-const anyLink: Fields = Object.assign({}, ...Object.values(linkTypes)) as Fields;
+const allLinkFields: FieldShapes = Object.assign({}, ...Object.values(linkTypes)) as FieldShapes;
 
-function decode(into: YamlNode | undefined, node: YamlNode, shape: Shape): YamlNode {
+function decode(into: YamlNode | undefined, node: YamlNode, shape: ValueShape): YamlNode {
   switch (node.type) {
     case 'scalar':
       return node;
     case 'sequence': {
-      const element = elementOf(shape);
+      const element = getElementShape(shape);
       const items = node.items.map((item) => decodeUse(undefined, item, element));
       return { ...node, items };
     }
@@ -33,13 +33,17 @@ function decode(into: YamlNode | undefined, node: YamlNode, shape: Shape): YamlN
   }
 }
 
-function decodeUse(into: YamlNode | undefined, use: YamlUse, shape: Shape): YamlUse {
+function decodeUse(into: YamlNode | undefined, use: YamlNodeRef, shape: ValueShape): YamlNodeRef {
   return { ...use, node: decode(into, use.node, shape) };
 }
 
-function decodeMapping(into: YamlNode | undefined, node: YamlMapping, shape: Shape): YamlMapping {
-  const fields = shape === 'link' ? anyLink : fieldsOf(shape);
-  const element = elementOf(shape);
+function decodeMapping(
+  into: YamlNode | undefined,
+  node: YamlMapping,
+  shape: ValueShape,
+): YamlMapping {
+  const fields = shape === 'link' ? allLinkFields : getShapeFields(shape);
+  const element = getElementShape(shape);
   let entries = new Map(into?.type === 'mapping' ? into.entries : []);
   const merge = (after: number): void => {
     for (const { use } of (node.merges ?? []).filter((m) => m.after === after)) {
@@ -48,7 +52,7 @@ function decodeMapping(into: YamlNode | undefined, node: YamlMapping, shape: Sha
       for (const source of sources) {
         const before: YamlMapping = { type: 'mapping', entries, inFlow: node.inFlow };
         const merged = decode(before, source.node, shape);
-        if (merged.type === 'mapping') entries = asMerged(merged.entries, before.entries);
+        if (merged.type === 'mapping') entries = markMerged(merged.entries, before.entries);
       }
     }
   };
@@ -60,7 +64,7 @@ function decodeMapping(into: YamlNode | undefined, node: YamlMapping, shape: Sha
       const field = Object.hasOwn(fields, name) ? (fields[name] ?? 'any') : 'any';
       entries.set(name, { ...entry, ...decodeUse(before?.node, entry, field) });
     } else if (before !== undefined) {
-      throw new YamlRefusal(
+      throw new YamlParseError(
         entry.keyOffset,
         `'${name}' was already merged in with '<<' and cannot be set again in this map`,
         'containerlab also rejects this, with the error "already set in map"',
@@ -72,7 +76,7 @@ function decodeMapping(into: YamlNode | undefined, node: YamlMapping, shape: Sha
   return { type: 'mapping', entries, inFlow: node.inFlow };
 }
 
-function asMerged(
+function markMerged(
   entries: ReadonlyMap<string, YamlEntry>,
   before: ReadonlyMap<string, YamlEntry>,
 ): Map<string, YamlEntry> {

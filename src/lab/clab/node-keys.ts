@@ -1,8 +1,8 @@
-import { nested, textMap, texts } from './shape.ts';
-import type { Shape } from './shape.ts';
+import { nestedShapes, textMap, textList } from './shape.ts';
+import type { ValueShape } from './shape.ts';
 
 /** What becomes of a key under a driver. Sentences for docs/reference/lab-keys.md. */
-export type KeyUse =
+export type KeySupport =
   /** it is honoured, or nothing is lost without it */
   | { readonly does: string }
   /**
@@ -12,24 +12,24 @@ export type KeyUse =
   | { readonly lost: string; readonly unless?: string; readonly but?: string };
 
 export interface NodeKey {
-  readonly shape: Shape;
-  readonly netns: KeyUse;
-  readonly containerlab: KeyUse;
+  readonly shape: ValueShape;
+  readonly netns: KeySupport;
+  readonly containerlab: KeySupport;
 }
 
 /** The drivers that raise lab files, as they are called in the table. */
-export const TABLE_DRIVERS = ['netns', 'containerlab'] as const;
+export const LAB_FILE_DRIVERS = ['netns', 'containerlab'] as const;
 
-const both = (shape: Shape, does: string): NodeKey => ({
+const supported = (shape: ValueShape, does: string): NodeKey => ({
   shape,
   netns: { does },
   containerlab: { does },
 });
-const lost = (shape: Shape, message: string, but?: string): NodeKey => {
-  const use = { lost: message, ...(but !== undefined && { but }) };
-  return { shape, netns: use, containerlab: use };
+const ignored = (shape: ValueShape, message: string, but?: string): NodeKey => {
+  const support = { lost: message, ...(but !== undefined && { but }) };
+  return { shape, netns: support, containerlab: support };
 };
-const each = (shape: Shape, netns: KeyUse, containerlab: KeyUse): NodeKey => ({
+const perDriver = (shape: ValueShape, netns: KeySupport, containerlab: KeySupport): NodeKey => ({
   shape,
   netns,
   containerlab,
@@ -40,15 +40,19 @@ const NO_MANAGEMENT =
 const NO_LIMIT = {
   lost: 'the netns driver does not support per-node resource limits; use --driver containerlab',
 };
-const VENDOR = 'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
-const NOTHING = 'no effect on a running lab';
-const PASSED = { does: 'same as in Docker' };
+const VENDOR_ONLY =
+  'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
+const NO_EFFECT = 'no effect on a running lab';
+const SAME_AS_DOCKER = { does: 'same as in Docker' };
 
 /** Every key that containerlab 0.79 takes in a node, a kind, a group and in `defaults` (types/node_definition.go). */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
-  kind: both('text', '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error'),
-  group: both('text', 'the node inherits the settings of the group'),
-  image: each(
+  kind: supported(
+    'text',
+    '`linux`, `bridge` or `ovs-bridge`; other kinds are rejected with an error',
+  ),
+  group: supported('text', 'the node inherits the settings of the group'),
+  image: perDriver(
     'text',
     {
       does: 'a pulled image, or the built-in image that replaces it; chaos reports an error if neither exists',
@@ -57,135 +61,143 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
       does: "the built-in image that replaces it, or a pulled image (`chaos lab images build`); with the host's Docker, any image that Docker has",
     },
   ),
-  binds: both(
-    texts,
+  binds: supported(
+    textList,
     'the node gets copies, so it cannot change your files; sockets and chaos run directories are not copied',
   ),
-  exec: both(
-    texts,
+  exec: supported(
+    textList,
     "the lines run in order once the image's daemons are ready, but before daemons that [need addresses first](lab-files.md#exec-lines-and-daemons); a failed line makes the run inconclusive",
   ),
-  env: both(
+  env: supported(
     textMap,
     'sets the environment of all programs in the node; a variable that [a built-in image ignores](images.md#when-a-built-in-image-replaces-a-public-one) makes the run inconclusive',
   ),
-  'env-files': both(texts, 'merged into `env`; values in `env` take precedence'),
-  labels: each(
+  'env-files': supported(textList, 'merged into `env`; values in `env` take precedence'),
+  labels: perDriver(
     textMap,
     {
       does: '`chaos.image` selects the built-in image to use; `chaos.ignore` lists the settings that this image may ignore; other labels are kept',
     },
     { does: 'same as netns, and also set as container labels' },
   ),
-  sysctls: each(
+  sysctls: perDriver(
     textMap,
     {
       does: "network sysctls (`net.*`) are set before interfaces are created and override the image's defaults; other sysctls are skipped with a note",
     },
     { does: "set before interfaces are created, overriding the image's defaults" },
   ),
-  'network-mode': both(
+  'network-mode': supported(
     'text',
     'with `none`, the node has no eth0; `host` and `container:` are not supported',
   ),
-  hostname: both('text', 'the hostname (default: the node name)'),
-  user: both(
+  hostname: supported('text', 'the hostname (default: the node name)'),
+  user: supported(
     'text',
     'the user for `cmd` and `exec` lines; it does not affect the daemons of built-in images',
   ),
-  entrypoint: both(
+  entrypoint: supported(
     'text',
     "runs together with `cmd` as the node's only program, instead of the image's daemons",
   ),
-  cmd: both(
+  cmd: supported(
     'text',
     "runs instead of the image's daemons; the output goes to `logs/<node>/cmd.log`",
   ),
-  'startup-delay': both(
+  'startup-delay': supported(
     'unsigned',
     "delays the node's daemons and `exec` lines by this many seconds",
   ),
-  stages: both(
-    nested.stages,
+  stages: supported(
+    nestedShapes.stages,
     '`wait-for` in `create`, `create-links` and `configure` delays daemons and `exec` lines until the other node reaches the given stage; `exec` commands for the container run in stage order',
   ),
-  healthcheck: both(
-    nested.healthcheck,
+  healthcheck: supported(
+    nestedShapes.healthcheck,
     "the node is up when the test succeeds, and the lab fails if the node is unhealthy by Docker's rules; the first test runs immediately instead of after one interval",
   ),
-  dns: both(nested.dns, 'written to /etc/resolv.conf'),
-  tmpfs: both(
+  dns: supported(nestedShapes.dns, 'written to /etc/resolv.conf'),
+  tmpfs: supported(
     textMap,
     'in-memory file systems; set `size=` so that the `disk-full` fault can fill one',
   ),
-  'shm-size': both('text', 'the size of /dev/shm'),
-  memory: each('text', NO_LIMIT, PASSED),
-  cpu: each('number', NO_LIMIT, PASSED),
-  'cpu-set': each('text', NO_LIMIT, {
+  'shm-size': supported('text', 'the size of /dev/shm'),
+  memory: perDriver('text', NO_LIMIT, SAME_AS_DOCKER),
+  cpu: perDriver('number', NO_LIMIT, SAME_AS_DOCKER),
+  'cpu-set': perDriver('text', NO_LIMIT, {
     does: 'same as in Docker; chaos prints a note if the kernel has only one CPU',
   }),
-  'cap-add': each(
-    texts,
+  'cap-add': perDriver(
+    textList,
     { does: 'not needed: nodes have all capabilities of the sandbox' },
-    PASSED,
+    SAME_AS_DOCKER,
   ),
-  privileged: each(
+  privileged: perDriver(
     'flag',
     {
       lost: 'with the netns driver, nodes have all capabilities of the sandbox; use --driver containerlab',
       unless: 'true',
     },
-    PASSED,
+    SAME_AS_DOCKER,
   ),
-  'security-opts': each(texts, { does: 'no effect: nodes have no security profile' }, PASSED),
-  'cgroupns-mode': each(
+  'security-opts': perDriver(
+    textList,
+    { does: 'no effect: nodes have no security profile' },
+    SAME_AS_DOCKER,
+  ),
+  'cgroupns-mode': perDriver(
     'text',
     { does: "no effect: nodes see only the sandbox's cgroups" },
-    PASSED,
+    SAME_AS_DOCKER,
   ),
-  devices: each(texts, { does: 'not needed: nodes see all devices of the sandbox' }, PASSED),
-  type: both('text', NOTHING),
-  position: both('text', NOTHING),
-  'image-pull-policy': both(
+  devices: perDriver(
+    textList,
+    { does: 'not needed: nodes see all devices of the sandbox' },
+    SAME_AS_DOCKER,
+  ),
+  type: supported('text', NO_EFFECT),
+  position: supported('text', NO_EFFECT),
+  'image-pull-policy': supported(
     'text',
     'applies only to images that no built-in image replaces; other images are never pulled',
   ),
-  'restart-policy': both(
+  'restart-policy': supported(
     'text',
     'no effect: nothing is restarted automatically, because that would change the effect of a fault',
   ),
-  'auto-remove': both('flag', 'no effect: everything is removed when the run ends'),
-  'link-apply-mode': both('text', NOTHING),
-  runtime: both('text', 'no effect: select the driver with `--driver`'),
-  license: both('text', 'no effect: Linux nodes need no license'),
-  credentials: both(nested.credentials, 'no effect: chaos does not log in to nodes'),
-  username: both('text', 'no effect: chaos does not log in to nodes'),
-  password: both('text', 'no effect: chaos does not log in to nodes'),
-  aliases: lost(texts, NO_MANAGEMENT),
-  'mgmt-ipv4': both('text', 'the address of eth0, which is not connected to other nodes'),
-  'mgmt-ipv6': lost('text', NO_MANAGEMENT),
-  ports: lost(
-    texts,
+  'auto-remove': supported('flag', 'no effect: everything is removed when the run ends'),
+  'link-apply-mode': supported('text', NO_EFFECT),
+  runtime: supported('text', 'no effect: select the driver with `--driver`'),
+  license: supported('text', 'no effect: Linux nodes need no license'),
+  credentials: supported(nestedShapes.credentials, 'no effect: chaos does not log in to nodes'),
+  username: supported('text', 'no effect: chaos does not log in to nodes'),
+  password: supported('text', 'no effect: chaos does not log in to nodes'),
+  aliases: ignored(textList, NO_MANAGEMENT),
+  'mgmt-ipv4': supported('text', 'the address of eth0, which is not connected to other nodes'),
+  'mgmt-ipv6': ignored('text', NO_MANAGEMENT),
+  ports: ignored(
+    textList,
     'ports are not published, because traffic from outside the lab would bypass every fault; use `chaos lab exec` to reach a port from a node',
   ),
-  volumes: lost(texts, 'nodes keep no data between runs; bind a directory or use tmpfs'),
-  'pid-mode': lost(
+  volumes: ignored(textList, 'nodes keep no data between runs; bind a directory or use tmpfs'),
+  'pid-mode': ignored(
     'text',
     'nodes cannot share a PID namespace; move the exec lines to the other node',
   ),
-  'cgroup-parent': lost('text', 'each run creates and removes its own cgroups; remove this key'),
-  'startup-config': lost('text', VENDOR),
-  'enforce-startup-config': lost('flag', VENDOR),
-  'suppress-startup-config': lost('flag', VENDOR),
-  certificate: lost(
-    nested.certificate,
+  'cgroup-parent': ignored('text', 'each run creates and removes its own cgroups; remove this key'),
+  'startup-config': ignored('text', VENDOR_ONLY),
+  'enforce-startup-config': ignored('flag', VENDOR_ONLY),
+  'suppress-startup-config': ignored('flag', VENDOR_ONLY),
+  certificate: ignored(
+    nestedShapes.certificate,
     'chaos does not issue certificates; bind the certificates that the lab needs, and set `date` in the scenario',
   ),
-  config: lost(
-    nested.config,
-    VENDOR,
+  config: ignored(
+    nestedShapes.config,
+    VENDOR_ONLY,
     '`vars.chaos.packages` adds packages to the image (netns only)',
   ),
-  extras: lost(nested.extras, VENDOR),
-  components: lost(nested.components, VENDOR),
+  extras: ignored(nestedShapes.extras, VENDOR_ONLY),
+  components: ignored(nestedShapes.components, VENDOR_ONLY),
 };

@@ -1,27 +1,27 @@
 import type { LabFile } from './lab-file.ts';
 
-const RESERVED = ['host', 'mgmt-net', 'macvlan'];
+const RESERVED_NAMES = ['host', 'mgmt-net', 'macvlan'];
 /** sethostname(2) takes 64 bytes; names also become file and directory names */
-const LONGEST_NAME = 63;
+const MAX_NAME_LENGTH = 63;
 
 /** What containerlab, its links and the kernel take for a name. */
 export function checkNodeName(file: LabFile, name: string): void {
-  const refuse = (message: string, expected?: string): void => {
-    file.complain(['topology', 'nodes', name], { message, ...(expected && { expected }) }, 'key');
+  const reject = (message: string, expected?: string): void => {
+    file.report(['topology', 'nodes', name], { message, ...(expected && { expected }) }, 'key');
   };
-  if (RESERVED.includes(name.toLowerCase())) {
-    refuse(`'${name}' is reserved for link endpoints and cannot be a node name`);
+  if (RESERVED_NAMES.includes(name.toLowerCase())) {
+    reject(`'${name}' is reserved for link endpoints and cannot be a node name`);
   } else if (name.includes('|')) {
-    refuse(`'${name}': a bridge inside another node's namespace is not supported`);
+    reject(`'${name}': a bridge inside another node's namespace is not supported`);
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
-    refuse(
+    reject(
       `'${name}' is not a valid node name`,
       "a letter or digit, followed by letters, digits, '.', '_' or '-'",
     );
-  } else if (name.length > LONGEST_NAME) {
-    refuse(
+  } else if (name.length > MAX_NAME_LENGTH) {
+    reject(
       `the node name '${name}' is too long: ${String(name.length)} characters`,
-      `at most ${String(LONGEST_NAME)}`,
+      `at most ${String(MAX_NAME_LENGTH)}`,
     );
   }
 }

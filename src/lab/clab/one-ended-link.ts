@@ -1,13 +1,13 @@
 import { isMap } from '../../scenario/is-map.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { NotHonoured, TopologyEndpoint } from '../topology.ts';
+import type { IgnoredSetting, TopologyEndpoint } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
-import type { EndReader } from './link-end.ts';
+import type { EndpointReader } from './link-end.ts';
 import type { ChaosVars } from './link-vars.ts';
 import type { LinkType } from './shape.ts';
 
 /** An interface of a node that no wire leads away from. */
-export interface LooseEnd {
+export interface ParsedLooseEnd {
   readonly end: TopologyEndpoint;
   /** bytes */
   readonly mtu: number;
@@ -19,7 +19,7 @@ export type OneEndedLink = Pick<ChaosVars, 'name' | 'rateBitPerSec' | 'queueLimi
 };
 
 /** Ends at one and the same thing out of the lab, that reach each other through it. */
-export interface Lan {
+export interface ExternalLan {
   /** of the switch that stands in for it: 'macvlan-eth0', 'mgmt-lan' */
   readonly name: string;
   readonly ends: readonly (OneEndedLink & {
@@ -30,19 +30,19 @@ export interface Lan {
 
 type OneEndedType = Exclude<LinkType, 'brief' | 'veth' | 'veth-stitch'>;
 
-const OUT_OF_THE_LAB: Readonly<Record<string, OneEndedType>> = {
+const EXTERNAL_LINK_TYPES: Readonly<Record<string, OneEndedType>> = {
   host: 'host',
   'mgmt-net': 'mgmt-net',
   macvlan: 'macvlan',
 };
 
-type End = Lan['ends'][number] & {
+type OneEndedEntry = ExternalLan['ends'][number] & {
   readonly type: OneEndedType;
   /** undefined: nobody of the lab can be met there */
   readonly lan: string | undefined;
 };
 
-const MODES = ['private', 'vepa', 'bridge', 'passthru', 'source'];
+const MACVLAN_MODES = ['private', 'vepa', 'bridge', 'passthru', 'source'];
 
 /**
  * Links of one end in the lab. A `dummy` is one by design. What leads out of the lab (`host`, `mgmt-net`, `macvlan`,
@@ -52,68 +52,68 @@ const MODES = ['private', 'vepa', 'bridge', 'passthru', 'source'];
  */
 export class OneEndedLinks {
   readonly #file: LabFile;
-  readonly #ends: EndReader;
-  readonly #found: End[] = [];
+  readonly #ends: EndpointReader;
+  readonly #entries: OneEndedEntry[] = [];
 
-  constructor(file: LabFile, ends: EndReader) {
+  constructor(file: LabFile, ends: EndpointReader) {
     this.#file = file;
     this.#ends = ends;
   }
 
   /** A link of an explicit type. */
   read(path: YamlPath, type: OneEndedType, link: OneEndedLink): void {
-    const at = [...path, 'endpoint'];
-    if (!isMap(this.#file.valueAt(at))) {
-      this.#file.complain(path, {
+    const keyPath = [...path, 'endpoint'];
+    if (!isMap(this.#file.valueAt(keyPath))) {
+      this.#file.report(path, {
         message: `a link of type '${type}' needs a single 'endpoint'`,
         expected: 'endpoint: {node: a, interface: eth1}',
       });
       return;
     }
-    this.#checkOutside(path, type);
-    const end = this.#ends.extended(at);
+    this.#checkExternalKeys(path, type);
+    const end = this.#ends.readExtended(keyPath);
     if (end !== undefined)
-      this.#found.push({ ...link, path, type, end, lan: this.#lanOf(path, type) });
+      this.#entries.push({ ...link, path, type, end, lan: this.#readLanName(path, type) });
   }
 
   /** `host:veth1`, `mgmt-net:veth1`, `macvlan:eth0` as an end of a link without a type: true where there is one. */
   readBrief(path: YamlPath, link: OneEndedLink): boolean {
     for (const index of [0, 1]) {
-      const at = [...path, 'endpoints', index];
-      const [pseudo = '', ...outside] = (this.#file.textAt(at) ?? '').split(':');
-      const type = OUT_OF_THE_LAB[pseudo.trim().toLowerCase()];
+      const keyPath = [...path, 'endpoints', index];
+      const [pseudoNode = '', ...hostInterface] = (this.#file.textAt(keyPath) ?? '').split(':');
+      const type = EXTERNAL_LINK_TYPES[pseudoNode.trim().toLowerCase()];
       if (type === undefined) continue;
-      if (outside.join(':') === '') {
-        this.#file.complain(at, {
-          message: `'${pseudo}' needs an interface name`,
-          expected: `'${pseudo}:interface'`,
+      if (hostInterface.join(':') === '') {
+        this.#file.report(keyPath, {
+          message: `'${pseudoNode}' needs an interface name`,
+          expected: `'${pseudoNode}:interface'`,
         });
         return true;
       }
       const end = this.#ends.brief([...path, 'endpoints', 1 - index]);
-      const lan = lanName(type, outside.join(':'), '');
-      if (end !== undefined) this.#found.push({ ...link, path: at, type, end, lan });
+      const lan = lanName(type, hostInterface.join(':'), '');
+      if (end !== undefined) this.#entries.push({ ...link, path: keyPath, type, end, lan });
       return true;
     }
     return false;
   }
 
   /** The lans that nodes of this lab share. */
-  get lans(): readonly Lan[] {
-    const names = new Set(this.#found.flatMap(({ lan }) => lan ?? []));
+  get lans(): readonly ExternalLan[] {
+    const names = new Set(this.#entries.flatMap(({ lan }) => lan ?? []));
     return [...names]
-      .map((name) => ({ name, ends: this.#found.filter(({ lan }) => lan === name) }))
+      .map((name) => ({ name, ends: this.#entries.filter(({ lan }) => lan === name) }))
       .filter(({ ends }) => ends.length > 1);
   }
 
-  get looseEnds(): readonly LooseEnd[] {
+  get looseEnds(): readonly ParsedLooseEnd[] {
     const shared = new Set(this.lans.map(({ name }) => name));
-    return this.#found.filter(({ lan }) => lan === undefined || !shared.has(lan));
+    return this.#entries.filter(({ lan }) => lan === undefined || !shared.has(lan));
   }
 
-  get notHonoured(): readonly NotHonoured[] {
+  get notHonoured(): readonly IgnoredSetting[] {
     const shared = new Set(this.lans.map(({ name }) => name));
-    return this.#found
+    return this.#entries
       .filter(({ type }) => type !== 'dummy')
       .map(({ end, type, lan, path }) => ({
         node: end.node,
@@ -126,33 +126,33 @@ export class OneEndedLinks {
       }));
   }
 
-  #lanOf(path: YamlPath, type: OneEndedType): string | undefined {
+  #readLanName(path: YamlPath, type: OneEndedType): string | undefined {
     const text = (key: string): string => this.#file.textAt([...path, key]) ?? '';
     return lanName(type, text('host-interface'), text('mode'));
   }
 
-  #checkOutside(path: YamlPath, type: OneEndedType): void {
+  #checkExternalKeys(path: YamlPath, type: OneEndedType): void {
     const text = (key: string): string => this.#file.textAt([...path, key]) ?? '';
-    const refuse = (key: string, message: string, expected: string): void => {
-      const at = this.#file.valueAt([...path, key]) === undefined ? path : [...path, key];
-      this.#file.complain(at, { message, expected });
+    const reject = (key: string, message: string, expected: string): void => {
+      const keyPath = this.#file.valueAt([...path, key]) === undefined ? path : [...path, key];
+      this.#file.report(keyPath, { message, expected });
     };
     if (['host', 'mgmt-net', 'macvlan'].includes(type) && text('host-interface') === '') {
-      refuse(
+      reject(
         'host-interface',
         `a link of type '${type}' needs 'host-interface'`,
         'an interface name',
       );
     }
-    if (type === 'macvlan' && text('mode') !== '' && !MODES.includes(text('mode'))) {
-      refuse('mode', `unknown macvlan mode '${text('mode')}'`, MODES.join(', '));
+    if (type === 'macvlan' && text('mode') !== '' && !MACVLAN_MODES.includes(text('mode'))) {
+      reject('mode', `unknown macvlan mode '${text('mode')}'`, MACVLAN_MODES.join(', '));
     }
     if (type !== 'vxlan' && type !== 'vxlan-stitch') return;
     if (text('remote') === '')
-      refuse('remote', `a link of type '${type}' needs 'remote'`, 'an address');
+      reject('remote', `a link of type '${type}' needs 'remote'`, 'an address');
     const vni = this.#file.valueAt([...path, 'vni']);
     if (typeof vni !== 'number' || vni < 1 || vni >= 2 ** 24) {
-      refuse(
+      reject(
         'vni',
         `a link of type '${type}' needs a valid 'vni'`,
         'a whole number from 1 to 16777215',
@@ -162,8 +162,8 @@ export class OneEndedLinks {
 }
 
 /** Interfaces of mode bridge with one parent reach each other (ip-link(8)), as do those at containerlab's own bridge. */
-function lanName(type: OneEndedType, outside: string, mode: string): string | undefined {
+function lanName(type: OneEndedType, hostInterface: string, mode: string): string | undefined {
   if (type === 'mgmt-net') return 'mgmt-lan';
   const isShared = type === 'macvlan' && (mode === '' || mode === 'bridge');
-  return isShared ? `macvlan-${outside.replaceAll(/[^\w.-]/g, '-')}` : undefined;
+  return isShared ? `macvlan-${hostInterface.replaceAll(/[^\w.-]/g, '-')}` : undefined;
 }

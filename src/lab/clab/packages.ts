@@ -1,5 +1,5 @@
 import { isMap } from '../../scenario/is-map.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { InheritedNode } from './inherit.ts';
 import type { LabFile } from './lab-file.ts';
@@ -8,12 +8,12 @@ import type { LabFile } from './lab-file.ts';
 export type PackageNames = ReadonlySet<string> | undefined;
 
 /** deb-control(5) */
-const NAME = /^[a-z\d][a-z\d+.-]+$/;
-const KEYS = ['packages'];
+const PACKAGE_NAME_PATTERN = /^[a-z\d][a-z\d+.-]+$/;
+const CHAOS_VAR_KEYS = ['packages'];
 const EXPECTED = 'config: {vars: {chaos: {packages: [haproxy]}}}';
 
 /** Where `config: {vars: {chaos: {…}}}` of a node is, at each place that defines it, the most specific first. */
-function chaosVars(file: LabFile, node: InheritedNode): readonly YamlPath[] {
+function findChaosVarsPaths(file: LabFile, node: InheritedNode): readonly YamlPath[] {
   return node.levels
     .map(({ path }) => [...path, 'config', 'vars', 'chaos'])
     .filter((path) => file.valueAt(path) !== undefined);
@@ -36,7 +36,7 @@ export function readPackages(
   file: LabFile,
   node: InheritedNode,
 ): { readonly names: readonly string[]; readonly where: YamlPath } | undefined {
-  const vars = chaosVars(file, node);
+  const vars = findChaosVarsPaths(file, node);
   for (const path of vars) checkVars(file, path);
   const where = vars
     .map((path) => [...path, 'packages'])
@@ -45,14 +45,14 @@ export function readPackages(
   const list = file.valueAt(where) ?? [];
   if (!Array.isArray(list)) {
     const message = "'packages' must be a list of Debian packages";
-    file.complain(where, { message, expected: EXPECTED });
+    file.report(where, { message, expected: EXPECTED });
     return undefined;
   }
   const names = list.map((_, index) => {
     const name = file.textAt([...where, index]) ?? '';
-    if (!NAME.test(name)) {
+    if (!PACKAGE_NAME_PATTERN.test(name)) {
       const message = `'${name}' is not a valid Debian package name`;
-      file.complain([...where, index], { message, expected: EXPECTED });
+      file.report([...where, index], { message, expected: EXPECTED });
     }
     return name;
   });
@@ -62,10 +62,11 @@ export function readPackages(
 function checkVars(file: LabFile, path: YamlPath): void {
   const value = file.valueAt(path);
   if (value !== null && !isMap(value)) {
-    file.complain(path, { message: "'chaos' must be a map", expected: EXPECTED });
+    file.report(path, { message: "'chaos' must be a map", expected: EXPECTED });
   }
   for (const key of file.keysAt(path)) {
-    if (!KEYS.includes(key)) file.complainUnknownKey([...path, key], KEYS, 'chaos vars');
+    if (!CHAOS_VAR_KEYS.includes(key))
+      file.reportUnknownKey([...path, key], CHAOS_VAR_KEYS, 'chaos vars');
   }
 }
 
@@ -75,9 +76,9 @@ export function checkPackageNames(file: LabFile, where: YamlPath, known: Package
   if (known === undefined || !Array.isArray(list)) return;
   list.forEach((_, index) => {
     const name = file.textAt([...where, index]) ?? '';
-    if (known.has(name) || !NAME.test(name)) return;
-    const near = nearName(name, known);
+    if (known.has(name) || !PACKAGE_NAME_PATTERN.test(name)) return;
+    const near = suggestName(name, known);
     const message = `Debian has no package '${name}'`;
-    file.complain([...where, index], { message, ...(near !== undefined && { near }) });
+    file.report([...where, index], { message, ...(near !== undefined && { near }) });
   });
 }

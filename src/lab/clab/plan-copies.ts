@@ -13,21 +13,25 @@ export interface PlannedCopies {
  * was made from. Pure: the caller copies.
  */
 export function planCopies(topology: Topology): PlannedCopies {
-  const places = new Map<string, string>();
+  const destinations = new Map<string, string>();
   for (const { source } of topology.nodes.flatMap((node) => node.binds)) {
-    if (!places.has(source)) places.set(source, `lab/${String(places.size)}/${basename(source)}`);
+    if (!destinations.has(source))
+      destinations.set(source, `lab/${String(destinations.size)}/${basename(source)}`);
   }
   return {
-    topology: withSources(topology, (source) => places.get(source) ?? source),
-    copies: [...places].map(([from, to]) => ({ from, to })),
+    topology: mapBindSources(topology, (source) => destinations.get(source) ?? source),
+    copies: [...destinations].map(([from, to]) => ({ from, to })),
   };
 }
 
 /** The same lab with what it binds in other places. */
-export function withSources(topology: Topology, placeOf: (source: string) => string): Topology {
+export function mapBindSources(
+  topology: Topology,
+  mapSource: (source: string) => string,
+): Topology {
   const nodes = topology.nodes.map((node) => ({
     ...node,
-    binds: node.binds.map((bind) => ({ ...bind, source: placeOf(bind.source) })),
+    binds: node.binds.map((bind) => ({ ...bind, source: mapSource(bind.source) })),
   }));
   return { ...topology, nodes };
 }

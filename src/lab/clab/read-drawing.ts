@@ -2,10 +2,10 @@ import { isMap } from '../../scenario/is-map.ts';
 import type { LabDrawing } from '../topology.ts';
 
 /** Further away is no place in a picture. */
-const FARTHEST = 1e7;
+const MAX_COORDINATE = 1e7;
 
 /** The file beside a lab file in which containerlab's editors (VS Code, web, desktop) keep where its nodes stand. */
-export function drawingFileOf(labFile: string): string {
+export function annotationsPath(labFile: string): string {
   return `${labFile}.annotations.json`;
 }
 
@@ -20,26 +20,26 @@ export function readDrawing(text: string, file: string, nodes: readonly string[]
     annotations = JSON.parse(text);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return noDrawing(file, 'it is not valid JSON');
+    return unusableDrawing(file, 'it is not valid JSON');
   }
-  if (!isMap(annotations)) return noDrawing(file, 'it is not a JSON object');
+  if (!isMap(annotations)) return unusableDrawing(file, 'it is not a JSON object');
   // a bridge of the machine is a network there, and a node in the lab file
   const lists = [annotations['networkNodeAnnotations'], annotations['nodeAnnotations']];
   const entries = lists.flatMap((list): readonly unknown[] => (Array.isArray(list) ? list : []));
-  const places = entries.flatMap((entry) => {
+  const positions = entries.flatMap((entry) => {
     if (!isMap(entry) || !isMap(entry['position'])) return [];
     const { id, position } = entry;
     const [x, y] = [position['x'], position['y']];
-    const isPlace = typeof id === 'string' && names.has(id) && isNear(x) && isNear(y);
-    return isPlace ? [[id, { x, y }] as const] : [];
+    const isValid = typeof id === 'string' && names.has(id) && isCoordinate(x) && isCoordinate(y);
+    return isValid ? [[id, { x, y }] as const] : [];
   });
-  return { places: Object.fromEntries(places) };
+  return { places: Object.fromEntries(positions) };
 }
 
-export function noDrawing(file: string, why: string): LabDrawing {
-  return { places: {}, problem: `cannot use the node positions in ${file}: ${why}` };
+export function unusableDrawing(file: string, reason: string): LabDrawing {
+  return { places: {}, problem: `cannot use the node positions in ${file}: ${reason}` };
 }
 
-function isNear(value: unknown): value is number {
-  return typeof value === 'number' && Math.abs(value) < FARTHEST;
+function isCoordinate(value: unknown): value is number {
+  return typeof value === 'number' && Math.abs(value) < MAX_COORDINATE;
 }

@@ -3,19 +3,19 @@ import { groupBy } from '../../group-by.ts';
 import { rejectForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, isBridge } from '../topology.ts';
-import type { NotHonoured, Topology, TopologyLink, TopologyNode } from '../topology.ts';
+import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import type { LabDocument } from './document.ts';
 import { InheritedNode } from './inherit.ts';
 import { altNameCommands } from './interface-name.ts';
 import { LabFile } from './lab-file.ts';
 import { readLinks } from './links.ts';
-import type { ReadLinks } from './links.ts';
+import type { ParsedLinks } from './links.ts';
 import { readNode } from './node.ts';
-import type { ReadNode } from './node.ts';
+import type { ParsedNode } from './node.ts';
 import type { PackageNames } from './packages.ts';
 import { readManagement } from './management.ts';
-import { switchOf } from './lan-switch.ts';
-import { checkLab, checkLinkForm } from './strict.ts';
+import { createLanSwitch } from './lan-switch.ts';
+import { checkLabShape, checkLinkShape } from './strict.ts';
 import type { Environment } from './substitute.ts';
 import type { TemplateValue } from './template-functions.ts';
 
@@ -48,7 +48,7 @@ export interface ReadTopologyOptions {
  * @throws ChaosError 'invalid' with every problem at its position
  */
 export function readTopology(text: string, file: string, options: ReadTopologyOptions): Topology {
-  const lab = openLab(text, file, options);
+  const lab = openLabFile(text, file, options);
   const name = readName(lab);
   checkNodes(lab);
   const context = {
@@ -70,44 +70,47 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
   const withoutManagement = names.filter(
     (node) => new InheritedNode(lab, node).text('network-mode')?.text === 'none',
   );
-  const read = readLinks(lab, { names, withoutManagement: new Set(withoutManagement) });
+  const parsedLinks = readLinks(lab, { names, withoutManagement: new Set(withoutManagement) });
   const isRunning = options.isRunning === true;
-  const lans = isRunning ? [] : read.lans;
-  const switches = lans.map((lan) => switchOf(lab, lan, names));
-  const links = nameLinks(lab, [...read.links, ...switches.flatMap((each) => each.links)]);
+  const lans = isRunning ? [] : parsedLinks.lans;
+  const switches = lans.map((lan) => createLanSwitch(lab, lan, names));
+  const links = nameLinks(lab, [...parsedLinks.links, ...switches.flatMap((each) => each.links)]);
   if (!isRunning) {
     checkImages(lab, nodes, links);
     checkWaits(lab, nodes);
   }
-  const managed = readManagement(
+  const managementByNode = readManagement(
     lab,
     nodes.filter(({ node }) => !isBridge(node) && !withoutManagement.includes(node.name)),
     { isRunning },
   );
-  lab.throwIfWrong();
+  lab.throwIfInvalid();
   const notHonoured = [
-    ...lab.remarks.map(({ message, hint, position }) => ({
+    ...lab.warnings.map(({ message, hint, position }) => ({
       key: 'substitution',
       message: hint === undefined ? message : `${message}; ${hint}`,
       position,
     })),
-    ...whatTheLabLoses(lab),
+    ...findIgnoredLabKeys(lab),
     ...nodes.flatMap((n) => n.notHonoured),
-    ...read.notHonoured,
+    ...parsedLinks.notHonoured,
   ];
-  const wired = isRunning ? [] : links.flatMap(({ a, b }) => [a, b]);
+  const linkEnds = isRunning ? [] : links.flatMap(({ a, b }) => [a, b]);
   // labs have thousands of nodes: nobody may look for his own among all
-  const ends = groupBy([...read.looseEnds.map(({ end }) => end), ...wired], ({ node }) => node);
-  const looseEnds = groupBy(read.looseEnds, ({ end }) => end.node);
-  const raised = [
+  const ends = groupBy(
+    [...parsedLinks.looseEnds.map(({ end }) => end), ...linkEnds],
+    ({ node }) => node,
+  );
+  const looseEnds = groupBy(parsedLinks.looseEnds, ({ end }) => end.node);
+  const topologyNodes = [
     ...nodes.map(({ node }) => ({
-      ...withLooseEnds(node, looseEnds.get(node.name) ?? [], managed.get(node.name)),
+      ...withLooseEnds(node, looseEnds.get(node.name) ?? [], managementByNode.get(node.name)),
       // an interface may be called by a name that is too long for one
       exec: [...(ends.get(node.name) ?? []).flatMap(altNameCommands), ...node.exec],
     })),
     ...switches.map(({ node }) => node),
   ];
-  return { name, file, nodes: raised, links, notHonoured: isRunning ? [] : notHonoured };
+  return { name, file, nodes: topologyNodes, links, notHonoured: isRunning ? [] : notHonoured };
 }
 
 /**
@@ -119,14 +122,14 @@ export function readDocument(
   file: string,
   options: Pick<ReadTopologyOptions, 'environment' | 'variables'>,
 ): LabDocument {
-  const lab = openLab(text, file, options);
+  const lab = openLabFile(text, file, options);
   const links = lab.valueAt(['topology', 'links']);
-  if (Array.isArray(links)) links.forEach((_, i) => checkLinkForm(lab, ['topology', 'links', i]));
-  lab.throwIfWrong();
+  if (Array.isArray(links)) links.forEach((_, i) => checkLinkShape(lab, ['topology', 'links', i]));
+  lab.throwIfInvalid();
   return lab.document();
 }
 
-function openLab(
+function openLabFile(
   text: string,
   file: string,
   options: Pick<ReadTopologyOptions, 'environment' | 'variables'>,
@@ -134,16 +137,16 @@ function openLab(
   rejectForeignFile(text, file);
   const lab = LabFile.read(text, file, options);
   if (!isMap(lab.valueAt([]))) {
-    lab.complain([], { message: 'a lab file must be a map', expected: 'name: … and topology: …' });
-    lab.throwIfWrong();
+    lab.report([], { message: 'a lab file must be a map', expected: 'name: … and topology: …' });
+    lab.throwIfInvalid();
   }
-  checkLab(lab);
+  checkLabShape(lab);
   if (!isMap(lab.valueAt(['topology']))) {
-    lab.complain(['topology'], {
+    lab.report(['topology'], {
       message: "a lab file needs a 'topology' map",
       expected: 'topology: {nodes: …, links: …}',
     });
-    lab.throwIfWrong();
+    lab.throwIfInvalid();
   }
   return lab;
 }
@@ -151,7 +154,7 @@ function openLab(
 /** With the interfaces that lead nowhere. */
 function withLooseEnds(
   node: TopologyNode,
-  ends: ReadLinks['looseEnds'],
+  ends: ParsedLinks['looseEnds'],
   management: TopologyNode['management'],
 ): TopologyNode {
   const looseEnds = ends.map(({ end, mtu }) => ({
@@ -170,13 +173,13 @@ function readName(lab: LabFile): string {
   const name = lab.textAt(['name']);
   const expected = "a name with only letters, digits, '.', '_' and '-'";
   if (name === undefined || name === '')
-    lab.complain([], { message: 'the lab has no name', expected });
+    lab.report([], { message: 'the lab has no name', expected });
   else if (/__git(?:Branch|Hash)__/.test(name)) {
-    lab.complain(['name'], {
+    lab.report(['name'], {
       message: "__gitBranch__ and __gitHash__ are not supported: a lab's name must not change",
     });
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
-    lab.complain(['name'], { message: `'${name}' is not a valid lab name`, expected });
+    lab.report(['name'], { message: `'${name}' is not a valid lab name`, expected });
   }
   return name ?? '';
 }
@@ -184,7 +187,7 @@ function readName(lab: LabFile): string {
 function checkNodes(lab: LabFile): void {
   const nodes = lab.valueAt(['topology', 'nodes']) ?? {};
   if (isMap(nodes) && Object.keys(nodes).length === 0) {
-    lab.complain(
+    lab.report(
       ['topology'],
       { message: 'the lab has no nodes', expected: 'nodes: {a: {kind: linux, image: linux}}' },
       'key',
@@ -193,31 +196,31 @@ function checkNodes(lab: LabFile): void {
 }
 
 /** `vars.chaos.name`, else `a~b` where one link joins the two nodes, else `a:eth1~b:eth1`. */
-function nameLinks(lab: LabFile, links: ReadLinks['links']): readonly TopologyLink[] {
+function nameLinks(lab: LabFile, links: ParsedLinks['links']): readonly TopologyLink[] {
   const pairs = new Map<string, number>();
-  for (const link of links) pairs.set(pairOf(link), (pairs.get(pairOf(link)) ?? 0) + 1);
+  for (const link of links) pairs.set(nodePairKey(link), (pairs.get(nodePairKey(link)) ?? 0) + 1);
   const lines = new Map<string, number>();
   return links.map(({ name, path, ...link }) => {
-    const given = lines.get(name ?? '');
-    if (name !== undefined && given !== undefined) {
-      const message = `duplicate link name '${name}' (first used on line ${String(given)})`;
-      lab.complain([...path, 'vars', 'chaos', 'name'], { message });
+    const firstLine = lines.get(name ?? '');
+    if (name !== undefined && firstLine !== undefined) {
+      const message = `duplicate link name '${name}' (first used on line ${String(firstLine)})`;
+      lab.report([...path, 'vars', 'chaos', 'name'], { message });
     }
-    if (name !== undefined && given === undefined) lines.set(name, link.position.line);
-    const isOnly = pairs.get(pairOf(link)) === 1;
+    if (name !== undefined && firstLine === undefined) lines.set(name, link.position.line);
+    const isOnly = pairs.get(nodePairKey(link)) === 1;
     const ends = isOnly ? [link.a.node, link.b.node] : [endpointName(link.a), endpointName(link.b)];
     return { id: name ?? ends.join('~'), ...link };
   });
 }
 
-function pairOf(link: Pick<TopologyLink, 'a' | 'b'>): string {
+function nodePairKey(link: Pick<TopologyLink, 'a' | 'b'>): string {
   return [link.a.node, link.b.node].sort().join('~');
 }
 
 /** What the image of a node says about the node's environment. */
 function checkImages(
   lab: LabFile,
-  nodes: readonly ReadNode[],
+  nodes: readonly ParsedNode[],
   links: readonly TopologyLink[],
 ): void {
   const ends = groupBy(
@@ -227,29 +230,31 @@ function checkImages(
     ({ node }) => node,
   );
   for (const { node, image } of nodes) {
-    const own = (ends.get(node.name) ?? []).map(({ link }) => link);
-    for (const { variable, ...complaint } of image.refuse?.(node, own) ?? []) {
+    const nodeLinks = (ends.get(node.name) ?? []).map(({ link }) => link);
+    for (const { variable, ...problem } of image.refuse?.(node, nodeLinks) ?? []) {
       const written = new InheritedNode(lab, node.name).map('env').get(variable);
       const path = written?.path ?? ['topology', 'nodes', node.name];
-      lab.complain(path, complaint, written === undefined ? 'key' : 'value');
+      lab.report(path, problem, written === undefined ? 'key' : 'value');
     }
   }
 }
 
 /** Nodes that wait for each other would wait for ever. */
-function checkWaits(lab: LabFile, nodes: readonly ReadNode[]): void {
+function checkWaits(lab: LabFile, nodes: readonly ParsedNode[]): void {
   const waits = new Map(nodes.map(({ node }) => [node.name, node.settings?.waitFor ?? []]));
   for (const [name] of waits) {
     const reached = new Set<string>();
-    const open = [name];
-    for (let at = open.pop(); at !== undefined; at = open.pop()) {
-      const next = (waits.get(at) ?? []).map(({ node }) => node).filter((one) => !reached.has(one));
-      for (const one of next) reached.add(one);
-      open.push(...next);
+    const pending = [name];
+    for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+      const next = (waits.get(current) ?? [])
+        .map(({ node }) => node)
+        .filter((target) => !reached.has(target));
+      for (const target of next) reached.add(target);
+      pending.push(...next);
     }
     if (!reached.has(name)) continue;
     const message = `circular wait-for: '${name}' waits for a node that waits for '${name}'`;
-    lab.complain(['topology', 'nodes', name], { message }, 'key');
+    lab.report(['topology', 'nodes', name], { message }, 'key');
     return;
   }
   const commands = new Set(nodes.flatMap(({ node }) => (node.settings?.command ? node.name : [])));
@@ -257,17 +262,17 @@ function checkWaits(lab: LabFile, nodes: readonly ReadNode[]): void {
     for (const { node, until } of list) {
       if (until !== 'exited' || commands.has(node)) continue;
       const message = `'${name}' waits for '${node}' to exit, but '${node}' has no cmd and never exits`;
-      lab.complain(['topology', 'nodes', name], { message }, 'key');
+      lab.report(['topology', 'nodes', name], { message }, 'key');
     }
   }
 }
 
-function whatTheLabLoses(lab: LabFile): readonly NotHonoured[] {
-  const lost = {
+function findIgnoredLabKeys(lab: LabFile): readonly IgnoredSetting[] {
+  const messages = {
     mgmt: 'nodes get their management addresses, but the network is not connected, because traffic on it would bypass every fault',
     settings: 'chaos does not issue certificates',
   };
-  return Object.entries(lost)
+  return Object.entries(messages)
     .filter(([key]) => lab.keysAt([]).includes(key))
     .map(([key, message]) => ({ key, message, position: lab.positionOf([key], 'key') }));
 }

@@ -1,7 +1,7 @@
 import { ChaosError } from '../../errors.ts';
 import type { YamlNode } from '../../scenario/yaml-node.ts';
 import { readYaml } from '../../scenario/yaml.ts';
-import { goNumber } from './go-number.ts';
+import { parseGoNumber } from './go-number.ts';
 import type { TemplateValue } from './template-functions.ts';
 
 /**
@@ -14,7 +14,7 @@ export function readVariables(text: string, file: string): TemplateValue {
   if (lines.every((line) => /^\s*(?:#|$)/u.test(line))) return undefined;
   const document = readYaml(text, file, { yaml11Booleans: true });
   const { node } = document.root;
-  const value = valueOf(node);
+  const value = toTemplateValue(node);
   if (node.type === 'mapping' || value === undefined) return value;
   throw new ChaosError('invalid', `cannot read template variables from ${file}`, {
     problems: [
@@ -28,16 +28,16 @@ export function readVariables(text: string, file: string): TemplateValue {
 }
 
 /** A key without a value is Go's nil, as one that nobody gives. */
-function valueOf(node: YamlNode): TemplateValue {
+function toTemplateValue(node: YamlNode): TemplateValue {
   switch (node.type) {
     case 'scalar':
       if (node.value === null) return undefined;
-      return (node.plain ? goNumber(node.text) : undefined) ?? node.value;
+      return (node.plain ? parseGoNumber(node.text) : undefined) ?? node.value;
     case 'sequence':
-      return node.items.map((item) => valueOf(item.node));
+      return node.items.map((item) => toTemplateValue(item.node));
     case 'mapping':
       return Object.fromEntries(
-        [...node.entries].map(([key, entry]) => [key, valueOf(entry.node)]),
+        [...node.entries].map(([key, entry]) => [key, toTemplateValue(entry.node)]),
       );
     default:
       return node satisfies never;

@@ -1,19 +1,19 @@
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { DnsSettings, HealthCheck, NodeSettings, WaitFor } from '../topology.ts';
-import { goNumber } from './go-number.ts';
+import { parseGoNumber } from './go-number.ts';
 import type { InheritedNode } from './inherit.ts';
 import type { LabFile } from './lab-file.ts';
-import { OpenQuote, splitCommand } from './shlex.ts';
+import { UnclosedQuoteError, splitCommand } from './shlex.ts';
 
 /** Given on to Docker as they are. */
-const CONTAINER_TEXTS = ['memory', 'cpu-set', 'cgroupns-mode'] as const;
-const CONTAINER_LISTS = ['cap-add', 'security-opts', 'devices'] as const;
+const CONTAINER_STRING_KEYS = ['memory', 'cpu-set', 'cgroupns-mode'] as const;
+const CONTAINER_LIST_KEYS = ['cap-add', 'security-opts', 'devices'] as const;
 
 /** Docker's defaults, where a check says nothing (moby, daemon/health.go). */
-const HEALTH = { interval: 30, timeout: 30, retries: 3, 'start-period': 0 } as const;
+const HEALTH_CHECK_DEFAULTS = { interval: 30, timeout: 30, retries: 3, 'start-period': 0 } as const;
 
 /** What the end of a stage is for us. */
-const STAGES: Readonly<Record<string, WaitFor['until']>> = {
+const STATE_AFTER_STAGE: Readonly<Record<string, WaitFor['until']>> = {
   create: 'created',
   'create-links': 'linked',
   configure: 'configured',
@@ -29,19 +29,19 @@ const WAITING_STAGES: readonly (readonly [stage: string, before: WaitFor['before
 ];
 
 /** Reads what a node says of how it runs; undefined where it says nothing. */
-export function readSettings(
+export function readNodeSettings(
   file: LabFile,
   node: InheritedNode,
   isForeign: boolean,
 ): NodeSettings | undefined {
-  const reader = new SettingsReader(file, node);
+  const reader = new NodeSettingsReader(file, node);
   const { command, ...others } = reader.read();
   // an image that runs as it is gets them from containerlab
   const settings = command === undefined || isForeign ? others : { ...others, command };
   return Object.keys(settings).length === 0 ? undefined : settings;
 }
 
-class SettingsReader {
+class NodeSettingsReader {
   readonly #file: LabFile;
   readonly #node: InheritedNode;
 
@@ -51,7 +51,7 @@ class SettingsReader {
   }
 
   /** Go cuts off what an integer has no room for. */
-  #wholeNumber(key: string): number | undefined {
+  #integer(key: string): number | undefined {
     const value = this.#node.number(key);
     return value === undefined ? undefined : Math.trunc(value);
   }
@@ -59,8 +59,8 @@ class SettingsReader {
   read(): NodeSettings {
     const hostname = this.#node.text('hostname')?.text;
     const user = this.#node.text('user')?.text;
-    const delayS = this.#wholeNumber('startup-delay');
-    const command = [...this.#words('entrypoint'), ...this.#words('cmd')];
+    const delayS = this.#integer('startup-delay');
+    const command = [...this.#argv('entrypoint'), ...this.#argv('cmd')];
     const healthcheck = this.#healthcheck();
     const dns = this.#dns();
     const tmpfs = this.#tmpfs();
@@ -83,14 +83,14 @@ class SettingsReader {
     };
   }
 
-  #words(key: string): readonly string[] {
+  #argv(key: string): readonly string[] {
     const written = this.#node.text(key);
     if (written === undefined) return [];
     try {
       return splitCommand(written.text);
     } catch (error) {
-      if (!(error instanceof OpenQuote)) throw error;
-      this.#file.complainInside(written.path, error.index, { message: error.message });
+      if (!(error instanceof UnclosedQuoteError)) throw error;
+      this.#file.reportInside(written.path, error.index, { message: error.message });
       return [];
     }
   }
@@ -99,9 +99,9 @@ class SettingsReader {
   #bytes(key: string): number | undefined {
     const written = this.#node.text(key);
     if (written === undefined) return undefined;
-    const bytes = bytesOf(written.text);
+    const bytes = parseByteSize(written.text);
     if (bytes === undefined) {
-      this.#file.complain(written.path, {
+      this.#file.report(written.path, {
         message: `'${written.text}' is not a valid size`,
         expected: '64MB, 1GiB',
       });
@@ -110,23 +110,23 @@ class SettingsReader {
   }
 
   #healthcheck(): HealthCheck | undefined {
-    const path = this.#node.definitionOf('healthcheck')?.path;
+    const path = this.#node.findDefinition('healthcheck')?.path;
     if (path === undefined) return undefined;
-    const at = [...path, 'healthcheck'];
-    const test = this.#list([...at, 'test']);
+    const keyPath = [...path, 'healthcheck'];
+    const test = this.#list([...keyPath, 'test']);
     const [form, ...rest] = test;
     if (form === undefined || form === 'NONE') return undefined;
-    const argv = form === 'CMD' ? rest : form === 'CMD-SHELL' ? shell(rest) : undefined;
+    const argv = form === 'CMD' ? rest : form === 'CMD-SHELL' ? toShellCommand(rest) : undefined;
     if (argv === undefined || argv.length === 0) {
-      this.#file.complain([...at, 'test'], {
+      this.#file.report([...keyPath, 'test'], {
         message: `a health check must start with CMD, CMD-SHELL or NONE, not '${form}'`,
         expected: "test: [CMD-SHELL, 'curl -f http://localhost/']",
       });
       return undefined;
     }
-    const seconds = (key: keyof typeof HEALTH): number => {
-      const value = goNumber(this.#file.textAt([...at, key]) ?? '') ?? 0;
-      return value > 0 ? Math.trunc(value) : HEALTH[key];
+    const seconds = (key: keyof typeof HEALTH_CHECK_DEFAULTS): number => {
+      const value = parseGoNumber(this.#file.textAt([...keyPath, key]) ?? '') ?? 0;
+      return value > 0 ? Math.trunc(value) : HEALTH_CHECK_DEFAULTS[key];
     };
     return {
       argv,
@@ -138,7 +138,7 @@ class SettingsReader {
   }
 
   #dns(): DnsSettings | undefined {
-    const path = this.#node.definitionOf('dns')?.path;
+    const path = this.#node.findDefinition('dns')?.path;
     if (path === undefined) return undefined;
     const list = (key: string): readonly string[] => this.#list([...path, 'dns', key]);
     return { servers: list('servers'), search: list('search'), options: list('options') };
@@ -154,15 +154,15 @@ class SettingsReader {
     const mounts = [...this.#node.map('tmpfs')].flatMap(([path, written]) => {
       if (/^\/./.test(path)) return [[path, written.text] as const];
       const message = `the mount point '${path}' is not an absolute path`;
-      this.#file.complain(written.path, { message, expected: 'tmpfs: { /data: size=64m }' }, 'key');
+      this.#file.report(written.path, { message, expected: 'tmpfs: { /data: size=64m }' }, 'key');
       return [];
     });
     return Object.fromEntries(mounts);
   }
 
   #container(): NonNullable<NodeSettings['container']> {
-    const texts = CONTAINER_TEXTS.map((key) => [key, this.#node.text(key)?.text] as const);
-    const lists = CONTAINER_LISTS.map(
+    const texts = CONTAINER_STRING_KEYS.map((key) => [key, this.#node.text(key)?.text] as const);
+    const lists = CONTAINER_LIST_KEYS.map(
       (key) => [key, this.#node.list(key).map(({ text }) => text)] as const,
     );
     const all = [
@@ -177,32 +177,37 @@ class SettingsReader {
   }
 
   #waitFor(): readonly WaitFor[] {
-    const waits = WAITING_STAGES.flatMap(([own, before]) =>
+    const waits = WAITING_STAGES.flatMap(([stage, before]) =>
       this.#node.levels.toReversed().flatMap(({ path }) => {
-        const at = [...path, 'stages', own, 'wait-for'];
-        const list = this.#file.valueAt(at);
-        return Array.isArray(list) ? list.map((_, index) => ({ at: [...at, index], before })) : [];
+        const keyPath = [...path, 'stages', stage, 'wait-for'];
+        const list = this.#file.valueAt(keyPath);
+        return Array.isArray(list)
+          ? list.map((_, index) => ({ at: [...keyPath, index], before }))
+          : [];
       }),
     );
     const seen = new Set<string>();
-    return waits.flatMap(({ at, before }) => {
-      const node = this.#file.textAt([...at, 'node']) ?? '';
-      const stage = this.#file.textAt([...at, 'stage']) ?? '';
+    return waits.flatMap(({ at: keyPath, before }) => {
+      const node = this.#file.textAt([...keyPath, 'node']) ?? '';
+      const stage = this.#file.textAt([...keyPath, 'stage']) ?? '';
       if (seen.has(`${node} ${stage}`)) return [];
       seen.add(`${node} ${stage}`);
-      const until = STAGES[stage];
+      const until = STATE_AFTER_STAGE[stage];
       if (
         this.#file.valueAt(['topology', 'nodes', node]) === undefined ||
         node === this.#node.name
       ) {
-        this.#file.complain(at, {
+        this.#file.report(keyPath, {
           message: `'${this.#node.name}' cannot wait for '${node}': wait-for must name another node in the lab`,
         });
         return [];
       }
       if (until === undefined) {
         const message = `cannot wait for the unknown stage '${stage}'`;
-        this.#file.complain(at, { message, expected: Object.keys(STAGES).join(', ') });
+        this.#file.report(keyPath, {
+          message,
+          expected: Object.keys(STATE_AFTER_STAGE).join(', '),
+        });
         return [];
       }
       return [{ node, until, ...(before !== undefined && { before }) }];
@@ -210,7 +215,7 @@ class SettingsReader {
   }
 }
 
-function shell(words: readonly string[]): readonly string[] {
+function toShellCommand(words: readonly string[]): readonly string[] {
   return ['/bin/sh', '-c', words.join(' ')];
 }
 
@@ -236,7 +241,7 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /** go-humanize, ParseBytes: powers of ten but for those with an i. */
-export function bytesOf(text: string): number | undefined {
+export function parseByteSize(text: string): number | undefined {
   const [, digits, unit = ''] = /^([\d.,]+)\s*([A-Za-z]*)$/.exec(text.trim()) ?? [];
   const factor = UNITS[unit.toLowerCase()];
   const number = Number(digits?.replaceAll(',', ''));

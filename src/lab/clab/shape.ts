@@ -3,7 +3,7 @@
  * text: string; whole: an integer; unsigned: one of 0 or more; number: float64; flag: bool; duration: time.Duration; any: interface{};
  * link: one of the link definitions, by its `type`.
  */
-export type Shape =
+export type ValueShape =
   | 'text'
   | 'whole'
   | 'unsigned'
@@ -12,22 +12,24 @@ export type Shape =
   | 'duration'
   | 'any'
   | 'link'
-  | { readonly list: Shape }
+  | { readonly list: ValueShape }
   /** a Go map: its keys are the user's */
-  | { readonly map: Shape }
+  | { readonly map: ValueShape }
   /** a Go struct: other keys are refused */
-  | { readonly fields: Fields };
+  | { readonly fields: FieldShapes };
 
-export type Fields = Readonly<Record<string, Shape>>;
+export type FieldShapes = Readonly<Record<string, ValueShape>>;
 
-export const texts: Shape = { list: 'text' };
-export const textMap: Shape = { map: 'text' };
-export const anyMap: Shape = { map: 'any' };
+export const textList: ValueShape = { list: 'text' };
+export const textMap: ValueShape = { map: 'text' };
+export const anyMap: ValueShape = { map: 'any' };
 
-const waitFor: Shape = { list: { fields: { node: 'text', stage: 'text' } } };
-const stageExec: Shape = { list: { fields: { command: 'text', target: 'text', phase: 'text' } } };
-const stage: Shape = { fields: { 'wait-for': waitFor, exec: stageExec } };
-const mda: Shape = { list: { fields: { slot: 'whole', type: 'text' } } };
+const waitFor: ValueShape = { list: { fields: { node: 'text', stage: 'text' } } };
+const stageExec: ValueShape = {
+  list: { fields: { command: 'text', target: 'text', phase: 'text' } },
+};
+const stage: ValueShape = { fields: { 'wait-for': waitFor, exec: stageExec } };
+const mda: ValueShape = { list: { fields: { slot: 'whole', type: 'text' } } };
 
 type NestedKey =
   | 'stages'
@@ -40,30 +42,30 @@ type NestedKey =
   | 'components';
 
 /** types/types.go, types/stages.go, types/component.go */
-export const nested: Readonly<Record<NestedKey, Shape>> = {
+export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
   stages: {
     fields: { create: stage, 'create-links': stage, configure: stage, healthy: stage, exit: stage },
   },
   healthcheck: {
     fields: {
-      test: texts,
+      test: textList,
       interval: 'whole',
       timeout: 'whole',
       retries: 'whole',
       'start-period': 'whole',
     },
   },
-  dns: { fields: { servers: texts, search: texts, options: texts } },
+  dns: { fields: { servers: textList, search: textList, options: textList } },
   certificate: {
-    fields: { issue: 'flag', 'key-size': 'whole', 'validity-duration': 'duration', sans: texts },
+    fields: { issue: 'flag', 'key-size': 'whole', 'validity-duration': 'duration', sans: textList },
   },
   credentials: { fields: { username: 'text', password: 'text', 'identity-file': 'text' } },
   config: { fields: { vars: anyMap } },
   extras: {
     fields: {
-      'srl-agents': texts,
+      'srl-agents': textList,
       'mysocket-proxy': 'text',
-      'ceos-copy-to-flash': texts,
+      'ceos-copy-to-flash': textList,
       k8s_kind: { fields: { deploy: { fields: { kubeconfig: 'text', wait: 'text' } } } },
     },
   },
@@ -81,18 +83,18 @@ export const nested: Readonly<Record<NestedKey, Shape>> = {
   },
 };
 
-const common: Fields = {
+const commonLinkFields: FieldShapes = {
   type: 'text',
   mtu: 'whole',
   labels: textMap,
-  ipv4: texts,
-  ipv6: texts,
+  ipv4: textList,
+  ipv6: textList,
   vars: anyMap,
   // written by containerlab itself into what it exports
   deploymentstate: 'unsigned',
 };
 
-export const endpointFields: Fields = {
+export const endpointFields: FieldShapes = {
   node: 'text',
   interface: 'text',
   mac: 'text',
@@ -101,11 +103,11 @@ export const endpointFields: Fields = {
   vars: anyMap,
 };
 
-const endpoint: Shape = { fields: endpointFields };
-const twoEnds: Fields = { ...common, endpoints: { list: endpoint } };
-const toHost: Fields = { ...common, endpoint, 'host-interface': 'text' };
-const vxlan: Fields = {
-  ...common,
+const endpoint: ValueShape = { fields: endpointFields };
+const vethFields: FieldShapes = { ...commonLinkFields, endpoints: { list: endpoint } };
+const hostLinkFields: FieldShapes = { ...commonLinkFields, endpoint, 'host-interface': 'text' };
+const vxlan: FieldShapes = {
+  ...commonLinkFields,
   endpoint,
   remote: 'text',
   vni: 'whole',
@@ -128,32 +130,32 @@ export type LinkType =
   | 'dummy';
 
 /** links/*.go: what each type of link takes. `brief` is what a link without a type is. */
-export const linkTypes: Readonly<Record<LinkType, Fields>> = {
-  brief: { ...common, endpoints: texts },
-  veth: twoEnds,
-  'veth-stitch': twoEnds,
-  'mgmt-net': toHost,
-  host: toHost,
-  macvlan: { ...toHost, mode: 'text' },
+export const linkTypes: Readonly<Record<LinkType, FieldShapes>> = {
+  brief: { ...commonLinkFields, endpoints: textList },
+  veth: vethFields,
+  'veth-stitch': vethFields,
+  'mgmt-net': hostLinkFields,
+  host: hostLinkFields,
+  macvlan: { ...hostLinkFields, mode: 'text' },
   vxlan,
   'vxlan-stitch': vxlan,
-  dummy: { ...common, endpoint },
+  dummy: { ...commonLinkFields, endpoint },
 };
 
 /** As containerlab takes it: in any case, with blanks around it; undefined for what is none. */
-export function linkTypeOf(text: string | undefined): LinkType | undefined {
+export function parseLinkType(text: string | undefined): LinkType | undefined {
   if (text === undefined || text === '') return 'brief';
   const type = text.trim().toLowerCase();
   return Object.hasOwn(linkTypes, type) ? (type as LinkType) : undefined;
 }
 
 /** The fields of a map of this shape; undefined where keys are the user's. `type` is that of a link. */
-export function fieldsOf(shape: Shape, type?: string): Fields | undefined {
-  if (shape === 'link') return linkTypes[linkTypeOf(type) ?? 'brief'];
+export function getShapeFields(shape: ValueShape, type?: string): FieldShapes | undefined {
+  if (shape === 'link') return linkTypes[parseLinkType(type) ?? 'brief'];
   return typeof shape === 'object' && 'fields' in shape ? shape.fields : undefined;
 }
 
-export function elementOf(shape: Shape): Shape {
+export function getElementShape(shape: ValueShape): ValueShape {
   if (typeof shape !== 'object') return 'any';
   if ('list' in shape) return shape.list;
   return 'map' in shape ? shape.map : 'any';

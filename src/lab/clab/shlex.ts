@@ -13,13 +13,13 @@ export function splitCommand(command: string): readonly string[] {
     if (quote !== undefined) {
       if (character === quote.mark) quote = undefined;
       else if (character === '\\' && quote.mark === '"')
-        word = (word ?? '') + escaped(command, (i += 1));
+        word = (word ?? '') + readEscapedCharacter(command, (i += 1));
       else word = (word ?? '') + character;
     } else if (character === '"' || character === "'") {
       quote = { mark: character, index: i };
       word ??= '';
     } else if (character === '\\') {
-      word = (word ?? '') + escaped(command, (i += 1));
+      word = (word ?? '') + readEscapedCharacter(command, (i += 1));
     } else if (/[ \t\r\n]/.test(character)) {
       if (word !== undefined) words.push(word);
       word = undefined;
@@ -28,12 +28,13 @@ export function splitCommand(command: string): readonly string[] {
       i = end < 0 ? command.length : end;
     } else word = (word ?? '') + character;
   }
-  if (quote !== undefined) throw new OpenQuote(`${quote.mark} is never closed`, quote.index);
+  if (quote !== undefined)
+    throw new UnclosedQuoteError(`${quote.mark} is never closed`, quote.index);
   if (word !== undefined) words.push(word);
   return words;
 }
 
-export class OpenQuote extends SyntaxError {
+export class UnclosedQuoteError extends SyntaxError {
   /** of the quote or the backslash, in the command */
   readonly index: number;
 
@@ -43,8 +44,8 @@ export class OpenQuote extends SyntaxError {
   }
 }
 
-function escaped(command: string, index: number): string {
+function readEscapedCharacter(command: string, index: number): string {
   if (index >= command.length)
-    throw new OpenQuote('the command ends with an unescaped backslash', index - 1);
+    throw new UnclosedQuoteError('the command ends with an unescaped backslash', index - 1);
   return command.charAt(index);
 }

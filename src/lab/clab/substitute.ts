@@ -1,13 +1,13 @@
 import { ChaosError } from '../../errors.ts';
 import type { SourcePosition } from '../../errors.ts';
-import { TextLines, TextMaker } from './mapped-text.ts';
+import { TextLines, MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
 import { lexVariables } from './substitute-lexer.ts';
-import type { Item, Operator } from './substitute-lexer.ts';
+import type { SubstitutionToken, SubstitutionOperator } from './substitute-lexer.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export interface Substituted extends MappedText {
+export interface SubstitutedText extends MappedText {
   /** what containerlab drops without a word: `%.*` of `${x%.*}`, a shell's operator that it does not know */
   readonly dropped: readonly { readonly offset: number; readonly text: string }[];
   /** variables that nobody has set, and where they stayed: `offset` is of the new text */
@@ -20,129 +20,139 @@ export interface Substituted extends MappedText {
  * and has no default stays as `$v` (braces are lost), and what begins with a digit stays as it is written.
  * @throws ChaosError 'invalid' where a closing brace is missing
  */
-export function substitute(source: string, environment: Environment, file: string): Substituted {
+export function substitute(
+  source: string,
+  environment: Environment,
+  file: string,
+): SubstitutedText {
   const lines = new TextLines(source, file);
-  return new Parser(lexVariables(source), environment, (offset) => lines.positionAt(offset)).run();
+  return new SubstitutionParser(lexVariables(source), environment, (offset) =>
+    lines.positionAt(offset),
+  ).run();
 }
 
-class Parser {
-  readonly #items: readonly Item[];
+class SubstitutionParser {
+  readonly #tokens: readonly SubstitutionToken[];
   readonly #environment: Environment;
   readonly #positionAt: (offset: number) => SourcePosition;
-  readonly #maker = new TextMaker();
+  readonly #builder = new MappedTextBuilder();
   readonly #dropped: { offset: number; text: string }[] = [];
   readonly #unset: { offset: number; name: string }[] = [];
   #next = 0;
 
   constructor(
-    items: readonly Item[],
+    tokens: readonly SubstitutionToken[],
     environment: Environment,
     positionAt: (offset: number) => SourcePosition,
   ) {
-    this.#items = items;
+    this.#tokens = tokens;
     this.#environment = environment;
     this.#positionAt = positionAt;
   }
 
-  run(): Substituted {
+  run(): SubstitutedText {
     for (;;) {
-      const item = this.#take();
-      if (item === undefined || item.type === 'end') break;
-      if (item.type === 'unclosed') throw this.#unclosed(item);
-      if (item.type === 'variable') {
-        const name = item.text.replace(/^\$/, '');
+      const token = this.#take();
+      if (token === undefined || token.type === 'end') break;
+      if (token.type === 'unclosed') throw this.#unclosedError(token);
+      if (token.type === 'variable') {
+        const name = token.text.replace(/^\$/, '');
         const value = this.#variable(name);
         this.#noteUnset(value);
-        this.#maker.add(value, item.start, value === item.text);
-      } else if (item.type === 'left' && this.#items[this.#next]?.type === 'variable') {
-        const value = this.#braced(item);
+        this.#builder.add(value, token.start, value === token.text);
+      } else if (token.type === 'left' && this.#tokens[this.#next]?.type === 'variable') {
+        const value = this.#parseBraced(token);
         this.#noteUnset(value);
-        this.#maker.add(value, item.start, false);
-      } else this.#maker.add(item.text, item.start, true);
+        this.#builder.add(value, token.start, false);
+      } else this.#builder.add(token.text, token.start, true);
     }
-    return { ...this.#maker.made(), dropped: this.#dropped, unset: this.#unset };
+    return { ...this.#builder.build(), dropped: this.#dropped, unset: this.#unset };
   }
 
-  #take(): Item | undefined {
-    const item = this.#items[this.#next];
+  #take(): SubstitutionToken | undefined {
+    const token = this.#tokens[this.#next];
     this.#next += 1;
-    return item;
+    return token;
   }
 
   #noteUnset(value: string): void {
     const name = /^\$([\p{L}\p{Nd}_]+)$/u.exec(value)?.[1];
-    if (name === undefined || (this.#valueOf(name) ?? '') !== '') return;
-    this.#unset.push({ offset: this.#maker.length, name });
+    if (name === undefined || (this.#lookUp(name) ?? '') !== '') return;
+    this.#unset.push({ offset: this.#builder.length, name });
   }
 
-  #valueOf(name: string): string | undefined {
+  #lookUp(name: string): string | undefined {
     return Object.hasOwn(this.#environment, name) ? this.#environment[name] : undefined;
   }
 
   #variable(name: string): string {
-    const value = this.#valueOf(name) ?? '';
+    const value = this.#lookUp(name) ?? '';
     return value === '' ? `$${name}` : value;
   }
 
   /** From the name after `${` to the closing brace. */
-  #braced(left: Item): string {
+  #parseBraced(left: SubstitutionToken): string {
     const name = this.#take()?.text ?? '';
-    let operator: Operator | undefined;
-    let other: (() => string) | undefined;
-    let otherText = '';
+    let operator: SubstitutionOperator | undefined;
+    let operand: (() => string) | undefined;
+    let operandText = '';
     for (;;) {
-      const item = this.#take();
-      if (item === undefined || item.type === 'end' || item.type === 'unclosed') {
-        throw this.#unclosed(left);
+      const token = this.#take();
+      if (token === undefined || token.type === 'end' || token.type === 'unclosed') {
+        throw this.#unclosedError(left);
       }
-      if (item.type === 'right') break;
-      if (item.type === 'variable') {
-        const inner = item.text.replace(/^\$/, '');
-        other = () => this.#variable(inner);
-      } else if (item.type === 'text') {
-        const text = item.text + this.#restOfText();
-        otherText = text;
-        other = () => text;
-      } else if (item.type !== 'left') operator = item.type;
+      if (token.type === 'right') break;
+      if (token.type === 'variable') {
+        const inner = token.text.replace(/^\$/, '');
+        operand = () => this.#variable(inner);
+      } else if (token.type === 'text') {
+        const text = token.text + this.#restOfText();
+        operandText = text;
+        operand = () => text;
+      } else if (token.type !== 'left') operator = token.type;
     }
-    if (operator === undefined && otherText !== '') {
-      this.#dropped.push({ offset: left.start, text: `\${${name}${otherText}}` });
+    if (operator === undefined && operandText !== '') {
+      this.#dropped.push({ offset: left.start, text: `\${${name}${operandText}}` });
     }
-    return this.#choose(name, operator, other);
+    return this.#applyOperator(name, operator, operand);
   }
 
   /** A text goes on to the closing brace, whatever stands in it. */
   #restOfText(): string {
     let text = '';
     for (;;) {
-      const item = this.#items[this.#next];
-      if (item === undefined || ['right', 'unclosed', 'end'].includes(item.type)) return text;
-      text += item.text;
+      const token = this.#tokens[this.#next];
+      if (token === undefined || ['right', 'unclosed', 'end'].includes(token.type)) return text;
+      text += token.text;
       this.#next += 1;
     }
   }
 
-  #choose(name: string, operator: Operator | undefined, other: (() => string) | undefined): string {
+  #applyOperator(
+    name: string,
+    operator: SubstitutionOperator | undefined,
+    operand: (() => string) | undefined,
+  ): string {
     const value = this.#variable(name);
-    if (operator === undefined || other === undefined) return value;
-    const isSet = this.#valueOf(name) !== undefined;
+    if (operator === undefined || operand === undefined) return value;
+    const isSet = this.#lookUp(name) !== undefined;
     switch (operator) {
       case ':-':
       case ':=':
-        return value === `$${name}` ? other() : value;
+        return value === `$${name}` ? operand() : value;
       case '+':
       case ':+':
-        return isSet ? other() : '';
+        return isSet ? operand() : '';
       case '-':
       case '=':
-        return isSet ? value : other();
+        return isSet ? value : operand();
       default:
         return operator satisfies never;
     }
   }
 
-  #unclosed(item: Item): ChaosError {
-    const position = this.#positionAt(item.start);
+  #unclosedError(token: SubstitutionToken): ChaosError {
+    const position = this.#positionAt(token.start);
     const problem = {
       position,
       message: "'${' is not closed on the same line",

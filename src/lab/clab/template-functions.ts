@@ -12,67 +12,67 @@ type TemplateFunction = (...values: readonly TemplateValue[]) => TemplateValue;
 
 /** Of text/template's own functions and of containerlab's (utils/template.go) those that are rendered here. */
 export const templateFunctions: Readonly<Record<string, TemplateFunction>> = {
-  and: (...values) => values.find((value) => !isTrue(value)) ?? values.at(-1),
-  or: (...values) => values.find(isTrue) ?? values.at(-1),
-  not: (value) => !isTrue(value),
-  eq: (value, ...others) => others.some((other) => isSame(value, other)),
-  ne: (a, b) => !isSame(a, b),
+  and: (...values) => values.find((value) => !isTruthy(value)) ?? values.at(-1),
+  or: (...values) => values.find(isTruthy) ?? values.at(-1),
+  not: (value) => !isTruthy(value),
+  eq: (value, ...others) => others.some((other) => isEqual(value, other)),
+  ne: (a, b) => !isEqual(a, b),
   lt: (a, b) => compare(a, b) < 0,
   le: (a, b) => compare(a, b) <= 0,
   gt: (a, b) => compare(a, b) > 0,
   ge: (a, b) => compare(a, b) >= 0,
-  len: (value) => sizeOf(value),
-  index: (value, ...keys) => keys.reduce(at, value),
-  print: (...values) => values.map(printed).join(''),
-  println: (...values) => `${values.map(printed).join(' ')}\n`,
-  printf: (format, ...values) => formatted(printed(format), values),
-  add: (a, b) => number(a) + number(b),
-  subtract: (a, b) => number(a) - number(b),
-  mul: (a, b) => number(a) * number(b),
-  div: (a, b) => number(a) / divisor(b),
-  idiv: (a, b) => Math.trunc(number(a) / divisor(b)),
-  rem: (a, b) => number(a) % divisor(b),
-  seq: (...values) => sequence(values.map(number)),
+  len: (value) => getLength(value),
+  index: (value, ...keys) => keys.reduce(getElement, value),
+  print: (...values) => values.map(formatTemplateValue).join(''),
+  println: (...values) => `${values.map(formatTemplateValue).join(' ')}\n`,
+  printf: (format, ...values) => sprintf(formatTemplateValue(format), values),
+  add: (a, b) => toNumber(a) + toNumber(b),
+  subtract: (a, b) => toNumber(a) - toNumber(b),
+  mul: (a, b) => toNumber(a) * toNumber(b),
+  div: (a, b) => toNumber(a) / toDivisor(b),
+  idiv: (a, b) => Math.trunc(toNumber(a) / toDivisor(b)),
+  rem: (a, b) => toNumber(a) % toDivisor(b),
+  seq: (...values) => sequence(values.map(toNumber)),
   slice: (...values) => values,
 };
 
-export function isTrue(value: TemplateValue): boolean {
+export function isTruthy(value: TemplateValue): boolean {
   if (value === undefined || value === false || value === 0 || value === '') return false;
-  return typeof value !== 'object' || sizeOf(value) > 0;
+  return typeof value !== 'object' || getLength(value) > 0;
 }
 
-export class NoValue extends RangeError {
-  constructor(forWhat = '') {
-    super(`undefined value${forWhat}`);
+export class MissingValueError extends RangeError {
+  constructor(detail = '') {
+    super(`undefined value${detail}`);
   }
 }
 
 /** As `%v` prints it. */
-export function printed(value: TemplateValue): string {
-  if (value === undefined) throw new NoValue();
-  if (Array.isArray(value)) return `[${value.map(printed).join(' ')}]`;
+export function formatTemplateValue(value: TemplateValue): string {
+  if (value === undefined) throw new MissingValueError();
+  if (Array.isArray(value)) return `[${value.map(formatTemplateValue).join(' ')}]`;
   if (typeof value === 'object') {
     const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-    return `map[${entries.map(([key, item]) => `${key}:${printed(item)}`).join(' ')}]`;
+    return `map[${entries.map(([key, item]) => `${key}:${formatTemplateValue(item)}`).join(' ')}]`;
   }
   return String(value);
 }
 
-function number(value: TemplateValue): number {
-  if (value === undefined) throw new NoValue();
-  const read = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
-  if (typeof read === 'boolean') return read ? 1 : 0;
-  if (typeof read !== 'number' || Number.isNaN(read)) throw new RangeError('expected a number');
-  return read;
+function toNumber(value: TemplateValue): number {
+  if (value === undefined) throw new MissingValueError();
+  const parsed = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
+  if (typeof parsed === 'boolean') return parsed ? 1 : 0;
+  if (typeof parsed !== 'number' || Number.isNaN(parsed)) throw new RangeError('expected a number');
+  return parsed;
 }
 
-function divisor(value: TemplateValue): number {
-  const read = number(value);
-  if (read === 0) throw new RangeError('division by zero');
-  return read;
+function toDivisor(value: TemplateValue): number {
+  const parsed = toNumber(value);
+  if (parsed === 0) throw new RangeError('division by zero');
+  return parsed;
 }
 
-const LONGEST_SEQUENCE = 10_000;
+const MAX_SEQUENCE_LENGTH = 10_000;
 
 /** gomplate's: `seq end`, `seq start end`, `seq start end step`; the sign of the step follows from the others. */
 function sequence(values: readonly number[]): readonly number[] {
@@ -81,35 +81,36 @@ function sequence(values: readonly number[]): readonly number[] {
   if (step === 0) return [];
   const signed = end < start ? -Math.abs(step) : Math.abs(step);
   const count = Math.floor((end - start) / signed) + 1;
-  if (count > LONGEST_SEQUENCE)
+  if (count > MAX_SEQUENCE_LENGTH)
     throw new RangeError(
-      `seq: too many numbers: ${String(count)} (limit ${String(LONGEST_SEQUENCE)})`,
+      `seq: too many numbers: ${String(count)} (limit ${String(MAX_SEQUENCE_LENGTH)})`,
     );
   return Array.from({ length: count }, (_, index) => start + index * signed);
 }
 
-const ALIKE_ONLY = 'cannot compare these types; compare two numbers or two strings';
+const TYPE_MISMATCH_MESSAGE = 'cannot compare these types; compare two numbers or two strings';
 
 /** A number is never equal to its text: Go refuses to compare the two. */
-function isSame(a: TemplateValue, b: TemplateValue): boolean {
-  if (a !== undefined && b !== undefined && typeof a !== typeof b) throw new RangeError(ALIKE_ONLY);
+function isEqual(a: TemplateValue, b: TemplateValue): boolean {
+  if (a !== undefined && b !== undefined && typeof a !== typeof b)
+    throw new RangeError(TYPE_MISMATCH_MESSAGE);
   return a === b;
 }
 
 function compare(a: TemplateValue, b: TemplateValue): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a === 'string' && typeof b === 'string') return a < b ? -1 : a > b ? 1 : 0;
-  throw new RangeError(ALIKE_ONLY);
+  throw new RangeError(TYPE_MISMATCH_MESSAGE);
 }
 
-function sizeOf(value: TemplateValue): number {
+function getLength(value: TemplateValue): number {
   if (typeof value === 'string') return Buffer.byteLength(value);
   if (Array.isArray(value)) return value.length;
   if (typeof value === 'object') return Object.keys(value).length;
   throw new RangeError('only strings, lists and maps have a length');
 }
 
-function at(value: TemplateValue, key: TemplateValue): TemplateValue {
+function getElement(value: TemplateValue, key: TemplateValue): TemplateValue {
   if (typeof value !== 'object') throw new RangeError('only lists and maps can be indexed');
   if (typeof key !== 'string' && typeof key !== 'number')
     throw new RangeError('an index must be a number or a string');
@@ -119,7 +120,7 @@ function at(value: TemplateValue, key: TemplateValue): TemplateValue {
   return (value as Readonly<Record<string, TemplateValue>>)[key];
 }
 
-function formatted(format: string, values: readonly TemplateValue[]): string {
+function sprintf(format: string, values: readonly TemplateValue[]): string {
   let next = 0;
   const text = format.replace(
     /%([-0]*)(\d*)(?:\.(\d+))?([a-zA-Z%])/g,
@@ -127,10 +128,10 @@ function formatted(format: string, values: readonly TemplateValue[]): string {
       if (verb === '%') return '%';
       const value = values[next];
       next += 1;
-      const made = verbatim(verb, value, precision);
+      const formatted = formatVerb(verb, value, precision);
       const size = Number(width || 0);
-      if (flags.includes('-')) return made.padEnd(size);
-      return made.padStart(size, flags.includes('0') ? '0' : ' ');
+      if (flags.includes('-')) return formatted.padEnd(size);
+      return formatted.padStart(size, flags.includes('0') ? '0' : ' ');
     },
   );
   if (next !== values.length)
@@ -138,21 +139,21 @@ function formatted(format: string, values: readonly TemplateValue[]): string {
   return text;
 }
 
-function verbatim(verb: string, value: TemplateValue, precision: string | undefined): string {
+function formatVerb(verb: string, value: TemplateValue, precision: string | undefined): string {
   switch (verb) {
     case 'v':
     case 's':
-      return printed(value);
+      return formatTemplateValue(value);
     case 'd':
-      return String(Math.trunc(number(value)));
+      return String(Math.trunc(toNumber(value)));
     case 'x':
-      return number(value).toString(16);
+      return toNumber(value).toString(16);
     case 'X':
-      return number(value).toString(16).toUpperCase();
+      return toNumber(value).toString(16).toUpperCase();
     case 'q':
-      return JSON.stringify(printed(value));
+      return JSON.stringify(formatTemplateValue(value));
     case 'f':
-      return number(value).toFixed(Number(precision ?? 6));
+      return toNumber(value).toFixed(Number(precision ?? 6));
     default:
       throw new RangeError(`printf: %${verb} is not supported`);
   }

@@ -1,63 +1,63 @@
-import { chunksOf, TemplateRefusal } from './template-words.ts';
-import type { Chunk, Word } from './template-words.ts';
+import { lexTemplate, TemplateError } from './template-words.ts';
+import type { TemplateChunk, TemplateToken } from './template-words.ts';
 
 /** text/template/parse/node.go, as far as it is rendered here. */
 export type TemplateNode =
   | { readonly type: 'text'; readonly offset: number; readonly text: string }
-  | { readonly type: 'output'; readonly offset: number; readonly pipe: Pipe }
+  | { readonly type: 'output'; readonly offset: number; readonly pipe: TemplatePipeline }
   | {
       readonly type: 'if' | 'with' | 'range';
       readonly offset: number;
-      readonly pipe: Pipe;
+      readonly pipe: TemplatePipeline;
       readonly body: readonly TemplateNode[];
       readonly otherwise: readonly TemplateNode[];
     }
   | { readonly type: 'break' | 'continue'; readonly offset: number };
 
 /** `$a, $b := command | command` */
-export interface Pipe {
+export interface TemplatePipeline {
   readonly offset: number;
   readonly variables: readonly string[];
   readonly declares: boolean;
-  readonly commands: readonly Command[];
+  readonly commands: readonly TemplateCommand[];
 }
 
 /** A function with its arguments, or one value. */
-export type Command = readonly Operand[];
+export type TemplateCommand = readonly TemplateOperand[];
 
-export interface Operand {
+export interface TemplateOperand {
   readonly offset: number;
   readonly base:
     | { readonly type: 'value'; readonly value: string | number | boolean | undefined }
     | { readonly type: 'dot' }
     | { readonly type: 'variable'; readonly name: string }
     | { readonly type: 'function'; readonly name: string }
-    | { readonly type: 'pipe'; readonly pipe: Pipe };
+    | { readonly type: 'pipe'; readonly pipe: TemplatePipeline };
   readonly fields: readonly string[];
 }
 
-const NOT_RENDERED = ['define', 'template', 'block'];
+const UNSUPPORTED_KEYWORDS = ['define', 'template', 'block'];
 
 /** @throws TemplateRefusal */
 export function parseTemplate(source: string): readonly TemplateNode[] {
-  return new Parser(chunksOf(source)).run();
+  return new TemplateParser(lexTemplate(source)).run();
 }
 
-class Parser {
-  readonly #chunks: readonly Chunk[];
-  #chunk = 0;
-  #words: readonly Word[] = [];
-  #word = 0;
+class TemplateParser {
+  readonly #chunks: readonly TemplateChunk[];
+  #chunkIndex = 0;
+  #tokens: readonly TemplateToken[] = [];
+  #tokenIndex = 0;
   #offset = 0;
 
-  constructor(chunks: readonly Chunk[]) {
+  constructor(chunks: readonly TemplateChunk[]) {
     this.#chunks = chunks;
   }
 
   run(): readonly TemplateNode[] {
     const { nodes, end } = this.#nodes();
     if (end !== undefined)
-      throw new TemplateRefusal(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
+      throw new TemplateError(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
     return nodes;
   }
 
@@ -65,19 +65,19 @@ class Parser {
   #nodes(): { nodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
     const nodes: TemplateNode[] = [];
     for (;;) {
-      const chunk = this.#chunks[this.#chunk];
-      this.#chunk += 1;
+      const chunk = this.#chunks[this.#chunkIndex];
+      this.#chunkIndex += 1;
       if (chunk === undefined) return { nodes, end: undefined };
       if (chunk.type === 'text') {
         nodes.push(chunk);
         continue;
       }
-      this.#words = chunk.words;
-      this.#word = 0;
+      this.#tokens = chunk.words;
+      this.#tokenIndex = 0;
       this.#offset = chunk.offset;
       const keyword = this.#peek()?.type === 'name' ? this.#peek()?.text : undefined;
       if (keyword === 'end' || keyword === 'else') {
-        this.#word += 1;
+        this.#tokenIndex += 1;
         return { nodes, end: keyword };
       }
       if (chunk.words.length > 0) nodes.push(this.#action(chunk.offset, keyword));
@@ -85,125 +85,125 @@ class Parser {
   }
 
   #action(offset: number, keyword: string | undefined): TemplateNode {
-    if (keyword !== undefined && NOT_RENDERED.includes(keyword)) {
-      throw new TemplateRefusal(offset, `'${keyword}' is not supported in templates`);
+    if (keyword !== undefined && UNSUPPORTED_KEYWORDS.includes(keyword)) {
+      throw new TemplateError(offset, `'${keyword}' is not supported in templates`);
     }
     if (keyword === 'break' || keyword === 'continue') return { type: keyword, offset };
     if (keyword !== 'if' && keyword !== 'with' && keyword !== 'range') {
       const pipe = this.#pipe();
-      this.#done();
+      this.#expectEnd();
       return { type: 'output', offset, pipe };
     }
-    this.#word += 1;
+    this.#tokenIndex += 1;
     return this.#control(keyword, offset);
   }
 
   #control(type: 'if' | 'with' | 'range', offset: number): TemplateNode {
     const pipe = this.#pipe();
-    this.#done();
+    this.#expectEnd();
     const body = this.#nodes();
-    if (body.end === undefined) throw new TemplateRefusal(offset, `'${type}' has no 'end'`);
+    if (body.end === undefined) throw new TemplateError(offset, `'${type}' has no 'end'`);
     let otherwise: readonly TemplateNode[] = [];
     if (body.end === 'else') {
       const next = this.#peek();
       if (next?.type === 'name' && (next.text === 'if' || next.text === 'with')) {
-        this.#word += 1;
+        this.#tokenIndex += 1;
         // `else if` shares the `end`
         otherwise = [this.#control(next.text, this.#offset)];
       } else {
-        this.#done();
+        this.#expectEnd();
         const rest = this.#nodes();
-        if (rest.end !== 'end') throw new TemplateRefusal(offset, `'${type}' has no 'end'`);
+        if (rest.end !== 'end') throw new TemplateError(offset, `'${type}' has no 'end'`);
         otherwise = rest.nodes;
       }
     }
     return { type, offset, pipe, body: body.nodes, otherwise };
   }
 
-  #peek(ahead = 0): Word | undefined {
-    return this.#words[this.#word + ahead];
+  #peek(ahead = 0): TemplateToken | undefined {
+    return this.#tokens[this.#tokenIndex + ahead];
   }
 
-  #isMark(text: string, ahead = 0): boolean {
-    const word = this.#peek(ahead);
-    return word?.type === 'mark' && word.text === text;
+  #isPunctuation(text: string, ahead = 0): boolean {
+    const token = this.#peek(ahead);
+    return token?.type === 'mark' && token.text === text;
   }
 
-  #done(): void {
-    const word = this.#peek();
-    if (word !== undefined) throw new TemplateRefusal(word.offset, `unexpected '${word.text}'`);
+  #expectEnd(): void {
+    const token = this.#peek();
+    if (token !== undefined) throw new TemplateError(token.offset, `unexpected '${token.text}'`);
   }
 
-  #pipe(): Pipe {
+  #pipe(): TemplatePipeline {
     const offset = this.#peek()?.offset ?? this.#offset;
     const variables: string[] = [];
     let declares = false;
     const first = this.#peek();
-    const ahead = this.#isMark(',', 1) ? 3 : 1;
-    const assigns = this.#isMark(':=', ahead) || this.#isMark('=', ahead);
+    const ahead = this.#isPunctuation(',', 1) ? 3 : 1;
+    const assigns = this.#isPunctuation(':=', ahead) || this.#isPunctuation('=', ahead);
     if (first?.type === 'variable' && assigns) {
       variables.push(first.text);
       if (ahead === 3) variables.push(this.#peek(2)?.text ?? '');
-      declares = this.#isMark(':=', ahead);
-      this.#word += ahead + 1;
+      declares = this.#isPunctuation(':=', ahead);
+      this.#tokenIndex += ahead + 1;
     }
-    const commands: Command[] = [this.#command()];
-    while (this.#isMark('|')) {
-      this.#word += 1;
+    const commands: TemplateCommand[] = [this.#command()];
+    while (this.#isPunctuation('|')) {
+      this.#tokenIndex += 1;
       commands.push(this.#command());
     }
     return { offset, variables, declares, commands };
   }
 
-  #command(): Command {
-    const operands: Operand[] = [];
+  #command(): TemplateCommand {
+    const operands: TemplateOperand[] = [];
     for (;;) {
-      const word = this.#peek();
-      if (word === undefined || this.#isMark('|') || this.#isMark(')')) break;
-      operands.push(this.#operand(word));
+      const token = this.#peek();
+      if (token === undefined || this.#isPunctuation('|') || this.#isPunctuation(')')) break;
+      operands.push(this.#operand(token));
     }
-    if (operands.length === 0) throw new TemplateRefusal(this.#offset, 'a value is missing');
+    if (operands.length === 0) throw new TemplateError(this.#offset, 'a value is missing');
     return operands;
   }
 
-  #operand(word: Word): Operand {
-    this.#word += 1;
-    const fields: string[] = word.type === 'field' ? [word.text] : [];
-    const base = this.#base(word);
+  #operand(token: TemplateToken): TemplateOperand {
+    this.#tokenIndex += 1;
+    const fields: string[] = token.type === 'field' ? [token.text] : [];
+    const base = this.#base(token);
     for (let next = this.#peek(); next?.type === 'field' && !next.spaced; next = this.#peek()) {
       fields.push(next.text);
-      this.#word += 1;
+      this.#tokenIndex += 1;
     }
-    return { offset: word.offset, base, fields };
+    return { offset: token.offset, base, fields };
   }
 
-  #base(word: Word): Operand['base'] {
-    switch (word.type) {
+  #base(token: TemplateToken): TemplateOperand['base'] {
+    switch (token.type) {
       case 'text':
-        return { type: 'value', value: word.text };
+        return { type: 'value', value: token.text };
       case 'number':
-        return { type: 'value', value: Number(word.text.replaceAll('_', '')) };
+        return { type: 'value', value: Number(token.text.replaceAll('_', '')) };
       case 'field':
         return { type: 'dot' };
       case 'variable':
-        return { type: 'variable', name: word.text };
+        return { type: 'variable', name: token.text };
       case 'name':
-        if (word.text === 'true' || word.text === 'false') {
-          return { type: 'value', value: word.text === 'true' };
+        if (token.text === 'true' || token.text === 'false') {
+          return { type: 'value', value: token.text === 'true' };
         }
-        if (word.text === 'nil') return { type: 'value', value: undefined };
-        return { type: 'function', name: word.text };
+        if (token.text === 'nil') return { type: 'value', value: undefined };
+        return { type: 'function', name: token.text };
       case 'mark': {
-        if (word.text === '.') return { type: 'dot' };
-        if (word.text !== '(')
-          throw new TemplateRefusal(word.offset, `'${word.text}' is not allowed here`);
+        if (token.text === '.') return { type: 'dot' };
+        if (token.text !== '(')
+          throw new TemplateError(token.offset, `'${token.text}' is not allowed here`);
         const pipe = this.#pipe();
-        if (!this.#isMark(')')) throw new TemplateRefusal(word.offset, "'(' is never closed");
-        this.#word += 1;
+        if (!this.#isPunctuation(')')) throw new TemplateError(token.offset, "'(' is never closed");
+        this.#tokenIndex += 1;
         return { type: 'pipe', pipe };
       }
       default:
-        return word.type satisfies never;
+        return token.type satisfies never;
     }
   }
 }

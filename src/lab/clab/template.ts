@@ -1,11 +1,21 @@
 import { ChaosError } from '../../errors.ts';
-import { TextLines, TextMaker } from './mapped-text.ts';
+import { TextLines, MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
-import { isTrue, NoValue, printed, templateFunctions } from './template-functions.ts';
+import {
+  isTruthy,
+  MissingValueError,
+  formatTemplateValue,
+  templateFunctions,
+} from './template-functions.ts';
 import type { TemplateValue } from './template-functions.ts';
 import { parseTemplate } from './template-tree.ts';
-import type { Command, Operand, Pipe, TemplateNode } from './template-tree.ts';
-import { TemplateRefusal } from './template-words.ts';
+import type {
+  TemplateCommand,
+  TemplateOperand,
+  TemplatePipeline,
+  TemplateNode,
+} from './template-tree.ts';
+import { TemplateError } from './template-words.ts';
 
 /**
  * Render a lab file as the Go template that containerlab takes every file for: variables, fields of the variables file,
@@ -15,16 +25,16 @@ import { TemplateRefusal } from './template-words.ts';
  */
 export function renderTemplate(source: string, data: TemplateValue, file: string): MappedText {
   try {
-    const renderer = new Renderer(data);
+    const renderer = new TemplateRenderer(data);
     renderer.run(parseTemplate(source));
-    return renderer.maker.made();
+    return renderer.builder.build();
   } catch (error) {
-    if (!(error instanceof TemplateRefusal)) throw error;
+    if (!(error instanceof TemplateError)) throw error;
     const problem = {
       position: new TextLines(source, file).positionAt(error.offset),
       message: error.message,
       hint:
-        error.cause instanceof NoValue
+        error.cause instanceof MissingValueError
           ? `define the value in ${file.replace(/^.*\/|\.[^./]*$/gu, '')}_vars.yml next to the lab file`
           : 'lab files are read as Go templates; render this one with containerlab deploy --export-rendered, or rewrite it as plain YAML',
     };
@@ -43,8 +53,8 @@ class LoopSignal extends Error {
   }
 }
 
-class Renderer {
-  readonly maker = new TextMaker();
+class TemplateRenderer {
+  readonly builder = new MappedTextBuilder();
   readonly #variables: { name: string; value: TemplateValue }[];
   #dot: TemplateValue;
 
@@ -60,13 +70,13 @@ class Renderer {
   #node(node: TemplateNode): void {
     switch (node.type) {
       case 'text':
-        this.maker.add(node.text, node.offset, true);
+        this.builder.add(node.text, node.offset, true);
         return;
       case 'output': {
         const value = this.#pipe(node.pipe);
         if (node.pipe.variables.length > 0) return;
-        this.maker.add(
-          guarded(node.pipe.offset, () => printed(value)),
+        this.builder.add(
+          withTemplateErrors(node.pipe.offset, () => formatTemplateValue(value)),
           node.offset,
           false,
         );
@@ -76,7 +86,7 @@ class Renderer {
       case 'with':
         this.#scoped(() => {
           const value = this.#pipe(node.pipe);
-          if (!isTrue(value)) this.run(node.otherwise);
+          if (!isTruthy(value)) this.run(node.otherwise);
           else if (node.type === 'if') this.run(node.body);
           else this.#withDot(value, node.body);
         });
@@ -92,9 +102,9 @@ class Renderer {
     }
   }
 
-  #range(node: Extract<TemplateNode, { pipe: Pipe; body: unknown }>): void {
+  #range(node: Extract<TemplateNode, { pipe: TemplatePipeline; body: unknown }>): void {
     this.#scoped(() => {
-      const items = itemsOf(this.#pipe({ ...node.pipe, variables: [] }), node.pipe.offset);
+      const items = toRangeEntries(this.#pipe({ ...node.pipe, variables: [] }), node.pipe.offset);
       if (items.length === 0) this.run(node.otherwise);
       const [first, second] = node.pipe.variables;
       for (const [key, value] of items) {
@@ -123,16 +133,16 @@ class Renderer {
   }
 
   #withDot(value: TemplateValue, body: readonly TemplateNode[]): void {
-    const before = this.#dot;
+    const previous = this.#dot;
     this.#dot = value;
     try {
       this.run(body);
     } finally {
-      this.#dot = before;
+      this.#dot = previous;
     }
   }
 
-  #pipe({ offset, variables, declares, commands }: Pipe): TemplateValue {
+  #pipe({ offset, variables, declares, commands }: TemplatePipeline): TemplateValue {
     let value: TemplateValue;
     commands.forEach((command, index) => {
       value = this.#command(command, index === 0 ? [] : [value]);
@@ -141,25 +151,27 @@ class Renderer {
       const variable = this.#variables.findLast((candidate) => candidate.name === name);
       if (declares) this.#variables.push({ name, value });
       else if (variable !== undefined) variable.value = value;
-      else throw new TemplateRefusal(offset, `'$${name}' is not declared`);
+      else throw new TemplateError(offset, `'$${name}' is not declared`);
     }
     return value;
   }
 
-  #command(command: Command, piped: readonly TemplateValue[]): TemplateValue {
+  #command(command: TemplateCommand, piped: readonly TemplateValue[]): TemplateValue {
     const [first, ...rest] = command;
     if (first?.base.type === 'function') {
       const { name } = first.base;
-      const called = Object.hasOwn(templateFunctions, name) ? templateFunctions[name] : undefined;
-      if (called === undefined || first.fields.length > 0) {
-        throw new TemplateRefusal(first.offset, `'${name}' is not supported in templates`);
+      const templateFunction = Object.hasOwn(templateFunctions, name)
+        ? templateFunctions[name]
+        : undefined;
+      if (templateFunction === undefined || first.fields.length > 0) {
+        throw new TemplateError(first.offset, `'${name}' is not supported in templates`);
       }
       const values = [...rest.map((operand) => this.#operand(operand)), ...piped];
-      return guarded(first.offset, () => called(...values));
+      return withTemplateErrors(first.offset, () => templateFunction(...values));
     }
     const extra = rest[0] ?? (piped.length > 0 ? first : undefined);
     if (first === undefined || extra !== undefined) {
-      throw new TemplateRefusal(
+      throw new TemplateError(
         extra?.offset ?? 0,
         'unexpected argument: only functions take arguments',
       );
@@ -167,14 +179,14 @@ class Renderer {
     return this.#operand(first);
   }
 
-  #operand({ offset, base, fields }: Operand): TemplateValue {
+  #operand({ offset, base, fields }: TemplateOperand): TemplateValue {
     let value = this.#base(base, offset);
     for (const field of fields) {
       // of what nobody gives, Go takes nothing: `if .a.b` is false without a variables file
       if (value === undefined) return undefined;
       if (typeof value !== 'object' || Array.isArray(value)) {
-        const error = new NoValue(`: cannot read its field '.${field}'`);
-        throw new TemplateRefusal(offset, error.message, error);
+        const error = new MissingValueError(`: cannot read its field '.${field}'`);
+        throw new TemplateError(offset, error.message, error);
       }
       const map = value as Readonly<Record<string, TemplateValue>>;
       value = Object.hasOwn(map, field) ? map[field] : undefined;
@@ -182,7 +194,7 @@ class Renderer {
     return value;
   }
 
-  #base(base: Operand['base'], offset: number): TemplateValue {
+  #base(base: TemplateOperand['base'], offset: number): TemplateValue {
     switch (base.type) {
       case 'value':
         return base.value;
@@ -191,7 +203,7 @@ class Renderer {
       case 'variable': {
         const found = this.#variables.findLast(({ name }) => name === base.name);
         if (found === undefined) {
-          throw new TemplateRefusal(offset, `'$${base.name}' is not declared`);
+          throw new TemplateError(offset, `'$${base.name}' is not declared`);
         }
         return found.value;
       }
@@ -205,7 +217,7 @@ class Renderer {
   }
 }
 
-function itemsOf(
+function toRangeEntries(
   value: TemplateValue,
   offset: number,
 ): readonly (readonly [string | number, TemplateValue])[] {
@@ -215,14 +227,14 @@ function itemsOf(
   if (typeof value === 'object') {
     return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   }
-  throw new TemplateRefusal(offset, 'range needs a list, a map or a number');
+  throw new TemplateError(offset, 'range needs a list, a map or a number');
 }
 
-function guarded<T>(offset: number, body: () => T): T {
+function withTemplateErrors<T>(offset: number, body: () => T): T {
   try {
     return body();
   } catch (error) {
-    if (error instanceof RangeError) throw new TemplateRefusal(offset, error.message, error);
+    if (error instanceof RangeError) throw new TemplateError(offset, error.message, error);
     throw error;
   }
 }

@@ -1,5 +1,5 @@
-import { goFlag, goNumber } from './go-number.ts';
-import { NumberText } from './document.ts';
+import { parseGoBoolean, parseGoNumber } from './go-number.ts';
+import { NumberLiteral } from './document.ts';
 import type { DocumentValue, LabDocument } from './document.ts';
 
 /**
@@ -7,7 +7,7 @@ import type { DocumentValue, LabDocument } from './document.ts';
  * substitution nor its templates touch them.
  */
 export function writeDocument(document: LabDocument): string {
-  return mapLines(document, '')
+  return formatMap(document, '')
     .map((line) => `${line}\n`)
     .join('');
 }
@@ -19,7 +19,7 @@ function isMap(value: DocumentValue): value is DocumentMap {
     typeof value === 'object' &&
     value !== null &&
     !Array.isArray(value) &&
-    !(value instanceof NumberText)
+    !(value instanceof NumberLiteral)
   );
 }
 
@@ -27,67 +27,68 @@ function isList(value: DocumentValue): value is readonly DocumentValue[] {
   return Array.isArray(value);
 }
 
-function mapLines(map: DocumentMap, indent: string): string[] {
+function formatMap(map: DocumentMap, indent: string): string[] {
   return Object.entries(map).flatMap(([key, value]) => {
-    const name = `${indent}${scalar(key)}:`;
+    const name = `${indent}${formatScalar(key)}:`;
     if (isMap(value) && Object.keys(value).length > 0) {
-      return [name, ...mapLines(value, `${indent}  `)];
+      return [name, ...formatMap(value, `${indent}  `)];
     }
-    if (isList(value) && value.length > 0) return [name, ...listLines(value, `${indent}  `)];
-    const block = typeof value === 'string' ? blockLines(value, `${indent}  `) : undefined;
+    if (isList(value) && value.length > 0) return [name, ...formatList(value, `${indent}  `)];
+    const block = typeof value === 'string' ? formatLiteralBlock(value, `${indent}  `) : undefined;
     if (block !== undefined) return [`${name} ${block.head}`, ...block.lines];
-    return [`${name} ${inline(value)}`];
+    return [`${name} ${formatInline(value)}`];
   });
 }
 
-function listLines(list: readonly DocumentValue[], indent: string): string[] {
+function formatList(list: readonly DocumentValue[], indent: string): string[] {
   return list.flatMap((item) => {
     const inner = isMap(item)
-      ? mapLines(item, `${indent}  `)
+      ? formatMap(item, `${indent}  `)
       : isList(item)
-        ? listLines(item, `${indent}  `)
+        ? formatList(item, `${indent}  `)
         : [];
     const [first, ...rest] = inner;
     if (first !== undefined) return [`${indent}- ${first.slice(indent.length + 2)}`, ...rest];
-    return [`${indent}- ${inline(item)}`];
+    return [`${indent}- ${formatInline(item)}`];
   });
 }
 
-function inline(value: DocumentValue): string {
-  if (typeof value === 'string') return scalar(value);
-  if (value instanceof NumberText) return value.text;
+function formatInline(value: DocumentValue): string {
+  if (typeof value === 'string') return formatScalar(value);
+  if (value instanceof NumberLiteral) return value.text;
   if (isMap(value)) return '{}';
   if (isList(value)) return '[]';
   return String(value);
 }
 
 /** Texts that need no quotes anywhere, whatever reads them. */
-const PLAIN = /^[A-Za-z/_][\w./+@%-]*(?::[\w./+@%-]+)*(?: [\w./+@%=-]+(?::[\w./+@%-]+)*)*$/;
+const PLAIN_SCALAR_PATTERN =
+  /^[A-Za-z/_][\w./+@%-]*(?::[\w./+@%-]+)*(?: [\w./+@%=-]+(?::[\w./+@%-]+)*)*$/;
 
-function scalar(text: string): string {
+function formatScalar(text: string): string {
   const isPlain =
-    PLAIN.test(text) &&
+    PLAIN_SCALAR_PATTERN.test(text) &&
     text.length < 100 &&
-    goFlag(text) === undefined &&
-    goNumber(text) === undefined &&
+    parseGoBoolean(text) === undefined &&
+    parseGoNumber(text) === undefined &&
     !/^(?:null|Null|NULL)$/.test(text);
-  return isPlain ? text : unsubstituted(quoted(text));
+  return isPlain ? text : escapeExpansion(quote(text));
 }
 
 /** Double quotes; what a YAML reader would refuse, fold or strip is escaped. */
-function quoted(text: string): string {
+function quote(text: string): string {
   const unsafe = /[\u007f-\u009f\u00ad\u2028\u2029\ufeff\ufffe\uffff]/g;
   const escape = (c: string): string => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return JSON.stringify(text).replace(unsafe, escape);
 }
 
 /** `$$` is a dollar sign to containerlab's substitution; `{{"{{"}}` is two braces to a Go template. */
-function unsubstituted(text: string): string {
+function escapeExpansion(text: string): string {
   return text.replaceAll('$', '$$$$').replaceAll('{{', '{{"{{"}}');
 }
 
 /** A text of several lines as a literal block, where that is the same text. */
-function blockLines(
+function formatLiteralBlock(
   text: string,
   indent: string,
 ): { readonly head: string; readonly lines: readonly string[] } | undefined {
@@ -96,9 +97,9 @@ function blockLines(
     `^${line}(?:(?:${line}|[ \\t])*${line})?(?:\\n(?:[ \\t]*${line}(?:(?:${line}|[ \\t])*${line})?)?)*$`,
     'u',
   );
-  const ends = text.endsWith('\n');
-  const body = ends ? text.slice(0, -1) : text;
+  const endsWithNewline = text.endsWith('\n');
+  const body = endsWithNewline ? text.slice(0, -1) : text;
   if (!body.includes('\n') || body.endsWith('\n') || !block.test(body)) return undefined;
-  const lines = body.split('\n').map((l) => (l === '' ? '' : `${indent}${unsubstituted(l)}`));
-  return { head: ends ? '|' : '|-', lines };
+  const lines = body.split('\n').map((l) => (l === '' ? '' : `${indent}${escapeExpansion(l)}`));
+  return { head: endsWithNewline ? '|' : '|-', lines };
 }

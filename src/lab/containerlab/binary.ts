@@ -12,7 +12,7 @@ import {
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../../errors.ts';
-import { ownCache } from '../../host/cache-directory.ts';
+import { userCacheDirectory } from '../../host/cache-directory.ts';
 
 /** XDG_CACHE_HOME, and what Go itself wants (PATH, HOME, GOPROXY, ...). */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -66,15 +66,16 @@ export async function buildContainerlab(
   }
   const cache = dirname(dirname(path));
   mkdirSync(cache, { recursive: true });
-  const work = mkdtempSync(join(cache, 'build-'));
+  const workDirectory = mkdtempSync(join(cache, 'build-'));
   try {
-    for (const file of MODULE_FILES) copyFileSync(join(moduleDirectory, file), join(work, file));
-    await goBuild(work, environment, progress);
+    for (const file of MODULE_FILES)
+      copyFileSync(join(moduleDirectory, file), join(workDirectory, file));
+    await runGoBuild(workDirectory, environment, progress);
     mkdirSync(dirname(path), { recursive: true });
     // whole or not at all, also when two build at once
-    renameSync(join(work, 'containerlab'), path);
+    renameSync(join(workDirectory, 'containerlab'), path);
   } finally {
-    rmSync(work, { recursive: true, force: true });
+    rmSync(workDirectory, { recursive: true, force: true });
   }
   return path;
 }
@@ -86,23 +87,23 @@ function binaryPath(environment: Environment): string {
 }
 
 function cacheDirectory(environment: Environment): string {
-  return join(ownCache(environment), 'containerlab');
+  return join(userCacheDirectory(environment), 'containerlab');
 }
 
-function goBuild(
-  work: string,
+function runGoBuild(
+  workDirectory: string,
   environment: Environment,
   progress: (line: string) => void,
 ): Promise<void> {
   const argv = ['build', '-trimpath', '-mod=readonly', '-o', 'containerlab', PACKAGE];
   const child = spawn('go', argv, {
-    cwd: work,
+    cwd: workDirectory,
     stdio: ['ignore', 'ignore', 'pipe'],
     env: { ...environment, CGO_ENABLED: '0', GOFLAGS: '-buildvcs=false', GOWORK: 'off' },
   });
-  let said = '';
+  let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    said += text;
+    stderr += text;
     for (const line of text.split('\n')) if (line !== '') progress(line);
   });
   return new Promise((resolve, reject) => {
@@ -110,7 +111,7 @@ function goBuild(
     child.once('exit', (code) => {
       if (code === 0) resolve();
       else {
-        const hint = said.trim().split('\n').slice(-3).join('\n');
+        const hint = stderr.trim().split('\n').slice(-3).join('\n');
         reject(new ChaosError('cannot-run-here', 'containerlab could not be built', { hint }));
       }
     });

@@ -1,56 +1,56 @@
 import { mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { removeControlGroup } from '../../host/control-groups.ts';
+import { removeCgroup } from '../../host/control-groups.ts';
 import { libc } from '../../host/libc.ts';
-import type { ContainerImagesOrder } from './container-images.ts';
-import { coverNews, coverWithOverlay } from './cover.ts';
+import type { ContainerImagesRequest } from './container-images.ts';
+import { isolateNewEntries, coverWithOverlay } from './cover.ts';
 import { writeImageArchive } from './image-archive.ts';
 import { loadImages } from './load-images.ts';
-import { startOwnDocker } from './own-docker.ts';
+import { startPrivateDocker } from './own-docker.ts';
 
 /**
  * The program inside the sandbox of src/runner/docker/container-images.ts: `node build-images-main.js <order>`. A line of standard
  * output for each part; what the parts say goes to standard error.
  */
 
-const WORK = '/run/chaos-images';
+const WORK_DIRECTORY = '/run/chaos-images';
 /** What dockerd's data root is needed of to start with its images. */
-const KEPT = ['image', 'overlay2'];
+const IMAGE_DIRECTORIES = ['image', 'overlay2'];
 
-async function main({ archive, disk, work, images }: ContainerImagesOrder): Promise<void> {
-  say(`writing an archive of ${images.map(({ tag }) => tag).join(', ')}`);
+async function main({ archive, disk, work, images }: ContainerImagesRequest): Promise<void> {
+  printProgress(`writing an archive of ${images.map(({ tag }) => tag).join(', ')}`);
   await writeImageArchive(archive, work, images);
   // in memory: overlay2 does not work on every file system that a cache may be on
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
-  mkdirSync(WORK);
+  mkdirSync(WORK_DIRECTORY);
   // Docker would write its key to the one, containerd would make a directory in the other
-  coverWithOverlay(['/etc'], WORK);
-  coverNews('/opt');
-  const dataRoot = join(WORK, 'docker');
+  coverWithOverlay(['/etc'], WORK_DIRECTORY);
+  isolateNewEntries('/opt');
+  const dataRoot = join(WORK_DIRECTORY, 'docker');
   const cgroupParent = `chaos-${basename(work)}`;
-  const own = await startOwnDocker({
+  const daemon = await startPrivateDocker({
     cgroupParent,
     dataRoot,
     netnsFd: openSync('/proc/self/ns/net', 'r'),
     logPath: join(work, 'dockerd.log'),
     signal: new AbortController().signal,
   });
-  await loadImages(own.docker, { archive });
-  await own.stop();
+  await loadImages(daemon.docker, { archive });
+  await daemon.stop();
   // it is in no namespace of ours
-  await removeControlGroup(cgroupParent);
-  say('disk');
+  await removeCgroup(cgroupParent);
+  printProgress('disk');
   await makeDisk(dataRoot, disk);
 }
 
-function say(line: string): void {
+function printProgress(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
 async function makeDisk(dataRoot: string, path: string): Promise<void> {
   for (const name of readdirSync(dataRoot)) {
-    if (!KEPT.includes(name)) rmSync(join(dataRoot, name), { recursive: true });
+    if (!IMAGE_DIRECTORIES.includes(name)) rmSync(join(dataRoot, name), { recursive: true });
   }
   const { stdout } = await execa('du', ['--summarize', '--block-size=1M', dataRoot]);
   // inodes and the last block of each file come on top; holes cost nothing
@@ -61,7 +61,7 @@ async function makeDisk(dataRoot: string, path: string): Promise<void> {
 
 // what root makes is for every user
 process.umask(0o022);
-main(JSON.parse(process.argv[2] ?? '') as ContainerImagesOrder).catch((error: unknown) => {
+main(JSON.parse(process.argv[2] ?? '') as ContainerImagesRequest).catch((error: unknown) => {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 1;
 });

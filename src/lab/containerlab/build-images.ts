@@ -4,24 +4,28 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { ChaosError } from '../../errors.ts';
 import { withSystemPath } from '../../host/system-path.ts';
-import type { ContainerImagesOrder } from './container-images.ts';
+import type { ContainerImagesRequest } from './container-images.ts';
 
-const PROGRAMS = { dockerd: 'docker.io', 'mkfs.ext4': 'e2fsprogs', unshare: 'util-linux' };
+const PACKAGE_BY_PROGRAM = {
+  dockerd: 'docker.io',
+  'mkfs.ext4': 'e2fsprogs',
+  unshare: 'util-linux',
+};
 
 /** For setpriv(1). Its own mounts and processes: all of it is gone when it ends. */
-const SANDBOX = [
+const SANDBOX_ARGS = [
   ...['--pdeathsig', 'KILL', 'unshare', '--mount', '--pid', '--fork', '--mount-proc'],
   ...['--ipc', '--uts', '--propagation', 'private', '--kill-child=KILL'],
 ];
 
 /** Has a sandbox make them. @throws ChaosError 'cannot-run-here' */
-export async function buildImages(
-  order: ContainerImagesOrder,
+export async function buildImagesInSandbox(
+  request: ContainerImagesRequest,
   progress: (line: string) => void,
 ): Promise<void> {
   const program = join(dirname(fileURLToPath(import.meta.url)), 'build-images-main.js');
-  const log = join(order.work, 'build.log');
-  const argv = [...SANDBOX, process.execPath, program, JSON.stringify(order)];
+  const log = join(request.work, 'build.log');
+  const argv = [...SANDBOX_ARGS, process.execPath, program, JSON.stringify(request)];
   const child = execa('setpriv', argv, {
     ...{ stdin: 'ignore', reject: false, env: withSystemPath() },
     ...{ stdout: 'pipe', stderr: { file: log } },
@@ -33,12 +37,12 @@ export async function buildImages(
 }
 
 /** @throws ChaosError 'cannot-run-here' with the packages that are missing */
-export async function requirePrograms(): Promise<void> {
+export async function requireImageBuildPrograms(): Promise<void> {
   const missing: string[] = [];
-  for (const [program, debian] of Object.entries(PROGRAMS)) {
+  for (const [program, packageName] of Object.entries(PACKAGE_BY_PROGRAM)) {
     const options = { reject: false, env: withSystemPath() };
     const { exitCode } = await execa('sh', ['-c', `command -v ${program}`], options);
-    if (exitCode !== 0) missing.push(debian);
+    if (exitCode !== 0) missing.push(packageName);
   }
   if (missing.length === 0) return;
   throw new ChaosError('cannot-run-here', 'cannot build images: required programs are missing', {

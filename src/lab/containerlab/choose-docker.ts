@@ -1,14 +1,14 @@
 import { ChaosError } from '../../errors.ts';
-import type { DockerPlaceName } from './docker-place.ts';
+import type { DockerLocationName } from './docker-place.ts';
 
-export interface DockerAsked {
+export interface DockerRequest {
   readonly docker: 'own' | 'host' | 'auto';
   readonly kernel: 'host' | 'embedded' | 'auto';
   readonly clock: 'real' | 'warp' | 'auto';
 }
 
 /** Whether a lab of containers can be had there. */
-export type DockerOffer =
+export type DockerAvailability =
   | { readonly works: true; readonly detail: string }
   | {
       readonly works: false;
@@ -18,16 +18,16 @@ export type DockerOffer =
       readonly fix?: readonly string[];
     };
 
-export type DockerOffers = Readonly<Record<DockerPlaceName, DockerOffer>>;
+export type DockerAvailabilities = Readonly<Record<DockerLocationName, DockerAvailability>>;
 
 export interface DockerChoice {
-  readonly place: DockerPlaceName;
+  readonly place: DockerLocationName;
   /** one line for people: what was chosen, and why */
   readonly why: string;
 }
 
 /** What each place is, for people. */
-export const PLACES: Readonly<Record<DockerPlaceName, string>> = {
+export const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>> = {
   host: "the host's Docker",
   own: 'a private Docker in a sandbox on the host kernel',
   guest: 'a private Docker in the embedded kernel',
@@ -39,49 +39,57 @@ export const PLACES: Readonly<Record<DockerPlaceName, string>> = {
  * refused, never replaced.
  * @throws ChaosError 'cannot-run-here' with every place that was possible, and what it lacks
  */
-export function chooseDocker(asked: DockerAsked, offers: DockerOffers): DockerChoice {
-  if (asked.clock === 'warp') {
+export function chooseDocker(
+  request: DockerRequest,
+  availabilities: DockerAvailabilities,
+): DockerChoice {
+  if (request.clock === 'warp') {
     // its start-up waits in loops that no time passes in (tried on 7.3: containerd's shim stood still)
     throw new ChaosError('cannot-run-here', 'Docker cannot run with the warp clock', {
       hint: 'use --clock real or --driver netns',
     });
   }
-  const places = placesFor(asked);
-  const passed: string[] = [];
-  for (const place of places) {
-    const offer = offers[place];
-    if (!offer.works) {
-      passed.push(`${PLACES[place]}: ${offer.detail}`);
+  const locations = candidateLocations(request);
+  const rejected: string[] = [];
+  for (const location of locations) {
+    const availability = availabilities[location];
+    if (!availability.works) {
+      rejected.push(`${DOCKER_LOCATION_LABELS[location]}: ${availability.detail}`);
       continue;
     }
-    const why = [
-      `${PLACES[place]} (${offer.detail})`,
-      ...passed.map((each) => `cannot use ${each}`),
+    const reasons = [
+      `${DOCKER_LOCATION_LABELS[location]} (${availability.detail})`,
+      ...rejected.map((each) => `cannot use ${each}`),
     ];
-    return { place, why: why.join('; ') };
+    return { place: location, why: reasons.join('; ') };
   }
-  const fixes = places.flatMap((place) => {
-    const offer = offers[place];
-    return !offer.works && offer.fix !== undefined ? [offer.fix.join(' ')] : [];
+  const fixes = locations.flatMap((location) => {
+    const availability = availabilities[location];
+    return !availability.works && availability.fix !== undefined
+      ? [availability.fix.join(' ')]
+      : [];
   });
-  const isElsewhere = asked.kernel === 'host' && asked.docker !== 'host' && offers.guest.works;
-  if (isElsewhere) fixes.push('--kernel embedded');
+  const canUseEmbedded =
+    request.kernel === 'host' && request.docker !== 'host' && availabilities.guest.works;
+  if (canUseEmbedded) fixes.push('--kernel embedded');
   throw new ChaosError(
     'cannot-run-here',
-    `no usable Docker was found for this lab: ${passed.join('; ')}`,
+    `no usable Docker was found for this lab: ${rejected.join('; ')}`,
     { hint: [...new Set(fixes), '--driver netns'].join('\n  or: ') },
   );
 }
 
 /** Best first. */
-function placesFor({ docker, kernel }: DockerAsked): readonly DockerPlaceName[] {
+function candidateLocations({ docker, kernel }: DockerRequest): readonly DockerLocationName[] {
   if (docker === 'host') {
     if (kernel !== 'embedded') return ['host'];
     throw new ChaosError('usage', "the host's Docker cannot run on the embedded kernel", {
       hint: 'use --kernel host or --docker own',
     });
   }
-  const own: readonly DockerPlaceName[] =
+  const privateLocations: readonly DockerLocationName[] =
     kernel === 'auto' ? ['own', 'guest'] : kernel === 'host' ? ['own'] : ['guest'];
-  return docker === 'own' || kernel === 'embedded' ? own : ['host', ...own];
+  return docker === 'own' || kernel === 'embedded'
+    ? privateLocations
+    : ['host', ...privateLocations];
 }

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import type Docker from 'dockerode';
-import type { NodeEnd } from '../lab.ts';
+import type { NodeInitExit } from '../lab.ts';
 
 /** An HTTP answer that goes on until it is ended. */
 type EventStream = NodeJS.ReadableStream & { destroy(): void };
@@ -11,9 +11,9 @@ interface DockerEvent {
 }
 
 /** What becomes of a container as a whole. */
-export interface LifeListener {
+export interface ContainerLifecycleListener {
   /** its first process ended, and with it all others */
-  died(end: NodeEnd): void;
+  died(end: NodeInitExit): void;
   /** it runs again, in another network namespace */
   started(): void;
 }
@@ -21,19 +21,19 @@ export interface LifeListener {
 /** What Docker says of the containers of one lab: one stream for all of them. */
 export class ContainerEvents {
   readonly #stream: EventStream;
-  readonly #execs = new Map<string, (code: number) => void>();
-  readonly #lives = new Map<string, LifeListener>();
+  readonly #execListeners = new Map<string, (code: number) => void>();
+  readonly #lifecycleListeners = new Map<string, ContainerLifecycleListener>();
   /** of execs that ended before anybody asked */
-  readonly #ended = new Map<string, number>();
+  readonly #execExitCodes = new Map<string, number>();
   /** containers that the kernel has killed a process of, for want of memory, since they started */
   readonly #outOfMemory = new Set<string>();
-  #rest = '';
+  #partialLine = '';
 
   private constructor(stream: EventStream) {
     this.#stream = stream;
     stream.setEncoding('utf8');
     stream.on('data', (chunk: string) => {
-      this.#take(chunk);
+      this.#handleChunk(chunk);
     });
     // a daemon that ends takes the stream with it
     stream.on('error', () => undefined);
@@ -48,14 +48,14 @@ export class ContainerEvents {
 
   /** `listener` gets the exit code, once; at once where the exec has ended already. */
   onExecEnd(exec: string, listener: (code: number) => void): void {
-    const code = this.#ended.get(exec);
-    if (code === undefined) this.#execs.set(exec, listener);
+    const code = this.#execExitCodes.get(exec);
+    if (code === undefined) this.#execListeners.set(exec, listener);
     else listener(code);
   }
 
   /** @param container its whole id */
-  onLife(container: string, listener: LifeListener): void {
-    this.#lives.set(container, listener);
+  onLifecycle(container: string, listener: ContainerLifecycleListener): void {
+    this.#lifecycleListeners.set(container, listener);
   }
 
   close(): void {
@@ -63,13 +63,14 @@ export class ContainerEvents {
   }
 
   /** A JSON object per line; a chunk may hold several, or a part of one. */
-  #take(chunk: string): void {
-    const lines = (this.#rest + chunk).split('\n');
-    this.#rest = lines.pop() ?? '';
-    for (const line of lines) if (line.trim() !== '') this.#hear(JSON.parse(line) as DockerEvent);
+  #handleChunk(chunk: string): void {
+    const lines = (this.#partialLine + chunk).split('\n');
+    this.#partialLine = lines.pop() ?? '';
+    for (const line of lines)
+      if (line.trim() !== '') this.#handleEvent(JSON.parse(line) as DockerEvent);
   }
 
-  #hear({ Action, Actor: { ID: container, Attributes } }: DockerEvent): void {
+  #handleEvent({ Action, Actor: { ID: container, Attributes } }: DockerEvent): void {
     const { execID, exitCode } = Attributes;
     switch (Action) {
       case 'exec_die':
@@ -80,24 +81,26 @@ export class ContainerEvents {
         return;
       case 'die': {
         const outOfMemory = this.#outOfMemory.delete(container);
-        this.#lives.get(container)?.died({ ...endOf(Number(exitCode)), outOfMemory });
+        this.#lifecycleListeners
+          .get(container)
+          ?.died({ ...decodeDockerExitCode(Number(exitCode)), outOfMemory });
         return;
       }
       case 'start':
-        this.#lives.get(container)?.started();
+        this.#lifecycleListeners.get(container)?.started();
     }
   }
 
   #execEnded(exec: string, code: number): void {
-    const listener = this.#execs.get(exec);
-    this.#execs.delete(exec);
-    if (listener === undefined) this.#ended.set(exec, code);
+    const listener = this.#execListeners.get(exec);
+    this.#execListeners.delete(exec);
+    if (listener === undefined) this.#execExitCodes.set(exec, code);
     else listener(code);
   }
 }
 
 /** The program itself was started: what is a shell's way to say "by a signal" is Docker's too. */
-export function endOf(code: number): {
+export function decodeDockerExitCode(code: number): {
   readonly code: number | null;
   readonly signal: string | null;
 } {

@@ -1,16 +1,16 @@
 import { createWriteStream } from 'node:fs';
 import { Writable } from 'node:stream';
 import type Docker from 'dockerode';
-import { KeptOutput, killWhen } from '../../host/commands.ts';
+import { BoundedOutput, killOnTimeoutOrAbort } from '../../host/commands.ts';
 import { killTree } from '../../host/kill-tree.ts';
 import type { CommandResult, NodeExecOptions } from '../lab.ts';
-import type { Daemon, DaemonEnd, DaemonOptions } from '../node-services.ts';
-import { endOf, type ContainerEvents } from './container-events.ts';
+import type { DaemonProcess, DaemonEnd, DaemonOptions } from '../node-services.ts';
+import { decodeDockerExitCode, type ContainerEvents } from './container-events.ts';
 
 const POLL_MS = 20;
 
 /** What runc says on standard output when it could not start the program: the exit code is then 126 or 127. */
-const NOT_STARTED = /^OCI runtime exec failed: .*/s;
+const EXEC_FAILED_PATTERN = /^OCI runtime exec failed: .*/s;
 
 /** Run a command in a container to its end, as `docker exec` does. */
 export async function execInContainer(
@@ -24,18 +24,20 @@ export async function execInContainer(
     AttachStdin: hasInput,
   });
   const stream = await exec.start({ hijack: hasInput, stdin: hasInput });
-  const stdout = new KeptOutput();
-  const stderr = new KeptOutput();
-  demux(container, stream, into(stdout), into(stderr));
+  const stdout = new BoundedOutput();
+  const stderr = new BoundedOutput();
+  demux(container, stream, toWritable(stdout), toWritable(stderr));
   if (hasInput) stream.end(options.input);
-  const stopWaiting = killWhen(() => {
-    kill(exec);
+  const stopWaiting = killOnTimeoutOrAbort(() => {
+    killExec(exec);
   }, options);
-  await ended(stream);
+  await waitForStreamEnd(stream);
   stopWaiting();
-  const code = await exitOf(exec);
-  const why = code === 126 || code === 127 ? NOT_STARTED.exec(stdout.text())?.[0] : undefined;
-  if (why !== undefined) throw new Error(`${argv.join(' ')}: could not start: ${why.trim()}`);
+  const code = await waitForExitCode(exec);
+  const startError =
+    code === 126 || code === 127 ? EXEC_FAILED_PATTERN.exec(stdout.text())?.[0] : undefined;
+  if (startError !== undefined)
+    throw new Error(`${argv.join(' ')}: could not start: ${startError.trim()}`);
   return { argv, code, signal: null, stdout: stdout.text(), stderr: stderr.text() };
 }
 
@@ -46,17 +48,17 @@ export async function startInContainer(
   argv: readonly string[],
   { env, logPath, user }: DaemonOptions,
   onEnd: (end: DaemonEnd) => void,
-): Promise<Daemon> {
+): Promise<DaemonProcess> {
   const exec = await container.exec(execOptions(argv, env, user));
   // what it leaves behind may hold its output open: its end is what Docker says of it
   events.onExecEnd(exec.id, (code) => {
-    onEnd(endOf(code));
+    onEnd(decodeDockerExitCode(code));
   });
   const stream = await exec.start({ hijack: false, stdin: false });
   const log = createWriteStream(logPath, { flags: 'a' });
   demux(container, stream, log, log);
-  void ended(stream).then(() => log.end());
-  return { pid: await pidOf(exec) };
+  void waitForStreamEnd(stream).then(() => log.end());
+  return { pid: await waitForPid(exec) };
 }
 
 /** Docker's stream holds both outputs, each piece with a head of eight bytes. */
@@ -87,13 +89,13 @@ function execOptions(
 }
 
 /** The stream ends when nobody holds its far end any more: not before, and not by itself. */
-function ended(stream: NodeJS.ReadableStream): Promise<void> {
+function waitForStreamEnd(stream: NodeJS.ReadableStream): Promise<void> {
   return new Promise((resolve) => {
     for (const event of ['end', 'close', 'error']) stream.once(event, () => resolve());
   });
 }
 
-async function exitOf(exec: Docker.Exec): Promise<number> {
+async function waitForExitCode(exec: Docker.Exec): Promise<number> {
   for (;;) {
     const { Running, ExitCode } = await exec.inspect();
     if (!Running && ExitCode !== null) return ExitCode;
@@ -102,7 +104,7 @@ async function exitOf(exec: Docker.Exec): Promise<number> {
 }
 
 /** null: it has ended already. */
-async function pidOf(exec: Docker.Exec): Promise<number | null> {
+async function waitForPid(exec: Docker.Exec): Promise<number | null> {
   for (;;) {
     const { Running, Pid, ExitCode } = await exec.inspect();
     if (Running && Pid > 0) return Pid;
@@ -112,8 +114,8 @@ async function pidOf(exec: Docker.Exec): Promise<number | null> {
 }
 
 /** Closing the stream would leave the command running. Docker starts each command in a session of its own. */
-function kill(exec: Docker.Exec): void {
-  pidOf(exec)
+function killExec(exec: Docker.Exec): void {
+  waitForPid(exec)
     .then((pid) => {
       if (pid !== null) killTree(pid);
     })
@@ -121,10 +123,10 @@ function kill(exec: Docker.Exec): void {
     .catch(() => undefined);
 }
 
-function into(kept: KeptOutput): Writable {
+function toWritable(output: BoundedOutput): Writable {
   return new Writable({
     write(chunk: Buffer, _encoding, done) {
-      kept.add(chunk);
+      output.add(chunk);
       done();
     },
   });

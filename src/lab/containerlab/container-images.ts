@@ -9,13 +9,13 @@ export interface ContainerImages {
 }
 
 /** What build-images-main.ts is to make of the file trees of our images. */
-export interface ContainerImagesOrder extends ContainerImages {
+export interface ContainerImagesRequest extends ContainerImages {
   /** a directory on a disk, for what is made on the way */
   readonly work: string;
-  readonly images: readonly ImageLayers[];
+  readonly images: readonly ContainerImageLayers[];
 }
 
-export interface ImageLayers {
+export interface ContainerImageLayers {
   /** as a Docker is to call it */
   readonly tag: string;
   /** of other people's: how it is run; ours do nothing by themselves */

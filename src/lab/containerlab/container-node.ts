@@ -17,15 +17,19 @@ import type {
   NodeSpawnOptions,
   StartedNode,
 } from '../lab.ts';
-import { collect, ownerOf, spawnInside } from '../../host/commands.ts';
-import type { Daemon, DaemonEnd, DaemonOptions, ServedNode } from '../node-services.ts';
-import type { ContainerMark } from '../../undo/undo-act.ts';
+import {
+  collectCommandResult,
+  resolveProcessOwner,
+  spawnInNamespaces,
+} from '../../host/commands.ts';
+import type { DaemonProcess, DaemonEnd, DaemonOptions, ServiceNode } from '../node-services.ts';
+import type { ContainerRef } from '../../undo/undo-act.ts';
 import type { TopologyNode } from '../topology.ts';
 import type { ContainerEvents } from './container-events.ts';
 import { execInContainer, startInContainer } from './container-exec.ts';
 
 /** Where containers of a lab are. */
-export interface ContainerPlace {
+export interface DockerConnection {
   readonly docker: Docker;
   /** for DOCKER_HOST */
   readonly address: string;
@@ -33,14 +37,14 @@ export interface ContainerPlace {
 }
 
 /** A node that is a container: Docker runs its commands, its namespaces are entered for sockets and watchers. */
-export class ContainerNode implements StartedNode, ServedNode {
+export class ContainerNode implements StartedNode, ServiceNode {
   readonly name: string;
   readonly topology: TopologyNode;
   readonly level = 'pid';
   /** given by the driver, once its links are there */
   power: NodePower | null = null;
   services: readonly NodeService[] = [];
-  readonly container: ContainerMark;
+  readonly container: ContainerRef;
   readonly handle: Docker.Container;
   #initPid: number;
   #fds: NamespaceFds;
@@ -51,7 +55,7 @@ export class ContainerNode implements StartedNode, ServedNode {
     topology: TopologyNode,
     pid: number,
     handle: Docker.Container,
-    { address, events }: ContainerPlace,
+    { address, events }: DockerConnection,
   ) {
     this.name = topology.name;
     this.topology = topology;
@@ -59,24 +63,27 @@ export class ContainerNode implements StartedNode, ServedNode {
     this.handle = handle;
     this.container = { id: handle.id, docker: address };
     this.#events = events;
-    this.#fds = { net: open(pid, 'net'), ...othersOf(pid) };
+    this.#fds = { net: openNamespace(pid, 'net'), ...openOtherNamespaces(pid) };
   }
 
   /** @param container of a Docker whose processes this process sees, by name or id */
-  static async of(
+  static async open(
     topology: TopologyNode,
     container: string,
-    place: ContainerPlace,
+    connection: DockerConnection,
   ): Promise<ContainerNode> {
-    const { docker } = place;
+    const { docker } = connection;
     const { State, Id } = await docker.getContainer(container).inspect();
     if (!State.Running) {
       const { ExitCode, Error: error } = State;
-      const how = error === '' ? `exit code ${String(ExitCode)}` : error;
-      throw new ChaosError('lab-failed', `node '${topology.name}': the container exited (${how})`);
+      const reason = error === '' ? `exit code ${String(ExitCode)}` : error;
+      throw new ChaosError(
+        'lab-failed',
+        `node '${topology.name}': the container exited (${reason})`,
+      );
     }
     // events name containers by their whole id
-    return new ContainerNode(topology, State.Pid, docker.getContainer(Id), place);
+    return new ContainerNode(topology, State.Pid, docker.getContainer(Id), connection);
   }
 
   /** of the container that runs, or of the last one that did */
@@ -106,8 +113,8 @@ export class ContainerNode implements StartedNode, ServedNode {
   /** It runs again, as another process in other namespaces. */
   enter(pid: number): void {
     this.leave();
-    replaceDescriptor(this.#fds.net, open(pid, 'net'));
-    this.#fds = { net: this.#fds.net, ...othersOf(pid) };
+    replaceDescriptor(this.#fds.net, openNamespace(pid, 'net'));
+    this.#fds = { net: this.#fds.net, ...openOtherNamespaces(pid) };
     this.#initPid = pid;
     for (const listener of this.#netnsListeners) listener();
   }
@@ -122,8 +129,9 @@ export class ContainerNode implements StartedNode, ServedNode {
   }
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {
-    const owner = options?.user === undefined ? {} : ownerOf(this.initPid, options.user);
-    return spawnInside(this.#fds, this.topology.env, argv, options, owner);
+    const owner =
+      options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
+    return spawnInNamespaces(this.#fds, this.topology.env, argv, options, owner);
   }
 
   async exec(argv: readonly string[], options: NodeExecOptions = {}): Promise<CommandResult> {
@@ -132,7 +140,7 @@ export class ContainerNode implements StartedNode, ServedNode {
     } catch (error) {
       if (!isPaused(error)) throw error;
       // Docker starts nothing in a container that is paused; what undoes a fault there must run all the same
-      return collect(this.spawn(argv, options), argv, options);
+      return collectCommandResult(this.spawn(argv, options), argv, options);
     }
   }
 
@@ -140,7 +148,7 @@ export class ContainerNode implements StartedNode, ServedNode {
     argv: readonly string[],
     options: DaemonOptions,
     onEnd: (end: DaemonEnd) => void,
-  ): Promise<Daemon> {
+  ): Promise<DaemonProcess> {
     return startInContainer(this.handle, this.#events, argv, options, onEnd);
   }
 
@@ -150,12 +158,16 @@ export class ContainerNode implements StartedNode, ServedNode {
   }
 }
 
-function open(pid: number, namespace: string): number {
+function openNamespace(pid: number, namespace: string): number {
   return openSync(`/proc/${String(pid)}/ns/${namespace}`, 'r');
 }
 
-function othersOf(pid: number): Omit<NamespaceFds, 'net'> {
-  return { mnt: open(pid, 'mnt'), uts: open(pid, 'uts'), pid: open(pid, 'pid') };
+function openOtherNamespaces(pid: number): Omit<NamespaceFds, 'net'> {
+  return {
+    mnt: openNamespace(pid, 'mnt'),
+    uts: openNamespace(pid, 'uts'),
+    pid: openNamespace(pid, 'pid'),
+  };
 }
 
 function isPaused(error: unknown): boolean {

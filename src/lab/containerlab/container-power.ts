@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import type { LinkSettings } from '../../host/link-settings.ts';
-import { closeNamespaces, inNetns, makeNamespaces } from '../../host/namespaces.ts';
-import type { NodeEnd, NodePower } from '../lab.ts';
-import { emptyNamespace, moveWires, raiseWires, recordLinks, resetLinks } from '../park-wires.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../host/namespaces.ts';
+import type { NodeInitExit, NodePower } from '../lab.ts';
+import { emptyNamespace, moveWires, setWiresUp, recordLinks, resetLinks } from '../park-wires.ts';
 import type { ContainerEvents } from './container-events.ts';
 import type { ContainerNode } from './container-node.ts';
 
@@ -18,7 +18,7 @@ export interface ContainerPowerHooks {
   /** the wires' far ends have carrier, or not */
   setAlive(alive: boolean): void;
   /** while it is off, before it starts by our hand: what it binds is as the lab has it */
-  renew(): void;
+  restoreBinds(): void;
   /** sysctls, before the interfaces exist */
   prepare(): void;
   /** the wire room knows the node by its new network namespace; resolves when its links have carrier */
@@ -26,12 +26,12 @@ export interface ContainerPowerHooks {
   /** files, daemons, `exec` lines */
   serve(): Promise<void>;
   /** for the log; `end`: what it died of, where we did not turn it off */
-  changed(isOn: boolean, end?: NodeEnd): void;
+  changed(isOn: boolean, end?: NodeInitExit): void;
   /** somebody started it, and it did not come back whole */
   failed(message: string): void;
 }
 
-interface Waiting {
+interface PowerWaiter {
   readonly forOn: boolean;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
@@ -48,12 +48,12 @@ export class ContainerPower implements NodePower {
   readonly #hooks: ContainerPowerHooks;
   #links: readonly LinkSettings[];
   #isOn = true;
-  #byUs = false;
+  #isTurningOff = false;
   #released = false;
   #parking: number | null = null;
-  #waiting: readonly Waiting[] = [];
+  #waiting: readonly PowerWaiter[] = [];
   /** parking and restoring take turns: a container may be started before all is parked */
-  #turn: Promise<void> = Promise.resolve();
+  #queue: Promise<void> = Promise.resolve();
 
   constructor(
     node: ContainerNode,
@@ -65,12 +65,12 @@ export class ContainerPower implements NodePower {
     this.#container = container;
     this.#hooks = hooks;
     this.#links = node.inNet(() => recordLinks(hooks.wired));
-    events.onLife(container.id, {
+    events.onLifecycle(container.id, {
       died: (end) => {
-        this.#died(end);
+        this.#handleDeath(end);
       },
       started: () => {
-        this.#inTurn(true, () => this.#restore());
+        this.#enqueue(true, () => this.#restore());
       },
     });
   }
@@ -81,8 +81,8 @@ export class ContainerPower implements NodePower {
 
   async turnOff(): Promise<void> {
     if (!this.#isOn) return;
-    this.#byUs = true;
-    await Promise.all([this.#next(false), unlessNotRunning(this.#container.kill())]);
+    this.#isTurningOff = true;
+    await Promise.all([this.#waitForState(false), ignoreNotRunning(this.#container.kill())]);
   }
 
   async turnOn(): Promise<void> {
@@ -90,9 +90,9 @@ export class ContainerPower implements NodePower {
     const { GraphDriver } = (await this.#container.inspect()) as {
       readonly GraphDriver?: { readonly Data?: Readonly<Record<string, string>> | null };
     };
-    emptyLayer(GraphDriver?.Data?.['UpperDir'], this.#hooks.disks);
-    this.#hooks.renew();
-    await Promise.all([this.#next(true), this.#container.start()]);
+    clearWritableLayer(GraphDriver?.Data?.['UpperDir'], this.#hooks.disks);
+    this.#hooks.restoreBinds();
+    await Promise.all([this.#waitForState(true), this.#container.start()]);
   }
 
   /** The lab ends: what becomes of the container is no business of ours any more. */
@@ -102,14 +102,14 @@ export class ContainerPower implements NodePower {
     this.#parking = null;
   }
 
-  #died(end: NodeEnd): void {
+  #handleDeath(end: NodeInitExit): void {
     if (this.#released) return;
     this.#isOn = false;
     // open files on its namespace keep its interfaces up: its neighbours must lose carrier by our hand
     this.#hooks.setAlive(false);
-    this.#hooks.changed(false, this.#byUs ? undefined : end);
-    this.#byUs = false;
-    this.#inTurn(false, () => {
+    this.#hooks.changed(false, this.#isTurningOff ? undefined : end);
+    this.#isTurningOff = false;
+    this.#enqueue(false, () => {
       this.#park();
     });
   }
@@ -118,7 +118,7 @@ export class ContainerPower implements NodePower {
     this.#hooks.setAlive(false);
     this.#node.leave();
     if (this.#parking !== null) return;
-    const parking = makeNamespaces({ files: false, pid: false }, () => undefined).net;
+    const parking = createNamespaces({ files: false, pid: false }, () => undefined).net;
     this.#parking = parking;
     this.#node.inNet(() => {
       emptyNamespace(parking, this.#links);
@@ -141,7 +141,7 @@ export class ContainerPower implements NodePower {
     closeNamespaces({ net: parking });
     this.#parking = null;
     this.#node.inNet(() => {
-      raiseWires(this.#hooks.wired);
+      setWiresUp(this.#hooks.wired);
     });
     this.#isOn = true;
     await this.#hooks.connect();
@@ -151,36 +151,36 @@ export class ContainerPower implements NodePower {
     await this.#hooks.serve();
   }
 
-  #inTurn(forOn: boolean, body: () => void | Promise<void>): void {
-    this.#turn = this.#turn
+  #enqueue(forOn: boolean, body: () => void | Promise<void>): void {
+    this.#queue = this.#queue
       .then(() => (this.#released ? undefined : body()))
       .then(
         () => {
-          for (const waiting of this.#take(forOn)) waiting.resolve();
+          for (const waiting of this.#takeWaiters(forOn)) waiting.resolve();
         },
         (error: unknown) => {
-          const waiting = this.#take(forOn);
-          if (waiting.length === 0) this.#hooks.failed(messageOf(error));
+          const waiting = this.#takeWaiters(forOn);
+          if (waiting.length === 0) this.#hooks.failed(errorMessage(error));
           for (const each of waiting) each.reject(error);
         },
       );
   }
 
-  #next(forOn: boolean): Promise<void> {
+  #waitForState(forOn: boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting = [...this.#waiting, { forOn, resolve, reject }];
     });
   }
 
-  #take(forOn: boolean): readonly Waiting[] {
-    const taken = this.#waiting.filter((waiting) => waiting.forOn === forOn);
+  #takeWaiters(forOn: boolean): readonly PowerWaiter[] {
+    const waiters = this.#waiting.filter((waiting) => waiting.forOn === forOn);
     this.#waiting = this.#waiting.filter((waiting) => waiting.forOn !== forOn);
-    return taken;
+    return waiters;
   }
 }
 
 /** A container that is on its way down by itself needs no kill. */
-async function unlessNotRunning(kill: Promise<unknown>): Promise<void> {
+async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
   try {
     await kill;
   } catch (error) {
@@ -192,12 +192,16 @@ async function unlessNotRunning(kill: Promise<unknown>): Promise<void> {
  * What a container wrote to its own layer outlives its end; a node that boots has the files of its image, and of its
  * disks. Nothing is mounted there while it is stopped. A store of another kind than overlay2 keeps all of them.
  */
-function emptyLayer(upper: string | undefined, disks: readonly string[], within = '/'): void {
+function clearWritableLayer(
+  upper: string | undefined,
+  disks: readonly string[],
+  directory = '/',
+): void {
   if (upper === undefined || !existsSync(upper)) return;
-  for (const name of readdirSync(join(upper, within))) {
-    const path = join(within, name);
+  for (const name of readdirSync(join(upper, directory))) {
+    const path = join(directory, name);
     if (disks.includes(path)) continue;
-    if (disks.some((disk) => disk.startsWith(`${path}/`))) emptyLayer(upper, disks, path);
+    if (disks.some((disk) => disk.startsWith(`${path}/`))) clearWritableLayer(upper, disks, path);
     else rmSync(join(upper, path), { recursive: true });
   }
 }

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { libc } from '../../host/libc.ts';
-import { MS } from '../../host/mount.ts';
+import { MOUNT_FLAG } from '../../host/mount.ts';
 
 /**
  * A data root of dockerd in memory whose images are those of another one that nobody writes to: its few small files are
@@ -10,10 +10,10 @@ import { MS } from '../../host/mount.ts';
  * the layers by that.
  */
 export function mountDataRoot(source: string, dataRoot: string): void {
-  mountMemory(dataRoot);
+  mountTmpfs(dataRoot);
   cpSync(join(source, 'image'), join(dataRoot, 'image'), { recursive: true });
   const layers = join(dataRoot, 'overlay2');
-  mountMemory(layers);
+  mountTmpfs(layers);
   for (const name of readdirSync(join(source, 'overlay2'))) {
     const from = join(source, 'overlay2', name);
     const to = join(layers, name);
@@ -25,11 +25,11 @@ export function mountDataRoot(source: string, dataRoot: string): void {
     });
     if (name === 'l') continue;
     mkdirSync(join(to, 'diff'));
-    libc.mount(join(from, 'diff'), join(to, 'diff'), null, MS.BIND, null);
+    libc.mount(join(from, 'diff'), join(to, 'diff'), null, MOUNT_FLAG.BIND, null);
   }
 }
 
-function mountMemory(path: string): void {
+function mountTmpfs(path: string): void {
   mkdirSync(path, { recursive: true });
   libc.mount('docker', path, 'tmpfs', 0, 'mode=711');
 }

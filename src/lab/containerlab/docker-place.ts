@@ -2,14 +2,14 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Where the Docker of a lab of containers runs. */
-export type DockerPlaceName = DockerPlace['place'];
+export type DockerLocationName = DockerLocation['place'];
 
 /**
  * What the engine must know of it: docker.json in the run directory, which the starter of the sandbox writes. `guest`: a
  * daemon of the run's own in the embedded kernel, from a disk of images. `own`: a daemon of the run's own in a sandbox on
  * the host's kernel. `host`: the daemon of the machine; the run's containers bear its id.
  */
-export type DockerPlace =
+export type DockerLocation =
   | { readonly place: 'guest' }
   | {
       readonly place: 'own';
@@ -35,17 +35,17 @@ export const RUN_LABEL = 'chaos-run';
 /** The directory in the run directory that containers of the machine's daemon bind from. */
 export const HOST_DIRECTORY = 'chaos-lab';
 
-const FILE = 'docker.json';
+const LOCATION_FILE = 'docker.json';
 
-export function writeDockerPlace(runDirectory: string, place: DockerPlace): void {
-  writeFileSync(join(runDirectory, FILE), `${JSON.stringify(place, null, 2)}\n`, {
+export function writeDockerLocation(runDirectory: string, location: DockerLocation): void {
+  writeFileSync(join(runDirectory, LOCATION_FILE), `${JSON.stringify(location, null, 2)}\n`, {
     mode: 0o600,
   });
 }
 
 /** A program in the embedded kernel that nobody told anything has its Docker there. */
-export function readDockerPlace(runDirectory: string): DockerPlace {
-  const path = join(runDirectory, FILE);
+export function readDockerLocation(runDirectory: string): DockerLocation {
+  const path = join(runDirectory, LOCATION_FILE);
   if (!existsSync(path)) return { place: 'guest' };
-  return JSON.parse(readFileSync(path, 'utf8')) as DockerPlace;
+  return JSON.parse(readFileSync(path, 'utf8')) as DockerLocation;
 }

@@ -1,23 +1,23 @@
 import { chmodSync, mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import { dockerAt } from '../../undo/docker.ts';
+import { createDockerClient } from '../../undo/docker.ts';
 import type { LabContext } from '../lab.ts';
-import { HOST_DIRECTORY, RUN_LABEL, type DockerPlace } from './docker-place.ts';
+import { HOST_DIRECTORY, RUN_LABEL, type DockerLocation } from './docker-place.ts';
 import type { LabDocker } from './lab-docker.ts';
-import { makeStockHost } from './stock-host.ts';
+import { createContainerlabHost } from './stock-host.ts';
 
 /**
  * The daemon of the machine. What is ours in it are containers with the run's id in their names and labels; the machine
  * itself gets nothing: containerlab works in namespaces of its own, and binds are copies in the run directory.
  */
 export async function openHostDocker(
-  place: Extract<DockerPlace, { readonly place: 'host' }>,
+  location: Extract<DockerLocation, { readonly place: 'host' }>,
   context: LabContext,
 ): Promise<LabDocker> {
-  const { containerlab, run } = place;
+  const { containerlab, run } = location;
   // /var/run is a link: what is kept must be where it really is
-  const socket = realpathSync(place.socket);
+  const socket = realpathSync(location.socket);
   const directory = join(context.runDirectory, HOST_DIRECTORY);
   const address = `unix://${socket}`;
   if (context.journal === undefined)
@@ -29,9 +29,9 @@ export async function openHostDocker(
   mkdirSync(directory, { recursive: true });
   // daemons of other users read in there
   chmodSync(directory, 0o755);
-  const host = makeStockHost([socket, directory, containerlab]);
+  const host = createContainerlabHost([socket, directory, containerlab]);
   return {
-    docker: await dockerAt(address),
+    docker: await createDockerClient(address),
     ...{ address, run, containerlab, host, directory },
     stop: () => Promise.resolve(),
   };

@@ -4,28 +4,33 @@ import { basename, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
 import { libc } from '../../host/libc.ts';
-import { MS } from '../../host/mount.ts';
-import { lowerOption, makeAttributeLayer } from '../../image/attribute-layer.ts';
+import { MOUNT_FLAG } from '../../host/mount.ts';
+import { formatLowerdirOption, makeAttributeLayer } from '../../image/attribute-layer.ts';
 import type { ImageConfig } from '../../image/tree.ts';
-import type { ImageLayers } from './container-images.ts';
+import type { ContainerImageLayers } from './container-images.ts';
 
 /** Programs are found there, as in nodes of every other driver (commands.ts). */
-const ENVIRONMENT = [
+const DEFAULT_ENVIRONMENT = [
   'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   'LANG=C.UTF-8',
 ];
 /** It does nothing until it is told to, and reaps what is orphaned. */
-const COMMAND = ['env', '--ignore-signal=CHLD', 'sleep', 'infinity'];
+const IDLE_COMMAND = ['env', '--ignore-signal=CHLD', 'sleep', 'infinity'];
 const ARCHITECTURES: Readonly<Partial<Record<NodeJS.Architecture, string>>> = { x64: 'amd64' };
 
 /** Owners by number; capabilities of files are the only attributes of a layer. */
-const TAR = ['--numeric-owner', '--sort=name', '--xattrs', '--xattrs-include=security.capability'];
+const TAR_OPTIONS = [
+  '--numeric-owner',
+  '--sort=name',
+  '--xattrs',
+  '--xattrs-include=security.capability',
+];
 
 /** Writes images into an archive as `docker save` does (image-spec v1.2 of Docker); each layer is in it once. */
 export async function writeImageArchive(
   path: string,
   work: string,
-  images: readonly ImageLayers[],
+  images: readonly ContainerImageLayers[],
 ): Promise<void> {
   const directory = join(work, 'archive');
   mkdirSync(directory);
@@ -35,12 +40,15 @@ export async function writeImageArchive(
     await writeLayer(file, layer, join(work, `gone-${basename(layer)}`));
     digests.set(layer, await sha256Of(file));
   }
-  const manifest = images.map(({ tag, config: how, layers }, index) => {
+  const manifest = images.map(({ tag, config: imageConfig, layers }, index) => {
     const config = `image-${String(index)}.json`;
     const text = JSON.stringify({
       architecture: ARCHITECTURES[process.arch] ?? process.arch,
       os: 'linux',
-      config: how === undefined ? { Env: ENVIRONMENT, Cmd: COMMAND } : theirConfig(how),
+      config:
+        imageConfig === undefined
+          ? { Env: DEFAULT_ENVIRONMENT, Cmd: IDLE_COMMAND }
+          : toDockerConfig(imageConfig),
       rootfs: {
         type: 'layers',
         diff_ids: layers.map((layer) => `sha256:${digests.get(layer) ?? ''}`),
@@ -58,7 +66,13 @@ export async function writeImageArchive(
 }
 
 /** As the image itself had it. */
-function theirConfig({ env = {}, entrypoint, cmd, user, workingDirectory }: ImageConfig): object {
+function toDockerConfig({
+  env = {},
+  entrypoint,
+  cmd,
+  user,
+  workingDirectory,
+}: ImageConfig): object {
   return {
     Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
     Entrypoint: entrypoint,
@@ -69,32 +83,34 @@ function theirConfig({ env = {}, entrypoint, cmd, user, workingDirectory }: Imag
 }
 
 /** What an overlay hides of the layers below is a device in a directory, and a file called .wh.NAME in an archive. */
-async function writeLayer(file: string, layer: string, gone: string): Promise<void> {
+async function writeLayer(file: string, layer: string, whiteoutDirectory: string): Promise<void> {
   const { stdout } = await execa('find', [layer, '-type', 'c', '-print0']);
-  const hidden = stdout.split('\0').filter((path) => path !== '');
-  mkdirSync(gone);
-  for (const path of hidden.map((one) => relative(layer, one))) {
-    const at = join(gone, path, '..');
-    mkdirSync(at, { recursive: true });
-    writeFileSync(join(at, `.wh.${basename(path)}`), '');
+  const whiteouts = stdout.split('\0').filter((path) => path !== '');
+  mkdirSync(whiteoutDirectory);
+  for (const path of whiteouts.map((whiteout) => relative(layer, whiteout))) {
+    const parent = join(whiteoutDirectory, path, '..');
+    mkdirSync(parent, { recursive: true });
+    writeFileSync(join(parent, `.wh.${basename(path)}`), '');
   }
-  const files = mountAsInImage(layer, `${gone}-files`);
-  const exclude = hidden.map((path) => `--exclude=./${relative(layer, path)}`);
+  const files = mountWithImageAttributes(layer, `${whiteoutDirectory}-files`);
+  const exclude = whiteouts.map((path) => `--exclude=./${relative(layer, path)}`);
   await execa('tar', [
     ...[
       '--create',
       '--force-local',
       '--file',
       file,
-      ...TAR,
+      ...TAR_OPTIONS,
       '--anchored',
       '--no-wildcards',
       ...exclude,
     ],
     ...['-C', files, '.'],
   ]);
-  const marks = hidden.map((path) => join(relative(layer, path), '..', `.wh.${basename(path)}`));
-  if (marks.length > 0) {
+  const markers = whiteouts.map((path) =>
+    join(relative(layer, path), '..', `.wh.${basename(path)}`),
+  );
+  if (markers.length > 0) {
     await execa('tar', [
       '--append',
       '--force-local',
@@ -102,19 +118,25 @@ async function writeLayer(file: string, layer: string, gone: string): Promise<vo
       file,
       '--numeric-owner',
       '-C',
-      gone,
-      ...marks,
+      whiteoutDirectory,
+      ...markers,
     ]);
   }
 }
 
 /** On the disk all files are the store's owner's. */
-function mountAsInImage(layer: string, work: string): string {
+function mountWithImageAttributes(layer: string, work: string): string {
   const attributes = join(work, 'attributes');
   const files = join(work, 'files');
   mkdirSync(files, { recursive: true });
   if (!makeAttributeLayer(layer, attributes, 'copy')) return layer;
-  libc.mount('layer', files, 'overlay', MS.RDONLY, lowerOption([attributes, layer]));
+  libc.mount(
+    'layer',
+    files,
+    'overlay',
+    MOUNT_FLAG.RDONLY,
+    formatLowerdirOption([attributes, layer]),
+  );
   return files;
 }
 

@@ -1,16 +1,16 @@
 import { join } from 'node:path';
-import { releaseIn } from '../../service/reference.ts';
+import { parseImageRelease } from '../../service/reference.ts';
 import { images, sysctlBaseline } from '../../service/registry.ts';
-import { DEFAULT_RELEASE, type Release } from '../../service/release.ts';
+import { DEFAULT_RELEASE, type DebianRelease } from '../../service/release.ts';
 import type { DocumentValue, LabDocument } from '../clab/document.ts';
 import type { Topology, TopologyEndpoint, TopologyLink, TopologyNode } from '../topology.ts';
 import { RUN_LABEL } from './docker-place.ts';
 
 /** In memory, as on every machine and under every driver: empty when a node boots, and each a file system of its own. */
-const IN_MEMORY = { '/run': 'exec,mode=755', '/tmp': 'exec,mode=1777' };
+const DEFAULT_TMPFS = { '/run': 'exec,mode=755', '/tmp': 'exec,mode=1777' };
 
 /** What each image of ours does until it is told what to start; it reaps what is orphaned (see netns-node.ts). */
-const INIT = 'env --ignore-signal=CHLD sleep infinity';
+const IDLE_COMMAND = 'env --ignore-signal=CHLD sleep infinity';
 
 export interface DeployOptions {
   /** the lab's name for containerlab: nobody else's on this Docker */
@@ -22,18 +22,18 @@ export interface DeployOptions {
 }
 
 /** The image that stands for an image of ours (`chaos lab images build` makes it), or one as it is. */
-export function dockerImage(node: TopologyNode): string {
+export function dockerImageName(node: TopologyNode): string {
   if (node.foreign !== undefined) return node.image;
-  return ownDockerImage(node.mappedImage, releaseIn(node.image));
+  return builtInDockerTag(node.mappedImage, parseImageRelease(node.image));
 }
 
 /** What a Docker calls one of ours: 'chaos/frr:latest', of another release than the usual one 'chaos/frr:trixie'. */
-export function ownDockerImage(name: string, release: Release = DEFAULT_RELEASE): string {
+export function builtInDockerTag(name: string, release: DebianRelease = DEFAULT_RELEASE): string {
   return `chaos/${name}:${release === DEFAULT_RELEASE ? 'latest' : release}`;
 }
 
 /** The far end of a node's interface in containerlab's namespace; at most 15 characters (IFNAMSIZ). */
-export function hostDevice(link: number, side: 'a' | 'b'): string {
+export function hostDeviceName(link: number, side: 'a' | 'b'): string {
   return `chaos${String(link)}${side}`;
 }
 
@@ -42,7 +42,7 @@ export function hostDevice(link: number, side: 'a' | 'b'): string {
  * management network, because it would be a path around every fault; what restarts by itself would come back without
  * its links; and `exec` lines wait for the daemons, which are started as under every driver.
  */
-export function deployDocument(topology: Topology, options: DeployOptions): LabDocument {
+export function createDeployDocument(topology: Topology, options: DeployOptions): LabDocument {
   const nodes = topology.nodes.map((node) => [node.name, nodeDocument(node, options)] as const);
   return {
     name: options.name,
@@ -51,8 +51,8 @@ export function deployDocument(topology: Topology, options: DeployOptions): LabD
     topology: {
       nodes: Object.fromEntries(nodes),
       links: topology.links.flatMap((link, index) => [
-        hostLink(link, link.a, hostDevice(index, 'a')),
-        hostLink(link, link.b, hostDevice(index, 'b')),
+        hostLink(link, link.a, hostDeviceName(index, 'a')),
+        hostLink(link, link.b, hostDeviceName(index, 'b')),
       ]),
     },
   };
@@ -66,15 +66,15 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
   const { hostname, tmpfs, shmBytes, container } = node.settings ?? {};
   return {
     kind: 'linux',
-    image: dockerImage(node),
+    image: dockerImageName(node),
     // nothing is pulled unless the lab file says so
     'image-pull-policy': 'Never',
     'network-mode': 'none',
     'restart-policy': 'no',
-    ...(node.foreign ?? { cmd: INIT }),
+    ...(node.foreign ?? { cmd: IDLE_COMMAND }),
     sysctls: earlySysctls(node),
     // what an image of others has in there is its own
-    tmpfs: { ...(node.foreign === undefined && IN_MEMORY), ...tmpfs },
+    tmpfs: { ...(node.foreign === undefined && DEFAULT_TMPFS), ...tmpfs },
     ...container,
     ...(hostname !== undefined && { hostname }),
     ...(shmBytes !== undefined && { 'shm-size': String(shmBytes) }),
@@ -85,13 +85,15 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
 }
 
 /** What a node is set to, in order: the baseline of every node, its image's, its own. */
-export function sysctlsOf(node: TopologyNode): Readonly<Record<string, string>> {
+export function containerSysctls(node: TopologyNode): Readonly<Record<string, string>> {
   return { ...sysctlBaseline, ...images[node.mappedImage]?.sysctls, ...node.sysctls };
 }
 
 /** Interfaces inherit some of them, so they are set before there are any. Docker knows them by their dots only. */
 function earlySysctls(node: TopologyNode): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(sysctlsOf(node)).filter(([key]) => !key.includes('/')));
+  return Object.fromEntries(
+    Object.entries(containerSysctls(node)).filter(([key]) => !key.includes('/')),
+  );
 }
 
 function hostLink(link: TopologyLink, end: TopologyEndpoint, device: string): DocumentValue {
@@ -104,6 +106,6 @@ function hostLink(link: TopologyLink, end: TopologyEndpoint, device: string): Do
 }
 
 /** Where a run's own copy of a bound file is. */
-export function bindCopy(directory: string, node: string, index: number): string {
+export function bindCopyPath(directory: string, node: string, index: number): string {
   return join(directory, 'binds', node, String(index));
 }

@@ -1,25 +1,25 @@
 import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { messageOf } from '../../errors.ts';
-import { dockerAt, socketOf } from '../../undo/docker.ts';
+import { errorMessage } from '../../errors.ts';
+import { createDockerClient, parseDockerSocketPath } from '../../undo/docker.ts';
 import type { Environment } from './binary.ts';
 
 const DEFAULT_SOCKET = '/var/run/docker.sock';
-const ANSWERS_WITHIN_MS = 5000;
+const QUERY_TIMEOUT_MS = 5000;
 
 /** What the machine's Docker says of itself. */
-export type MachineDocker =
+export type HostDockerStatus =
   | { readonly socket: string; readonly docker: Docker; readonly version: string }
   | { readonly lacks: string };
 
 /** The socket that the docker command would use, where that is one: DOCKER_HOST, or /var/run/docker.sock. */
 export function dockerSocket(environment: Environment): string | undefined {
   const address = environment['DOCKER_HOST'] ?? '';
-  return address === '' ? DEFAULT_SOCKET : socketOf(address);
+  return address === '' ? DEFAULT_SOCKET : parseDockerSocketPath(address);
 }
 
 /** Ask the machine's Docker; a daemon of another machine has no processes here. */
-export async function askMachineDocker(environment: Environment): Promise<MachineDocker> {
+export async function queryHostDocker(environment: Environment): Promise<HostDockerStatus> {
   const socket = dockerSocket(environment);
   if (socket === undefined) {
     return {
@@ -30,25 +30,27 @@ export async function askMachineDocker(environment: Environment): Promise<Machin
   if (!existsSync(socket))
     return { lacks: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
   const address = `unix://${socket}`;
-  const asked = await dockerAt(address, ANSWERS_WITHIN_MS);
+  const client = await createDockerClient(address, QUERY_TIMEOUT_MS);
   try {
-    const { ServerVersion, SecurityOptions } = (await asked.info()) as {
+    const { ServerVersion, SecurityOptions } = (await client.info()) as {
       readonly ServerVersion: string;
       readonly SecurityOptions?: readonly string[];
     };
-    const apart = SecurityOptions?.find((each) => /name=(rootless|userns)/.test(each));
-    if (apart !== undefined) {
+    const userNamespaceOption = SecurityOptions?.find((each) =>
+      /name=(rootless|userns)/.test(each),
+    );
+    if (userNamespaceOption !== undefined) {
       return {
-        lacks: `the Docker daemon at ${socket} uses a user namespace (${apart}), which is not supported`,
+        lacks: `the Docker daemon at ${socket} uses a user namespace (${userNamespaceOption}), which is not supported`,
       };
     }
-    return { socket, docker: await dockerAt(address), version: ServerVersion };
+    return { socket, docker: await createDockerClient(address), version: ServerVersion };
   } catch (error) {
-    return { lacks: `cannot connect to the Docker daemon at ${socket} (${reasonOf(error)})` };
+    return { lacks: `cannot connect to the Docker daemon at ${socket} (${describeError(error)})` };
   }
 }
 
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   const { code } = error as { readonly code?: string };
-  return code ?? messageOf(error);
+  return code ?? errorMessage(error);
 }

@@ -1,23 +1,26 @@
 import type { LabContext } from '../lab.ts';
-import type { DockerPlace } from './docker-place.ts';
+import type { DockerLocation } from './docker-place.ts';
 import type { LabDocker } from './lab-docker.ts';
 
 /** One of three, by where it is. */
-export async function openDocker(place: DockerPlace, context: LabContext): Promise<LabDocker> {
-  switch (place.place) {
+export async function openDocker(
+  location: DockerLocation,
+  context: LabContext,
+): Promise<LabDocker> {
+  switch (location.place) {
     case 'guest': {
       const { openGuestDocker } = await import('./guest-docker.ts');
       return openGuestDocker(context);
     }
     case 'own': {
       const { openSandboxDocker } = await import('./sandbox-docker.ts');
-      return openSandboxDocker(place, context);
+      return openSandboxDocker(location, context);
     }
     case 'host': {
       const { openHostDocker } = await import('./host-docker.ts');
-      return openHostDocker(place, context);
+      return openHostDocker(location, context);
     }
     default:
-      return place satisfies never;
+      return location satisfies never;
   }
 }

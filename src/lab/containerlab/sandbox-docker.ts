@@ -1,55 +1,57 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { libc } from '../../host/libc.ts';
-import { MS } from '../../host/mount.ts';
+import { MOUNT_FLAG } from '../../host/mount.ts';
 import type { LabContext } from '../lab.ts';
-import { coverNews, coverWithMemory, coverWithOverlay } from './cover.ts';
-import type { DockerPlace } from './docker-place.ts';
+import { isolateNewEntries, coverWithTmpfs, coverWithOverlay } from './cover.ts';
+import type { DockerLocation } from './docker-place.ts';
 import type { LabDocker } from './lab-docker.ts';
 import { loadImages } from './load-images.ts';
-import { OWN_DIRECTORY, startOwnDocker } from './own-docker.ts';
-import { makeStockHost } from './stock-host.ts';
+import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './own-docker.ts';
+import { createContainerlabHost } from './stock-host.ts';
 
-const DIRECTORY = '/run/chaos-lab';
-const COVERS = '/run/chaos-covers';
-const CONTROL_GROUPS = '/sys/fs/cgroup';
+const LAB_DIRECTORY = '/run/chaos-lab';
+const OVERLAY_DIRECTORY = '/run/chaos-covers';
+const CGROUP_ROOT = '/sys/fs/cgroup';
 
 /**
  * A Docker in a sandbox on the host's kernel: in its namespaces (of a user too, where it needs one), with files of its
  * own where it writes. It starts without an image, and gets those of ours from what `chaos lab images build` has written.
  */
 export async function openSandboxDocker(
-  place: Extract<DockerPlace, { readonly place: 'own' }>,
+  location: Extract<DockerLocation, { readonly place: 'own' }>,
   context: LabContext,
 ): Promise<LabDocker> {
-  const { containerlab, archive, controlGroup } = place;
+  const { containerlab, archive, controlGroup } = location;
   // it is in no namespace: all the rest ends with the sandbox
   await context.journal?.(`remove cgroup ${controlGroup}`, {
     ...{ do: 'remove-control-group', name: controlGroup },
   });
-  coverWithMemory('/run', [context.runDirectory]);
-  coverWithOverlay(['/etc'], COVERS);
-  coverNews('/opt');
-  mountOwnSys();
-  const dataRoot = join(OWN_DIRECTORY, 'data');
-  for (const path of [dataRoot, DIRECTORY]) mkdirSync(path, { recursive: true });
+  coverWithTmpfs('/run', [context.runDirectory]);
+  coverWithOverlay(['/etc'], OVERLAY_DIRECTORY);
+  isolateNewEntries('/opt');
+  mountPrivateSysfs();
+  const dataRoot = join(PRIVATE_DOCKER_DIRECTORY, 'data');
+  for (const path of [dataRoot, LAB_DIRECTORY]) mkdirSync(path, { recursive: true });
   libc.mount('docker', dataRoot, 'tmpfs', 0, 'mode=711');
-  const host = makeStockHost([OWN_DIRECTORY, DIRECTORY, containerlab], { etc: false });
-  const own = await startOwnDocker({
+  const host = createContainerlabHost([PRIVATE_DOCKER_DIRECTORY, LAB_DIRECTORY, containerlab], {
+    etc: false,
+  });
+  const daemon = await startPrivateDocker({
     ...{ netnsFd: host.net, dataRoot, cgroupParent: controlGroup },
     logPath: join(context.runDirectory, 'logs', 'dockerd.log'),
     signal: context.signal,
   });
-  const { docker } = own;
+  const { docker } = daemon;
   await loadImages(docker, { archive });
-  return { ...own, run: null, containerlab, host, directory: DIRECTORY };
+  return { ...daemon, run: null, containerlab, host, directory: LAB_DIRECTORY };
 }
 
 /** Containers may mount /sys only where we have one of our own network; control groups are the machine's. */
-function mountOwnSys(): void {
-  const aside = '/run/chaos-cgroup';
-  mkdirSync(aside);
-  libc.mount(CONTROL_GROUPS, aside, null, MS.BIND | MS.REC, null);
+function mountPrivateSysfs(): void {
+  const temporaryMount = '/run/chaos-cgroup';
+  mkdirSync(temporaryMount);
+  libc.mount(CGROUP_ROOT, temporaryMount, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
   libc.mount('sysfs', '/sys', 'sysfs', 0, null);
-  libc.mount(aside, CONTROL_GROUPS, null, MS.MOVE, null);
+  libc.mount(temporaryMount, CGROUP_ROOT, null, MOUNT_FLAG.MOVE, null);
 }

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { makeNamespaces, type NamespaceFds } from '../../host/namespaces.ts';
-import { coverWithMemory, coverWithOverlay } from './cover.ts';
+import { createNamespaces, type NamespaceFds } from '../../host/namespaces.ts';
+import { coverWithTmpfs, coverWithOverlay } from './cover.ts';
 
-const MEMORY = '/run/chaos-covers';
+const OVERLAY_DIRECTORY = '/run/chaos-covers';
 
 /**
  * What is "the host" to containerlab: neither the room's namespace nor any node's, and a machine whose files it cannot
@@ -11,16 +11,16 @@ const MEMORY = '/run/chaos-covers';
  * @param keep what it needs below /run and /tmp
  * @param options `etc`: false where /etc is the sandbox's own already
  */
-export function makeStockHost(
+export function createContainerlabHost(
   keep: readonly string[],
   { etc }: { readonly etc: boolean } = { etc: true },
 ): NamespaceFds {
-  return makeNamespaces({ files: true, pid: false }, () => {
-    coverWithMemory('/run', keep);
-    coverWithMemory('/tmp', keep);
+  return createNamespaces({ files: true, pid: false }, () => {
+    coverWithTmpfs('/run', keep);
+    coverWithTmpfs('/tmp', keep);
     if (etc) {
-      mkdirSync(MEMORY);
-      coverWithOverlay(['/etc'], MEMORY);
+      mkdirSync(OVERLAY_DIRECTORY);
+      coverWithOverlay(['/etc'], OVERLAY_DIRECTORY);
     }
     const path = '/proc/sys/net/ipv6/conf/default/disable_ipv6';
     if (existsSync(path)) writeFileSync(path, '1');

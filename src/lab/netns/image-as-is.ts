@@ -1,13 +1,16 @@
 import type { ImageConfig } from '../../image/tree.ts';
 import { foreignImage } from '../../service/registry.ts';
-import type { Image } from '../../service/service.ts';
+import type { ImageDefinition } from '../../service/service.ts';
 import { splitCommand } from '../clab/shlex.ts';
 import { COMMAND_SERVICE } from '../node-command.ts';
-import type { ForeignImage } from '../topology.ts';
+import type { ForeignImageSettings } from '../topology.ts';
 
 /** An image of other people: its node starts what the image says, or the lab file in its place, as Docker has it. */
-export function imageAsIs(foreign: ForeignImage, config: ImageConfig): Image {
-  const argv = commandOf(foreign, config);
+export function createForeignImage(
+  foreign: ForeignImageSettings,
+  config: ImageConfig,
+): ImageDefinition {
+  const argv = resolveCommand(foreign, config);
   const user = foreign.user ?? config.user;
   const service = {
     ...{ name: COMMAND_SERVICE, argv, readyPath: null },
@@ -18,13 +21,13 @@ export function imageAsIs(foreign: ForeignImage, config: ImageConfig): Image {
     ...foreignImage,
     start: () => ({
       ...{ files: {}, setUp: [], configure: [] },
-      services: waitsForSomebody(argv) ? [] : [service],
+      services: isInteractiveShell(argv) ? [] : [service],
     }),
   };
 }
 
 /** Another entrypoint forgets the image's command; another command keeps its entrypoint. */
-function commandOf(foreign: ForeignImage, config: ImageConfig): readonly string[] {
+function resolveCommand(foreign: ForeignImageSettings, config: ImageConfig): readonly string[] {
   const entrypoint = foreign.entrypoint && splitCommand(foreign.entrypoint);
   const cmd = foreign.cmd && splitCommand(foreign.cmd);
   if (entrypoint) return [...entrypoint, ...(cmd || [])];
@@ -32,6 +35,6 @@ function commandOf(foreign: ForeignImage, config: ImageConfig): readonly string[
 }
 
 /** A shell keeps a container alive for whoever types; here a node lives without. */
-function waitsForSomebody([program, ...rest]: readonly string[]): boolean {
+function isInteractiveShell([program, ...rest]: readonly string[]): boolean {
   return program === undefined || (rest.length === 0 && /(?:^|\/)(?:ba|a|da|z)?sh$/.test(program));
 }

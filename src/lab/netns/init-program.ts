@@ -8,14 +8,14 @@ import { openSync, writeFileSync } from 'node:fs';
  */
 const ELF_HEADER_BYTES = 64 + 56;
 
-interface Machine {
+interface InitMachineCode {
   /** e_machine of elf(5) */
   readonly machine: number;
   /** instructions, up to DATA; addresses in them are relative */
   readonly code: string;
 }
 
-const MACHINES: Readonly<Partial<Record<NodeJS.Architecture, Machine>>> = {
+const CODE_BY_ARCHITECTURE: Readonly<Partial<Record<NodeJS.Architecture, InitMachineCode>>> = {
   x64: {
     machine: 62,
     code: `
@@ -42,8 +42,8 @@ const MACHINES: Readonly<Partial<Record<NodeJS.Architecture, Machine>>> = {
 const DATA = Buffer.concat([Buffer.from([1]), Buffer.alloc(31), Buffer.from('/proc\0init\0.\0')]);
 
 /** An executable of one segment (elf(5)). */
-export function initProgram(architecture: NodeJS.Architecture): Buffer {
-  const target = MACHINES[architecture];
+export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
+  const target = CODE_BY_ARCHITECTURE[architecture];
   if (target === undefined)
     throw new RangeError(`no node init program is available for ${architecture}`);
   const hex = target.code.replaceAll(/\/\/.*$/gm, '').replaceAll(/\s/g, '');
@@ -70,14 +70,14 @@ export function initProgram(architecture: NodeJS.Architecture): Buffer {
   return Buffer.concat([header, body]);
 }
 
-let opened: string | undefined;
+let cachedPath: string | undefined;
 
 /** What exec(3) takes for it, in whatever mount namespace: it is held open by us. */
-export function initPath(): string {
-  if (opened === undefined) {
+export function getInitPath(): string {
+  if (cachedPath === undefined) {
     const path = '/run/node-init';
-    writeFileSync(path, initProgram(process.arch), { mode: 0o755 });
-    opened = `/proc/self/fd/${openSync(path, 'r')}`;
+    writeFileSync(path, buildInitProgram(process.arch), { mode: 0o755 });
+    cachedPath = `/proc/self/fd/${openSync(path, 'r')}`;
   }
-  return opened;
+  return cachedPath;
 }

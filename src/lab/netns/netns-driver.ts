@@ -1,19 +1,19 @@
 import { ChaosError } from '../../errors.ts';
-import type { ImageTree } from '../../image/tree.ts';
-import { imageOfNode } from '../../service/added-packages.ts';
+import type { ImageManifest } from '../../image/tree.ts';
+import { getNodeImageDefinition } from '../../service/added-packages.ts';
 import { sysctlBaseline } from '../../service/registry.ts';
-import type { Image, ImageStart } from '../../service/service.ts';
-import { containerEnvironments } from '../clab/container-environment.ts';
+import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
+import { createEnvironmentBuilder } from '../clab/container-environment.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
-import { askedSysctls, setFirstSysctls, setSysctl } from '../set-sysctl.ts';
+import { toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../topology.ts';
-import { wireSpecs } from '../wire-specs.ts';
-import { imageAsIs } from './image-as-is.ts';
-import { NetnsNode, type NodeFiles } from './netns-node.ts';
+import { toWireSpecs } from '../wire-specs.ts';
+import { createForeignImage } from './image-as-is.ts';
+import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
-import { boundFiles, readBinds, textFiles, writeNodeFiles } from '../node-files.ts';
-import { filesOfSettings, LabStages, serveInStages, serveNode } from '../serve-node.ts';
-import { prepareSite } from './node-root.ts';
+import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
+import { createDnsFiles, LabStages, startNodeInStages, startNodeServices } from '../serve-node.ts';
+import { prepareStagingDirectory } from './node-root.ts';
 
 /** Linux namespaces: every node raised only as far as it needs, every link through the wire room. */
 export const netnsDriver: LabDriver = {
@@ -22,28 +22,30 @@ export const netnsDriver: LabDriver = {
   start: startLab,
 };
 
-interface Raised {
+interface CreatedNode {
   readonly node: NetnsNode;
   readonly links: readonly TopologyLink[];
-  readonly image: Image;
-  readonly files: ReturnType<typeof readBinds>;
+  readonly image: ImageDefinition;
+  readonly files: ReturnType<typeof readBoundNodeFiles>;
 }
 
 async function startLab(topology: Topology, context: LabContext): Promise<StartedLab> {
-  prepareSite();
+  prepareStagingDirectory();
   context.signal.throwIfAborted();
-  const environmentOf = containerEnvironments(topology);
-  const linksOf = linksByNode(topology);
-  const raised = topology.nodes.map((node) => ({
-    ...raise(node, environmentOf(node), context),
-    links: linksOf.get(node.name) ?? [],
+  const buildEnvironment = createEnvironmentBuilder(topology);
+  const nodeLinks = linksByNode(topology);
+  const createdNodes = topology.nodes.map((node) => ({
+    ...createNode(node, buildEnvironment(node), context),
+    links: nodeLinks.get(node.name) ?? [],
   }));
-  await connect(topology, raised, context);
-  for (const each of raised) each.node.power = powerOf(each, context);
+  await connectLinks(topology, createdNodes, context);
+  for (const each of createdNodes) each.node.power = createPowerControl(each, context);
   const stages = new LabStages();
-  await Promise.all(raised.map((r) => serveInStages(r.node, prepareFiles(r), context, stages)));
-  for (const { node } of raised) reportMissingWires(node, context);
-  return startedLab(topology, raised);
+  await Promise.all(
+    createdNodes.map((r) => startNodeInStages(r.node, prepareFiles(r), context, stages)),
+  );
+  for (const { node } of createdNodes) reportMissingWires(node, context);
+  return toStartedLab(topology, createdNodes);
 }
 
 /** The wire room follows an interface only in the node's own network namespace. */
@@ -56,34 +58,35 @@ function reportMissingWires({ name, power, topology }: NetnsNode, context: LabCo
 }
 
 function linksByNode({ links }: Topology): ReadonlyMap<string, readonly TopologyLink[]> {
-  const found = new Map<string, TopologyLink[]>();
+  const byNode = new Map<string, TopologyLink[]>();
   for (const link of links) {
     for (const node of new Set([link.a.node, link.b.node])) {
-      const own = found.get(node);
-      if (own === undefined) found.set(node, [link]);
-      else own.push(link);
+      const existing = byNode.get(node);
+      if (existing === undefined) byNode.set(node, [link]);
+      else existing.push(link);
     }
   }
-  return found;
+  return byNode;
 }
 
-function powerOf(raised: Raised, context: LabContext): NetnsNodePower {
-  const { node, image, links } = raised;
+function createPowerControl(created: CreatedNode, context: LabContext): NetnsNodePower {
+  const { node, image, links } = created;
   const ends = links.flatMap(({ a, b }) => [a, b]);
   return new NetnsNodePower(node, {
     wired: ends.filter((end) => end.node === node.name).map((end) => end.interface),
     setAlive: (alive) => {
-      context.room.setNodeAlive(node.name, alive);
+      context.linkNamespace.setNodeAlive(node.name, alive);
     },
     prepare: () => {
-      const all = sysctlsOf(node.topology, image);
-      const asked = askedSysctls(node.topology, image);
-      for (const [key, value] of Object.entries(all)) setSysctl(key, value, asked, context);
+      const sysctls = mergeSysctls(node.topology, image);
+      const configured = toSysctlNode(node.topology, image);
+      for (const [key, value] of Object.entries(sysctls))
+        setSysctl(key, value, configured, context);
     },
     // the end of a run is when nodes are turned on again: it must not stop that
     serve: () => {
-      const start = prepareFiles(raised);
-      return serveNode(node, start, { ...context, signal: new AbortController().signal });
+      const start = prepareFiles(created);
+      return startNodeServices(node, start, { ...context, signal: new AbortController().signal });
     },
     notRestored: (problems) => {
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
@@ -98,76 +101,81 @@ function powerOf(raised: Raised, context: LabContext): NetnsNodePower {
   });
 }
 
-function raise(
+function createNode(
   topology: TopologyNode,
   env: TopologyNode['env'],
   context: LabContext,
-): Omit<Raised, 'links'> {
-  const { config } = treeOf(topology, context);
+): Omit<CreatedNode, 'links'> {
+  const { config } = getNodeImage(topology, context);
   const image =
-    topology.foreign === undefined ? imageOfNode(topology) : imageAsIs(topology.foreign, config);
+    topology.foreign === undefined
+      ? getNodeImageDefinition(topology)
+      : createForeignImage(topology.foreign, config);
   if (image === undefined) {
     throw new ChaosError('bug', `image '${topology.mappedImage}' is not in the registry`);
   }
-  const files = readBinds(topology, context.runDirectory);
+  const files = readBoundNodeFiles(topology, context.runDirectory);
   const node = new NetnsNode(
     topology,
     {
-      ...filesOf(topology, context),
+      ...getRootFiles(topology, context),
       inMemory: image.privateDirectories,
     },
     env,
   );
   node.inNet(() => {
-    setFirstSysctls(sysctlsOf(topology, image), askedSysctls(topology, image), context);
+    setInitialSysctls(mergeSysctls(topology, image), toSysctlNode(topology, image), context);
   });
   // whether its command is there is looked up in its root
-  if (image.level === 'pid' || topology.settings?.command !== undefined) node.raise();
+  if (image.level === 'pid' || topology.settings?.command !== undefined) node.boot();
   context.onEvent({ type: 'node-up', node: node.name, level: node.level });
   return { node, image, files };
 }
 
-function treeOf({ name }: TopologyNode, { images: atHand }: LabContext): ImageTree {
-  const tree = atHand?.trees[atHand.ofNode[name] ?? ''];
+function getNodeImage({ name }: TopologyNode, { images: available }: LabContext): ImageManifest {
+  const tree = available?.trees[available.ofNode[name] ?? ''];
   if (tree === undefined) throw new ChaosError('bug', `node '${name}' has no root filesystem`);
   return tree;
 }
 
-function filesOf(node: TopologyNode, context: LabContext): Omit<NodeFiles, 'inMemory'> {
-  const tree = treeOf(node, context);
-  const layers = tree.layers.map((layer) => context.images?.directoryOf(layer) ?? '').reverse();
-  const isRootOfMachine = context.isRootOfMachine === true;
-  return { layers, env: tree.config.env ?? {}, isRootOfMachine };
+function getRootFiles(node: TopologyNode, context: LabContext): Omit<NodeRootFiles, 'inMemory'> {
+  const tree = getNodeImage(node, context);
+  const layers = tree.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse();
+  const isHostRoot = context.isHostRoot === true;
+  return { layers, env: tree.config.env ?? {}, isHostRoot };
 }
 
-function sysctlsOf(node: TopologyNode, image: Image): Readonly<Record<string, string>> {
+function mergeSysctls(
+  node: TopologyNode,
+  image: ImageDefinition,
+): Readonly<Record<string, string>> {
   return { ...sysctlBaseline, ...image.sysctls, ...node.sysctls };
 }
 
-async function connect(
+async function connectLinks(
   topology: Topology,
-  raised: readonly Raised[],
+  createdNodes: readonly CreatedNode[],
   context: LabContext,
 ): Promise<void> {
-  const fds = new Map(raised.map((r) => [r.node.name, r.node.netnsFd]));
-  await Promise.all([...fds].map(([name, fd]) => context.room.watchNode(name, fd)));
-  for (const { node } of raised) {
+  const fds = new Map(createdNodes.map((r) => [r.node.name, r.node.netnsFd]));
+  await Promise.all([...fds].map(([name, fd]) => context.linkNamespace.watchNode(name, fd)));
+  for (const { node } of createdNodes) {
     node.onDeath((end) => {
       if (context.signal.aborted) return;
       // an open fd on its namespace keeps a dead node's interfaces up: its neighbours must lose carrier by our hand
-      context.room.setNodeAlive(node.name, false);
+      context.linkNamespace.setNodeAlive(node.name, false);
       if (end !== undefined) context.onEvent({ type: 'node-down', node: node.name, end });
     });
   }
-  await context.room.addWires(wireSpecs(topology, { netnsFds: fds }));
+  await context.linkNamespace.addWires(toWireSpecs(topology, { netnsFds: fds }));
 }
 
 /** Everything that the node's daemons read is there; what they are. */
-function prepareFiles({ node, image, files, links }: Raised): ImageStart {
-  const start = image.start(node.topology, links, boundFiles(files));
-  const written = { ...start.files, ...filesOfSettings(node.topology.settings?.dns) };
+function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPlan {
+  const start = image.start(node.topology, links, toBoundFiles(files));
+  const generated = { ...start.files, ...createDnsFiles(node.topology.settings?.dns) };
   // bound files come last: what the lab gives wins over what the image writes
-  const all = [...textFiles(written), ...files];
+  const all = [...toNodeFiles(generated), ...files];
   if (all.length > 0) {
     node.inside(() => {
       writeNodeFiles(all);
@@ -176,8 +184,8 @@ function prepareFiles({ node, image, files, links }: Raised): ImageStart {
   return start;
 }
 
-function startedLab(topology: Topology, raised: readonly Raised[]): StartedLab {
-  const nodes = new Map(raised.map((r) => [r.node.name, r.node]));
+function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]): StartedLab {
+  const nodes = new Map(createdNodes.map((r) => [r.node.name, r.node]));
   return {
     topology,
     node(name: string): StartedNode {
@@ -186,7 +194,7 @@ function startedLab(topology: Topology, raised: readonly Raised[]): StartedLab {
       return node;
     },
     async stop(): Promise<void> {
-      for (const { power } of raised.map((r) => r.node)) {
+      for (const { power } of createdNodes.map((r) => r.node)) {
         if (power instanceof NetnsNodePower) power.release();
       }
       await Promise.all([...nodes.values()].map((node) => node.stop()));

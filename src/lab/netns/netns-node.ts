@@ -1,22 +1,26 @@
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import { collect, ownerOf, spawnInside } from '../../host/commands.ts';
-import { attempt, ERRNO, lastErrno, libc, O } from '../../host/libc.ts';
+import {
+  collectCommandResult,
+  resolveProcessOwner,
+  spawnInNamespaces,
+} from '../../host/commands.ts';
+import { libcUnchecked, ERRNO, lastErrno, libc, O } from '../../host/libc.ts';
 import {
   closeNamespaces,
   inNamespaces,
   inNetns,
-  makeNamespaces,
+  createNamespaces,
   type NamespaceFds,
 } from '../../host/namespaces.ts';
 import { withNetlink } from '../../host/netlink-socket.ts';
 import { setLinkUp } from '../../host/rtnetlink-link.ts';
-import { VforkProcess, type ProcessEnd } from '../../host/vfork.ts';
+import { VforkProcess, type ProcessExitStatus } from '../../host/vfork.ts';
 import type { PrivateDirectory } from '../../service/service.ts';
 import { hasBusyboxShell } from '../../service/shell.ts';
 import type {
   CommandResult,
-  NodeEnd,
+  NodeInitExit,
   NodeExecOptions,
   NodeLevel,
   NodePower,
@@ -24,21 +28,21 @@ import type {
   NodeSpawnOptions,
   StartedNode,
 } from '../lab.ts';
-import type { Daemon, DaemonEnd, DaemonOptions, ServedNode } from '../node-services.ts';
+import type { DaemonProcess, DaemonEnd, DaemonOptions, ServiceNode } from '../node-services.ts';
 import { makeLooseEnds } from '../loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
-import { initPath } from './init-program.ts';
-import { guardMachine } from './machine-kernel.ts';
+import { getInitPath } from './init-program.ts';
+import { protectHostSettings } from './machine-kernel.ts';
 import {
-  directoriesOf,
+  configuredTmpfsDirectories,
   makeDisks,
   makeNodeRoot,
-  takeBusyboxShell,
-  type Disk,
+  useBusyboxShell,
+  type NodeDisk,
 } from './node-root.ts';
 
 /** What a node's root directory is made of. */
-export interface NodeFiles {
+export interface NodeRootFiles {
   /** directories, the uppermost first */
   readonly layers: readonly string[];
   /** in memory, beside those of every node */
@@ -46,39 +50,39 @@ export interface NodeFiles {
   /** of the image; the lab file's win */
   readonly env: Readonly<Record<string, string>>;
   /** no user namespace is between its root and the machine's */
-  readonly isRootOfMachine: boolean;
+  readonly isHostRoot: boolean;
 }
 
 /**
  * A node is a network namespace; its root directory and its init come with the first command in it, so that a node that
  * runs none (a host that only answers, a bridge's far end) costs next to nothing.
  */
-export class NetnsNode implements StartedNode, ServedNode {
+export class NetnsNode implements StartedNode, ServiceNode {
   readonly name: string;
   readonly topology: TopologyNode;
   /** given by the driver, once it has started them */
   services: readonly NodeService[] = [];
   power: NodePower | null = null;
-  readonly #files: NodeFiles;
+  readonly #files: NodeRootFiles;
   readonly #env: TopologyNode['env'];
-  readonly #deathListeners: ((end: NodeEnd | undefined) => void)[] = [];
+  readonly #deathListeners: ((end: NodeInitExit | undefined) => void)[] = [];
   #fds: NamespaceFds;
   #init: VforkProcess | null = null;
   /** eventfd(2) that its init writes to when /proc is there; null: it has */
   #readyFd: number | null = null;
   #memoryFd: number | null = null;
-  #disks: readonly Disk[] | undefined;
+  #disks: readonly NodeDisk[] | undefined;
   /** its init ends by our hand */
-  #ending = false;
+  #isKilling = false;
 
   /** @param env of everything that it runs: the lab's, over the image's */
-  constructor(topology: TopologyNode, files: NodeFiles, env: TopologyNode['env']) {
+  constructor(topology: TopologyNode, files: NodeRootFiles, env: TopologyNode['env']) {
     this.name = topology.name;
     this.#env = env;
     this.topology = topology;
     this.#files = files;
-    this.#fds = makeNamespaces({ files: false, pid: false }, () => {
-      raiseLoopback();
+    this.#fds = createNamespaces({ files: false, pid: false }, () => {
+      setLoopbackUp();
       return undefined;
     });
   }
@@ -88,21 +92,21 @@ export class NetnsNode implements StartedNode, ServedNode {
   }
 
   /** Synchronous: its root is there, and its init runs. Again after a crash, as at the start. */
-  raise(): void {
+  boot(): void {
     if (this.#fds.mnt !== undefined) return;
     if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
     const { name, topology } = this;
     const { hostname = name } = topology.settings ?? {};
     const { layers, inMemory } = this.#files;
-    const wanted = [...inMemory, ...directoriesOf(topology)];
-    const disks = (this.#disks ??= makeDisks(name, wanted));
+    const directories = [...inMemory, ...configuredTmpfsDirectories(topology)];
+    const disks = (this.#disks ??= makeDisks(name, directories));
     const ready = libc.eventfd(0, O.CLOEXEC);
-    const nothing = nullFd();
-    this.#fds = makeNamespaces({ files: true, pid: true, netnsFd: this.#fds.net }, () => {
+    const devNull = nullFd();
+    this.#fds = createNamespaces({ files: true, pid: true, netnsFd: this.#fds.net }, () => {
       libc.sethostname(hostname, Buffer.byteLength(hostname));
-      this.#memoryFd = makeNodeRoot(layers, wanted, hostname, disks);
-      if (topology.foreign === undefined && hasBusyboxShell(topology.image)) takeBusyboxShell();
-      const init = new VforkProcess(initPath(), ['init'], {}, [nothing, ready, nothing]);
+      this.#memoryFd = makeNodeRoot(layers, directories, hostname, disks);
+      if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
+      const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
       this.#watch(init);
       this.#readyFd = ready;
       return init.pid;
@@ -111,38 +115,38 @@ export class NetnsNode implements StartedNode, ServedNode {
   }
 
   /** Its init runs and has mounted /proc: nobody waits for that before there is something to run. */
-  #settle(): void {
-    this.raise();
+  #ensureBooted(): void {
+    this.boot();
     if (this.#readyFd === null) return;
-    waitFor(this.#readyFd, this.name);
-    this.#forgetReady();
-    if (this.#files.isRootOfMachine) inNamespaces(this.#fds, guardMachine);
+    waitForInit(this.#readyFd, this.name);
+    this.#closeReadyFd();
+    if (this.#files.isHostRoot) inNamespaces(this.#fds, protectHostSettings);
   }
 
-  #forgetReady(): void {
+  #closeReadyFd(): void {
     if (this.#readyFd !== null) closeSync(this.#readyFd);
     this.#readyFd = null;
   }
 
   #watch(init: VforkProcess): void {
     this.#init = init;
-    this.#ending = false;
-    for (const listener of this.#deathListeners) this.#tellDeath(init, listener);
+    this.#isKilling = false;
+    for (const listener of this.#deathListeners) this.#notifyOnDeath(init, listener);
   }
 
   /**
    * The init ended, and with it every process of the node: it is dead, though its namespaces are still held. `end`:
    * what it died of, where it was not we who ended it.
    */
-  onDeath(listener: (end: NodeEnd | undefined) => void): void {
+  onDeath(listener: (end: NodeInitExit | undefined) => void): void {
     this.#deathListeners.push(listener);
-    if (this.#init !== null) this.#tellDeath(this.#init, listener);
+    if (this.#init !== null) this.#notifyOnDeath(this.#init, listener);
   }
 
-  #tellDeath(init: VforkProcess, listener: (end: NodeEnd | undefined) => void): void {
+  #notifyOnDeath(init: VforkProcess, listener: (end: NodeInitExit | undefined) => void): void {
     init.onEnd(({ code, signal }) => {
       // whom the kernel kills for want of memory is told nobody but the kernel's log
-      listener(this.#ending ? undefined : { code, signal, outOfMemory: false });
+      listener(this.#isKilling ? undefined : { code, signal, outOfMemory: false });
     });
   }
 
@@ -161,26 +165,27 @@ export class NetnsNode implements StartedNode, ServedNode {
 
   /** all namespaces of the node; synchronous */
   inside<T>(body: () => T): T {
-    this.#settle();
+    this.#ensureBooted();
     return inNamespaces(this.#fds, body);
   }
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {
-    this.#settle();
-    const owner = options?.user === undefined ? {} : ownerOf(this.initPid, options.user);
+    this.#ensureBooted();
+    const owner =
+      options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
     const env = { ...this.#files.env, ...this.#env };
-    return spawnInside(this.#fds, env, argv, options, owner);
+    return spawnInNamespaces(this.#fds, env, argv, options, owner);
   }
 
   async exec(argv: readonly string[], options: NodeExecOptions = {}): Promise<CommandResult> {
-    return collect(this.spawn(argv, { ...options, ownSession: true }), argv, options);
+    return collectCommandResult(this.spawn(argv, { ...options, ownSession: true }), argv, options);
   }
 
   startDaemon(
     argv: readonly string[],
     { env, logPath, user, cwd }: DaemonOptions,
     onEnd: (end: DaemonEnd) => void,
-  ): Daemon {
+  ): DaemonProcess {
     const log = openSync(logPath, 'a');
     const child = this.spawn(argv, {
       stdio: ['ignore', log, log],
@@ -204,8 +209,8 @@ export class NetnsNode implements StartedNode, ServedNode {
 
   /** Every process ends, and what it has written is gone; its network namespace stays. */
   async crash(): Promise<void> {
-    await this.#endInit();
-    this.#forgetMemory();
+    await this.#killInit();
+    this.#closeMemoryFd();
     const { net, ...others } = this.#fds;
     closeNamespaces(others);
     this.#fds = { net };
@@ -213,58 +218,58 @@ export class NetnsNode implements StartedNode, ServedNode {
 
   /** End every process of the node and let go of its namespaces. */
   async stop(): Promise<void> {
-    const gone = this.#endInit();
-    this.#forgetMemory();
+    const exited = this.#killInit();
+    this.#closeMemoryFd();
     // before it is gone: whoever lets go of the mounts last waits until they are taken apart
     closeNamespaces(this.#fds);
-    await gone;
+    await exited;
   }
 
-  #forgetMemory(): void {
+  #closeMemoryFd(): void {
     if (this.#memoryFd !== null) closeSync(this.#memoryFd);
     this.#memoryFd = null;
   }
 
-  async #endInit(): Promise<void> {
+  async #killInit(): Promise<void> {
     const init = this.#init;
-    this.#forgetReady();
+    this.#closeReadyFd();
     if (init === null || init.end !== null) return;
-    const gone = new Promise<ProcessEnd>((resolve) => {
+    const exited = new Promise<ProcessExitStatus>((resolve) => {
       init.onEnd(resolve);
     });
-    this.#ending = true;
+    this.#isKilling = true;
     init.kill('SIGKILL');
-    await gone;
+    await exited;
   }
 }
 
-let opened: number | undefined;
+let cachedNullFd: number | undefined;
 
 /** /dev/null of the engine, for processes that read and write nothing. */
 function nullFd(): number {
-  opened ??= openSync('/dev/null', 'r+');
-  return opened;
+  cachedNullFd ??= openSync('/dev/null', 'r+');
+  return cachedNullFd;
 }
 
 /** An init that does not answer so soon is none. */
-const INIT_WITHIN_MS = 10_000;
+const INIT_TIMEOUT_MS = 10_000;
 const POLLIN = 1;
 
 /** Until the init has written to the eventfd(2). */
-function waitFor(ready: number, node: string): void {
+function waitForInit(ready: number, node: string): void {
   const fds = Buffer.alloc(8);
   fds.writeInt32LE(ready, 0);
   fds.writeInt16LE(POLLIN, 4);
   for (;;) {
-    const answered = attempt.poll(fds, 1, INIT_WITHIN_MS);
-    if (answered === 1) return;
-    if (answered === 0 || lastErrno() !== ERRNO.EINTR) {
+    const readyCount = libcUnchecked.poll(fds, 1, INIT_TIMEOUT_MS);
+    if (readyCount === 1) return;
+    if (readyCount === 0 || lastErrno() !== ERRNO.EINTR) {
       throw new Error(`the init process of node '${node}' failed to start`);
     }
   }
 }
 
-function raiseLoopback(): void {
+function setLoopbackUp(): void {
   // it is there, and the first, in every network namespace
   withNetlink((socket) => {
     socket.request([setLinkUp(1, true, 'lo')]);

@@ -1,13 +1,17 @@
 import type { LinkSettings } from '../../host/link-settings.ts';
-import { processesIn } from '../../host/processes.ts';
-import { closeNamespaces, inNetns, makeNamespaces } from '../../host/namespaces.ts';
+import { processesInNetns } from '../../host/processes.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../host/namespaces.ts';
 import type { NodePower } from '../lab.ts';
-import { collect, spawnInside, type CommandResult } from '../../host/commands.ts';
+import {
+  collectCommandResult,
+  spawnInNamespaces,
+  type CommandResult,
+} from '../../host/commands.ts';
 import {
   emptyNamespace,
   missingLinks,
   moveWires,
-  raiseWires,
+  setWiresUp,
   recordLinks,
   resetLinks,
 } from '../park-wires.ts';
@@ -15,7 +19,7 @@ import type { NetnsNode } from './netns-node.ts';
 import { resetSysctls } from './reset-sysctls.ts';
 
 /** What the driver does around it. */
-export interface PowerHooks {
+export interface NetnsPowerHooks {
   /** interfaces of the node that are ends of wires */
   readonly wired: readonly string[];
   /** the wires' far ends have carrier, or not */
@@ -45,7 +49,7 @@ const ADDRESS_LABELS = {
 };
 
 /** Commands for ip(8) that leave the rules of a new network namespace. A rule that is still there is not added twice. */
-function cleanSlate(family: '-4' | '-6', hadVrf: boolean): readonly string[] {
+function buildResetCommands(family: '-4' | '-6', hadVrf: boolean): readonly string[] {
   const rules = [
     'lookup local pref 0',
     // the kernel adds this rule only for the first VRF that a namespace ever has
@@ -77,13 +81,13 @@ function cleanSlate(family: '-4' | '-6', hadVrf: boolean): readonly string[] {
  */
 export class NetnsNodePower implements NodePower {
   readonly #node: NetnsNode;
-  readonly #hooks: PowerHooks;
+  readonly #hooks: NetnsPowerHooks;
   readonly #links: readonly LinkSettings[];
   #parking: number | null = null;
   /** Sysctls that kept their value through the last power loss. */
   #keptSysctls: readonly string[] = [];
 
-  constructor(node: NetnsNode, hooks: PowerHooks) {
+  constructor(node: NetnsNode, hooks: NetnsPowerHooks) {
     this.#node = node;
     this.#hooks = hooks;
     this.#links = node.inNet(() => recordLinks(hooks.wired));
@@ -100,16 +104,16 @@ export class NetnsNodePower implements NodePower {
 
   async turnOff(): Promise<void> {
     if (this.#parking !== null) return;
-    const parking = makeNamespaces({ files: false, pid: false }, () => undefined).net;
+    const parking = createNamespaces({ files: false, pid: false }, () => undefined).net;
     this.#parking = parking;
     this.#hooks.setAlive(false);
     await this.#node.crash();
-    await endProcesses(this.#node.netnsFd);
+    await killProcesses(this.#node.netnsFd);
     this.#node.inNet(() => {
       emptyNamespace(parking, this.#links);
       resetLinks(this.#links);
     });
-    await forgetRoutes(this.#node.netnsFd);
+    await resetRouting(this.#node.netnsFd);
     this.#hooks.changed(false);
     this.#keptSysctls = resetSysctls(this.#node.netnsFd, parking);
   }
@@ -125,7 +129,7 @@ export class NetnsNodePower implements NodePower {
       moveWires(this.#node.netnsFd, this.#hooks.wired);
     });
     this.#node.inNet(() => {
-      raiseWires(this.#hooks.wired);
+      setWiresUp(this.#hooks.wired);
     });
     closeNamespaces({ net: parking });
     this.#parking = null;
@@ -147,11 +151,11 @@ export class NetnsNodePower implements NodePower {
 }
 
 /** Those that no init took with it: a node without one may run commands in the background. */
-async function endProcesses(netnsFd: number): Promise<void> {
+async function killProcesses(netnsFd: number): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt++) {
-    const left = processesIn(netnsFd);
-    if (left.length === 0) return;
-    for (const { pid } of left) {
+    const remaining = processesInNetns(netnsFd);
+    if (remaining.length === 0) return;
+    for (const { pid } of remaining) {
       try {
         process.kill(pid, 'SIGKILL');
       } catch (error) {
@@ -160,23 +164,25 @@ async function endProcesses(netnsFd: number): Promise<void> {
     }
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
-  throw new Error(`these processes did not exit: ${names(netnsFd)}`);
+  throw new Error(`these processes did not exit: ${describeProcesses(netnsFd)}`);
 }
 
-function names(netnsFd: number): string {
-  return processesIn(netnsFd)
+function describeProcesses(netnsFd: number): string {
+  return processesInNetns(netnsFd)
     .map(({ pid, command }) => `${pid} (${command})`)
     .join(', ');
 }
 
-async function forgetRoutes(netnsFd: number): Promise<void> {
+async function resetRouting(netnsFd: number): Promise<void> {
   for (const family of ['-4', '-6'] as const) {
     const argv = ['ip', family, '-force', '-batch', '-'];
     const ip = (lines: readonly string[]): Promise<CommandResult> => {
-      const child = spawnInside({ net: netnsFd }, {}, argv);
-      return collect(child, argv, { input: lines.map((line) => `${line}\n`).join('') });
+      const child = spawnInNamespaces({ net: netnsFd }, {}, argv);
+      return collectCommandResult(child, argv, {
+        input: lines.map((line) => `${line}\n`).join(''),
+      });
     };
     const { stdout } = await ip(['rule show']);
-    await ip(cleanSlate(family, stdout.includes('l3mdev')));
+    await ip(buildResetCommands(family, stdout.includes('l3mdev')));
   }
 }

@@ -1,37 +1,40 @@
 import { existsSync, mkdirSync, openSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { libc, SystemCallError } from '../../host/libc.ts';
-import { MS } from '../../host/mount.ts';
+import { MOUNT_FLAG } from '../../host/mount.ts';
 import type { PrivateDirectory } from '../../service/service.ts';
-import { giveToOwner, idOf } from '../owned-directory.ts';
+import { setDirectoryOwner, lookUpId } from '../owned-directory.ts';
 import type { TopologyNode } from '../topology.ts';
 import { mountLayers } from './mount-layers.ts';
 
 /** Where a node's root is put together, in its own mount namespace: a directory that all of them may cover. */
-const SITE = '/run/node';
+const STAGING_DIRECTORY = '/run/node';
 
 /** Once in the engine, before any node: a /run that nobody else sees. */
-export function prepareSite(): void {
+export function prepareStagingDirectory(): void {
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
-  mkdirSync(SITE);
+  mkdirSync(STAGING_DIRECTORY);
 }
 
 /** Where the engine has the disks of nodes: what is on them outlives a node's root. */
-const DISKS = '/run/disks';
+const DISKS_DIRECTORY = '/run/disks';
 
 /** A directory of a node that is there again when its power is. */
-export interface Disk {
+export interface NodeDisk {
   readonly directory: PrivateDirectory;
   /** where the engine has it */
   readonly source: string;
 }
 
 /** Empty ones, in memory: once for each node, in the engine's own mount namespace. */
-export function makeDisks(node: string, wanted: readonly PrivateDirectory[]): readonly Disk[] {
-  return wanted
+export function makeDisks(
+  node: string,
+  directories: readonly PrivateDirectory[],
+): readonly NodeDisk[] {
+  return directories
     .filter(({ outlivesPower }) => outlivesPower === true)
     .map((directory, index) => {
-      const source = `${DISKS}/${node}/${String(index)}`;
+      const source = `${DISKS_DIRECTORY}/${node}/${String(index)}`;
       mkdirSync(source, { recursive: true });
       const mode = `mode=${(directory.mode ?? 0o755).toString(8)}`;
       libc.mount('disk', source, 'tmpfs', 0, [mode, directory.options ?? []].flat().join(','));
@@ -60,7 +63,7 @@ const DEVICE_LINKS = {
 } as const;
 
 /** In memory in every node, as in every container. */
-const IN_MEMORY: readonly PrivateDirectory[] = [
+const DEFAULT_TMPFS: readonly PrivateDirectory[] = [
   { path: '/dev/shm', mode: 0o1777 },
   { path: '/run', mode: 0o755 },
   { path: '/tmp', mode: 0o1777 },
@@ -74,23 +77,23 @@ const IN_MEMORY: readonly PrivateDirectory[] = [
  */
 export function makeNodeRoot(
   layers: readonly string[],
-  wanted: readonly PrivateDirectory[],
+  directories: readonly PrivateDirectory[],
   hostname: string,
-  disks: readonly Disk[] = [],
+  disks: readonly NodeDisk[] = [],
 ): number {
-  libc.mount('', '/', null, MS.REC | MS.PRIVATE, null);
-  libc.mount('node', SITE, 'tmpfs', 0, 'mode=755');
-  const root = `${SITE}/root`;
-  const memory = openSync(SITE, 'r');
-  for (const name of ['root', 'upper', 'work']) mkdirSync(`${SITE}/${name}`);
-  mountLayers(layers, root, SITE);
+  libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
+  libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');
+  const root = `${STAGING_DIRECTORY}/root`;
+  const memoryFd = openSync(STAGING_DIRECTORY, 'r');
+  for (const name of ['root', 'upper', 'work']) mkdirSync(`${STAGING_DIRECTORY}/${name}`);
+  mountLayers(layers, root, STAGING_DIRECTORY);
   // its init mounts the node's own over it; a user namespace is refused a new one where there is none (mount_namespaces(7))
-  libc.mount('/proc', `${root}/proc`, null, MS.BIND | MS.REC, null);
-  libc.mount('/sys', `${root}/sys`, null, MS.BIND | MS.REC, null);
+  libc.mount('/proc', `${root}/proc`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
+  libc.mount('/sys', `${root}/sys`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
   makeDevices(`${root}/dev`);
   for (const { directory, source } of disks) {
     mkdirSync(join(root, directory.path), { recursive: true });
-    libc.mount(source, join(root, directory.path), null, MS.BIND, null);
+    libc.mount(source, join(root, directory.path), null, MOUNT_FLAG.BIND, null);
   }
   libc.chdir(root);
   // the old root is put on top of the new one; that takes some milliseconds to go away, in which its init does it
@@ -98,25 +101,27 @@ export function makeNodeRoot(
   libc.chdir('/');
   // shows the interfaces of this node, not of the engine
   libc.mount('sysfs', '/sys', 'sysfs', 0, null);
-  for (const { directory } of disks) giveToOwner(directory);
-  const inMemory = wanted.filter(({ outlivesPower }) => outlivesPower !== true);
-  const all = new Map([...IN_MEMORY, ...inMemory].map((directory) => [directory.path, directory]));
+  for (const { directory } of disks) setDirectoryOwner(directory);
+  const inMemory = directories.filter(({ outlivesPower }) => outlivesPower !== true);
+  const all = new Map(
+    [...DEFAULT_TMPFS, ...inMemory].map((directory) => [directory.path, directory]),
+  );
   for (const directory of [...all.values()].sort((a, b) => (a.path < b.path ? -1 : 1)))
-    mountMemory(directory);
+    mountTmpfs(directory);
   writeFileSync('/etc/hostname', `${hostname}\n`);
   writeFileSync('/etc/hosts', `127.0.0.1 localhost ${hostname}\n::1 localhost\n`);
-  return memory;
+  return memoryFd;
 }
 
 /** In the node, whose image is Debian's: another program is called `sh` from now on. */
-export function takeBusyboxShell(): void {
+export function useBusyboxShell(): void {
   if (!existsSync('/usr/bin/busybox')) return;
   symlinkSync('busybox', '/usr/bin/sh.new');
   renameSync('/usr/bin/sh.new', '/usr/bin/sh');
 }
 
 function makeDevices(dev: string): void {
-  libc.mount('dev', dev, 'tmpfs', MS.NOSUID, 'mode=755');
+  libc.mount('dev', dev, 'tmpfs', MOUNT_FLAG.NOSUID, 'mode=755');
   mkdirSync(`${dev}/net`);
   const umask = process.umask(0);
   for (const [name, major, minor] of DEVICES) {
@@ -130,14 +135,14 @@ function makeDevices(dev: string): void {
   libc.mount('devpts', `${dev}/pts`, 'devpts', 0, 'newinstance,ptmxmode=0666,mode=0620');
 }
 
-function makeDevice(path: string, ofMachine: string, number: number): void {
+function makeDevice(path: string, hostPath: string, deviceNumber: number): void {
   try {
-    libc.mknod(path, CHARACTER_DEVICE, number);
+    libc.mknod(path, CHARACTER_DEVICE, deviceNumber);
   } catch (error) {
     // a user namespace makes none, but may show those that are there
     if (!(error instanceof SystemCallError) || error.code !== 'EPERM') throw error;
     writeFileSync(path, '');
-    libc.mount(ofMachine, path, null, MS.BIND, null);
+    libc.mount(hostPath, path, null, MOUNT_FLAG.BIND, null);
   }
 }
 
@@ -145,10 +150,12 @@ function makeDevice(path: string, ofMachine: string, number: number): void {
 const CHARACTER_DEVICE = 0o20666;
 
 /** Those that the lab file asks for. */
-export function directoriesOf({ settings }: TopologyNode): readonly PrivateDirectory[] {
+export function configuredTmpfsDirectories({
+  settings,
+}: TopologyNode): readonly PrivateDirectory[] {
   const mounts = Object.entries(settings?.tmpfs ?? {}).map(([path, options]): PrivateDirectory => {
     // what stands there for all nodes has its mode for a reason: /tmp is everybody's
-    const mode = IN_MEMORY.find((each) => each.path === path)?.mode;
+    const mode = DEFAULT_TMPFS.find((each) => each.path === path)?.mode;
     return { path, options, ...(mode !== undefined && { mode }) };
   });
   const bytes = settings?.shmBytes;
@@ -157,11 +164,11 @@ export function directoriesOf({ settings }: TopologyNode): readonly PrivateDirec
 }
 
 /** Words of mount(8) that are flags of mount(2), and those that say what is so anyway. */
-const FLAGS: Readonly<Record<string, number>> = {
-  ro: MS.RDONLY,
-  nosuid: MS.NOSUID,
-  nodev: MS.NODEV,
-  noexec: MS.NOEXEC,
+const MOUNT_FLAGS: Readonly<Record<string, number>> = {
+  ro: MOUNT_FLAG.RDONLY,
+  nosuid: MOUNT_FLAG.NOSUID,
+  nodev: MOUNT_FLAG.NODEV,
+  noexec: MOUNT_FLAG.NOEXEC,
   rw: 0,
   suid: 0,
   dev: 0,
@@ -169,13 +176,13 @@ const FLAGS: Readonly<Record<string, number>> = {
   relatime: 0,
 };
 
-function mountMemory(directory: PrivateDirectory): void {
+function mountTmpfs(directory: PrivateDirectory): void {
   const words = (directory.options ?? '').split(',').filter((word) => word !== '');
-  const given = words.filter((word) => FLAGS[word] === undefined);
-  const options = [`mode=${(directory.mode ?? 0o755).toString(8)}`, ...given];
-  if (directory.user !== undefined) options.push(`uid=${idOf('/etc/passwd', directory.user)}`);
-  if (directory.group !== undefined) options.push(`gid=${idOf('/etc/group', directory.group)}`);
-  const flags = words.reduce((all, word) => all | (FLAGS[word] ?? 0), 0);
+  const dataOptions = words.filter((word) => MOUNT_FLAGS[word] === undefined);
+  const options = [`mode=${(directory.mode ?? 0o755).toString(8)}`, ...dataOptions];
+  if (directory.user !== undefined) options.push(`uid=${lookUpId('/etc/passwd', directory.user)}`);
+  if (directory.group !== undefined) options.push(`gid=${lookUpId('/etc/group', directory.group)}`);
+  const flags = words.reduce((all, word) => all | (MOUNT_FLAGS[word] ?? 0), 0);
   mkdirSync(directory.path, { recursive: true });
   libc.mount('node', directory.path, 'tmpfs', flags, options.join(','));
 }

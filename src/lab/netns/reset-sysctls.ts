@@ -1,8 +1,8 @@
 import { closeSync, openSync, readdirSync, readSync, writeFileSync } from 'node:fs';
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import { inNetns } from '../../host/namespaces.ts';
 
-const SKIPPED = [
+const SKIPPED_SYSCTLS = [
   // Deprecated aliases of the `_ms` sysctls. The kernel logs a warning when they are read.
   'base_reachable_time',
   'retrans_time',
@@ -17,7 +17,7 @@ const buffer = Buffer.alloc(4096);
  */
 export function resetSysctls(netnsFd: number, newNetnsFd: number): readonly string[] {
   const defaults = inNetns(newNetnsFd, () =>
-    filesIn('/proc/sys/net').flatMap((path) => {
+    listSysctlFiles('/proc/sys/net').flatMap((path) => {
       const value = readWritable(path);
       return value === undefined ? [] : [{ path, value }];
     }),
@@ -29,7 +29,7 @@ export function resetSysctls(netnsFd: number, newNetnsFd: number): readonly stri
         writeFileSync(path, value);
         return [];
       } catch (error) {
-        return [`${path} (${messageOf(error)})`];
+        return [`${path} (${errorMessage(error)})`];
       }
     };
     // Some values limit others, so a rejected value can be valid once the others are reset.
@@ -38,12 +38,12 @@ export function resetSysctls(netnsFd: number, newNetnsFd: number): readonly stri
 }
 
 /** Sorted, so that `conf/all` and `conf/default` come before `conf/lo`, which they can overwrite. */
-function filesIn(directory: string): readonly string[] {
+function listSysctlFiles(directory: string): readonly string[] {
   return readdirSync(directory, { withFileTypes: true })
-    .filter(({ name }) => !SKIPPED.includes(name))
+    .filter(({ name }) => !SKIPPED_SYSCTLS.includes(name))
     .flatMap((entry) => {
       const path = `${directory}/${entry.name}`;
-      return entry.isDirectory() ? filesIn(path) : [path];
+      return entry.isDirectory() ? listSysctlFiles(path) : [path];
     })
     .sort();
 }

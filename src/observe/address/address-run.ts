@@ -7,15 +7,18 @@ const TICK_NS = 1_000_000_000;
 
 export const startAddress: StartWatch<AddressParams> = (params, context) => {
   const reducer = new AddressReducer(context.id, params, context.lab.topology, context.set);
-  const told = new Set<string>();
-  const tell = (): void => {
-    for (const [what, text] of reducer.notices) {
-      if (told.has(what)) continue;
-      told.add(what);
-      context.emit(context.room.now(), { type: 'notice', message: `${context.id}: ${text}` });
+  const emitted = new Set<string>();
+  const emitNewNotices = (): void => {
+    for (const [kind, text] of reducer.notices) {
+      if (emitted.has(kind)) continue;
+      emitted.add(kind);
+      context.emit(context.linkNamespace.now(), {
+        type: 'notice',
+        message: `${context.id}: ${text}`,
+      });
     }
   };
-  if (params.nodes === undefined) context.every(TICK_NS, tell);
+  if (params.nodes === undefined) context.every(TICK_NS, emitNewNotices);
   return Promise.resolve({
     onReport(report) {
       if (report.type === 'address') reducer.onAddress(report);

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { refuseNodes } from '../lab-view.ts';
+import { validateNodeNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind } from '../observer.ts';
-import { names } from '../parameters.ts';
-import { shownOfNodes } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam } from '../parameters.ts';
+import { toNodeDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { addressChain } from './address-chain.ts';
 
 const schema = z.strictObject({
   address: z.union([z.ipv4(), z.ipv6()]).describe('IP address, without a prefix length'),
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'nodes to observe, counted together (default: all nodes, counted separately for each network). LANs are separate networks if no bridge or tunnel joins them. All VLANs of a LAN count as one network',
   ),
 });
@@ -26,7 +26,7 @@ export const address: ObserverKind<AddressParams> = {
   better: { holders: 'one', holder: { bad: ['none', 'several'] }, holds: 'depends' },
   signals(id, params, topology) {
     const event = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
-    const nodes = watchedNodes(params, topology);
+    const nodes = getAddressNodes(params, topology);
     return [
       {
         ...event,
@@ -47,24 +47,24 @@ export const address: ObserverKind<AddressParams> = {
       },
       ...nodes.map((node) => ({
         ...event,
-        path: instance(`${id}.holds`, node),
+        path: instancePath(`${id}.holds`, node),
         valueType: 'boolean' as const,
         about: `${node} has ${params.address}`,
       })),
     ];
   },
   shows: (id, params, topology) =>
-    shownOfNodes(
+    toNodeDiagramSignals(
       `${id}.holds`,
-      watchedNodes(params, topology),
+      getAddressNodes(params, topology),
       { true: { say: `has ${params.address}`, look: 'lead' } },
       id,
     ),
-  refuse: ({ nodes }, topology) => refuseNodes(nodes, topology, ['nodes']),
+  refuse: ({ nodes }, topology) => validateNodeNames(nodes, topology, ['nodes']),
   chain: addressChain,
   load: async () => (await import('./address-run.ts')).startAddress,
 };
 
-export function watchedNodes({ nodes }: AddressParams, topology: Topology): readonly string[] {
+export function getAddressNodes({ nodes }: AddressParams, topology: Topology): readonly string[] {
   return nodes ?? topology.nodes.map(({ name }) => name);
 }

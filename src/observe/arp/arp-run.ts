@@ -15,42 +15,42 @@ import { canonicalAddress } from '../../ip-address.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { watchTables, type KernelTable } from '../tables/tables-run.ts';
 import type { StartWatch } from '../watch.ts';
-import { watchedHosts, watchedSwitches, type ArpParams } from './arp.ts';
-import { CachesReducer } from './caches-reducer.ts';
+import { getArpHosts, getArpSwitches, type ArpParams } from './arp.ts';
+import { NeighborCacheReducer } from './caches-reducer.ts';
 import { MacTablesReducer } from './mac-tables-reducer.ts';
-import type { BridgeSeen, NeighborSeen } from './neighbor-seen.ts';
+import type { BridgeEntry, ArpEntry } from './neighbor-seen.ts';
 
-type Entry = NeighborSeen | BridgeSeen;
+type ArpTableEntry = ArpEntry | BridgeEntry;
 
 /** One socket reports bridges and their entries, so that they stay in order. */
-const NEIGHBORS: KernelTable<Entry> = {
+const NEIGHBORS: KernelTable<ArpTableEntry> = {
   subscribe: subscribeToBridgesAndNeighbors,
   dump: () => [
-    ...listBridges().map(bridgeOf),
+    ...listBridges().map(toBridgeEntry),
     ...listNeighbors()
-      .flatMap(entryOf)
+      .flatMap(toNeighborEntries)
       .filter(({ present }) => present),
   ],
   decode: (event) =>
     isLinkMessage(event)
-      ? decodeBridge(event).map(bridgeOf)
-      : decodeNeighbor(event).flatMap(entryOf),
+      ? decodeBridge(event).map(toBridgeEntry)
+      : decodeNeighbor(event).flatMap(toNeighborEntries),
   hasChanged: (before, after) => !isDeepStrictEqual(before, after),
-  mostEventsPerSecond: 2500,
+  maxEventsPerSecond: 2500,
 };
 
 export const startArp: StartWatch<ArpParams> = (params, context) => {
   const { id, set } = context;
   const { topology } = context.lab;
-  const hosts = watchedHosts(params, topology);
+  const hosts = getArpHosts(params, topology);
   const caches =
     params.address === undefined
       ? undefined
-      : new CachesReducer(id, canonicalAddress(params.address), hosts, set);
+      : new NeighborCacheReducer(id, canonicalAddress(params.address), hosts, set);
   const switches = new MacTablesReducer(id, params, topology, set);
   const reducers = caches === undefined ? [switches] : [caches, switches];
-  const nodes = new Set([...hosts, ...watchedSwitches(params, topology)]);
-  const tables = watchTables(NEIGHBORS, [...nodes], toAll(reducers, switches), context);
+  const nodes = new Set([...hosts, ...getArpSwitches(params, topology)]);
+  const tables = watchTables(NEIGHBORS, [...nodes], combineReducers(reducers, switches), context);
   return {
     ...tables,
     onReport(report) {
@@ -61,11 +61,11 @@ export const startArp: StartWatch<ArpParams> = (params, context) => {
   };
 };
 
-function bridgeOf(bridge: BridgeMessage): BridgeSeen {
+function toBridgeEntry(bridge: BridgeMessage): BridgeEntry {
   return { key: `bridge ${bridge.index}`, ...bridge };
 }
 
-function entryOf(message: NeighborMessage): readonly NeighborSeen[] {
+function toNeighborEntries(message: NeighborMessage): readonly ArpEntry[] {
   const { address, index, mac, bridge, vlan, isPermanent, present } = message;
   if (address !== null) {
     return [{ key: `${index} ${address}`, address, mac, index, present: present && mac !== '' }];
@@ -76,16 +76,16 @@ function entryOf(message: NeighborMessage): readonly NeighborSeen[] {
   return [{ key, address, mac, index, bridge, vlan, present: present && !isPermanent }];
 }
 
-function toAll(
-  reducers: readonly TableReducer<NeighborSeen>[],
+function combineReducers(
+  reducers: readonly TableReducer<ArpEntry>[],
   switches: MacTablesReducer,
-): TableReducer<Entry> {
+): TableReducer<ArpTableEntry> {
   return {
     onEntry(node, entry, tNs) {
       if ('filtersVlans' in entry) switches.onBridge(node, entry, tNs);
       else for (const each of reducers) each.onEntry(node, entry, tNs);
     },
-    onKnown: (...told) => reducers.forEach((each) => each.onKnown(...told)),
-    onLost: (...told) => reducers.forEach((each) => each.onLost(...told)),
+    onKnown: (...args) => reducers.forEach((each) => each.onKnown(...args)),
+    onLost: (...args) => reducers.forEach((each) => each.onLost(...args)),
   };
 }

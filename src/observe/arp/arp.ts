@@ -5,14 +5,14 @@ import {
   type Topology,
   type TopologyEndpoint,
 } from '../../lab/topology.ts';
-import { readMac } from '../../mac-address.ts';
-import { nearName } from '../../scenario/near-name.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
-import { bridgeNames, endpointsOf, isBridge, refuseNodes } from '../lab-view.ts';
+import { normalizeMac } from '../../mac-address.ts';
+import { suggestName } from '../../scenario/near-name.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names } from '../parameters.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam } from '../parameters.ts';
+import { instancePath } from '../signal-path.ts';
 import { arpChain } from './arp-chain.ts';
 
 const schema = z.strictObject({
@@ -20,7 +20,7 @@ const schema = z.strictObject({
     .union([z.ipv4(), z.ipv6()])
     .optional()
     .describe('IP address, without a prefix length (default: observe only the switches)'),
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'hosts whose neighbor caches are observed (default: all nodes except bridges)',
   ),
   mac: z
@@ -29,7 +29,7 @@ const schema = z.strictObject({
     .describe(
       'MAC address to track in the switches, or an endpoint such as `h1:eth1` to use its MAC address',
     ),
-  bridges: names.describe('switches to observe (default: all bridges)'),
+  bridges: nameListParam.describe('switches to observe (default: all bridges)'),
 });
 
 export type ArpParams = Readonly<z.output<typeof schema>>;
@@ -54,37 +54,37 @@ export const arp: ObserverKind<ArpParams> = {
     ...switchSignals(id, params, topology),
   ],
   refuse: (params, topology) =>
-    refuseNodes(params.nodes, topology, ['nodes']) ??
-    refuseNodes(params.bridges, topology, ['bridges']) ??
-    refuseMac(params, topology) ??
-    refuseIdle(params, topology),
+    validateNodeNames(params.nodes, topology, ['nodes']) ??
+    validateNodeNames(params.bridges, topology, ['bridges']) ??
+    validateMac(params, topology) ??
+    validateHasTargets(params, topology),
   chain: arpChain,
   load: async () => (await import('./arp-run.ts')).startArp,
 };
 
-export function watchedHosts({ address, nodes }: ArpParams, topology: Topology): readonly string[] {
+export function getArpHosts({ address, nodes }: ArpParams, topology: Topology): readonly string[] {
   if (address === undefined) return [];
   const all = topology.nodes.filter((node) => !isBridge(node)).map(({ name }) => name);
   return [...new Set(nodes ?? all)];
 }
 
-export function watchedSwitches({ bridges }: ArpParams, topology: Topology): readonly string[] {
-  return [...new Set(bridges ?? bridgeNames(topology))];
+export function getArpSwitches({ bridges }: ArpParams, topology: Topology): readonly string[] {
+  return [...new Set(bridges ?? getBridgeNames(topology))];
 }
 
 /** What the parameter `mac` names: an address, or the endpoint that has it. */
-export function followedMac(
+export function resolveTrackedMac(
   { mac }: ArpParams,
   topology: Topology,
 ): string | TopologyEndpoint | undefined {
   if (mac === undefined) return undefined;
-  return readMac(mac) ?? endpoints(topology).find((end) => isEndpoint(mac, end));
+  return normalizeMac(mac) ?? listEndpoints(topology).find((end) => isEndpoint(mac, end));
 }
 
 function hostSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
   const { address } = params;
   if (address === undefined) return [];
-  const owners = statesOf(topology.nodes.map(({ name }) => name));
+  const owners = withSpecialStates(topology.nodes.map(({ name }) => name));
   return [
     {
       path: `${id}.conflict`,
@@ -94,26 +94,26 @@ function hostSignals(id: string, params: ArpParams, topology: Topology): readonl
       about: `more than one node has ${address} or appears as its owner in a neighbor cache`,
     },
     {
-      ...count(
+      ...countSignal(
         `${id}.misled`,
         'hosts',
         `number of hosts that resolve ${address} to a node that does not have it`,
       ),
-      range: { min: 0, max: watchedHosts(params, topology).length, isInteger: true },
+      range: { min: 0, max: getArpHosts(params, topology).length, isInteger: true },
     },
-    count(
+    countSignal(
       `${id}.moves`,
       'moves',
       `number of times that any host learned a different MAC address for ${address}, since the start`,
     ),
-    ...watchedHosts(params, topology).flatMap((host) => [
-      state(
-        instance(`${id}.owner`, host),
+    ...getArpHosts(params, topology).flatMap((host) => [
+      stateSignal(
+        instancePath(`${id}.owner`, host),
         owners,
         `the node that ${host} resolves ${address} to; 'other' if the MAC address belongs to no node`,
       ),
-      count(
-        instance(`${id}.moves`, host),
+      countSignal(
+        instancePath(`${id}.moves`, host),
         'moves',
         `number of times that ${host} learned a different MAC address for ${address}, since the start`,
       ),
@@ -122,50 +122,50 @@ function hostSignals(id: string, params: ArpParams, topology: Topology): readonl
 }
 
 function switchSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
-  return watchedSwitches(params, topology).flatMap((node) => {
+  return getArpSwitches(params, topology).flatMap((node) => {
     const table = [
-      count(
-        instance(`${id}.macs`, node),
+      countSignal(
+        instancePath(`${id}.macs`, node),
         'addresses',
         `number of non-local addresses in the MAC table of ${node}`,
       ),
-      count(
-        instance(`${id}.mac-moves`, node),
+      countSignal(
+        instancePath(`${id}.mac-moves`, node),
         'moves',
         `number of times that a MAC address moved to another port of ${node}, since the start`,
       ),
     ];
     if (params.mac === undefined) return table;
-    const ports = statesOf(endpointsOf(topology, node).map((end) => end.interface));
+    const ports = withSpecialStates(getNodeEndpoints(topology, node).map((end) => end.interface));
     const about = `the port where ${node} learned ${params.mac}; 'other' for a tunnel or a bond`;
-    return [...table, state(instance(`${id}.port`, node), ports, about)];
+    return [...table, stateSignal(instancePath(`${id}.port`, node), ports, about)];
   });
 }
 
-function statesOf(named: readonly string[]): readonly string[] {
-  return [...new Set([...named, 'none', 'other', 'several'])];
+function withSpecialStates(stateNames: readonly string[]): readonly string[] {
+  return [...new Set([...stateNames, 'none', 'other', 'several'])];
 }
 
-function count(path: string, unit: string, about: string): SignalSpec {
+function countSignal(path: string, unit: string, about: string): SignalSpec {
   return { path, about, unit, valueType: 'count', resolutionNs: EVENT_RESOLUTION_NS };
 }
 
-function state(path: string, states: readonly string[], about: string): SignalSpec {
+function stateSignal(path: string, states: readonly string[], about: string): SignalSpec {
   return { path, about, states, unit: '', valueType: 'state', resolutionNs: EVENT_RESOLUTION_NS };
 }
 
-function refuseMac(params: ArpParams, topology: Topology): Refusal | undefined {
+function validateMac(params: ArpParams, topology: Topology): ParamRejection | undefined {
   const { mac } = params;
-  if (mac === undefined || followedMac(params, topology) !== undefined) return undefined;
+  if (mac === undefined || resolveTrackedMac(params, topology) !== undefined) return undefined;
   return {
     path: ['mac'],
     message: `'${mac}' is neither a link endpoint nor a MAC address`,
-    near: nearName(mac, endpoints(topology).map(endpointName)),
+    near: suggestName(mac, listEndpoints(topology).map(endpointName)),
   };
 }
 
 /** Parameters that would watch nothing. */
-function refuseIdle(params: ArpParams, topology: Topology): Refusal | undefined {
+function validateHasTargets(params: ArpParams, topology: Topology): ParamRejection | undefined {
   const { address, nodes, mac } = params;
   if (address === undefined && nodes !== undefined) {
     return {
@@ -174,20 +174,20 @@ function refuseIdle(params: ArpParams, topology: Topology): Refusal | undefined 
       expected: "'address' next to 'nodes'",
     };
   }
-  if (address !== undefined && watchedHosts(params, topology).length === 0) {
+  if (address !== undefined && getArpHosts(params, topology).length === 0) {
     return {
       path: ['address'],
       message: 'there are no hosts to observe, because every node in the lab is a bridge',
       expected: "'nodes' with a list of hosts",
     };
   }
-  if (watchedSwitches(params, topology).length > 0) return undefined;
+  if (getArpSwitches(params, topology).length > 0) return undefined;
   const message = 'the lab has no bridge';
   if (mac !== undefined)
     return { path: ['mac'], message, expected: "'bridges' with a list of switches" };
   return address === undefined ? { message, expected: "'address' or 'bridges'" } : undefined;
 }
 
-function endpoints({ links }: Topology): readonly TopologyEndpoint[] {
+function listEndpoints({ links }: Topology): readonly TopologyEndpoint[] {
   return links.flatMap(({ a, b }) => [a, b]);
 }

@@ -1,10 +1,15 @@
-import { inOrder, type AddressSeen, type LinkSeen, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import {
+  withMonotonicTime,
+  type AddressObservation,
+  type LinkObservation,
+  type SetSignal,
+} from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
-import { soleName, type NeighborSeen } from './neighbor-seen.ts';
-import { Owners } from './owners.ts';
+import { summarizeNames, type ArpEntry } from './neighbor-seen.ts';
+import { AddressOwners } from './owners.ts';
 
-interface Cache {
+interface HostNeighborCache {
   readonly host: string;
   /** the MAC address that it has for the address, by interface */
   readonly macs: Map<string, string>;
@@ -15,38 +20,38 @@ interface Cache {
 }
 
 /** What the neighbour caches of hosts say of one address, held against who has it. */
-export class CachesReducer implements TableReducer<NeighborSeen> {
+export class NeighborCacheReducer implements TableReducer<ArpEntry> {
   readonly #id: string;
   readonly #address: string;
   readonly #set: SetSignal;
-  readonly #owners: Owners;
-  readonly #caches: ReadonlyMap<string, Cache>;
-  readonly #known = new Set<Cache>();
-  readonly #misled = new Set<Cache>();
+  readonly #owners: AddressOwners;
+  readonly #caches: ReadonlyMap<string, HostNeighborCache>;
+  readonly #known = new Set<HostNeighborCache>();
+  readonly #misled = new Set<HostNeighborCache>();
   #holders: ReadonlySet<string> = new Set();
   #moves: number | null = 0;
 
   constructor(id: string, address: string, hosts: readonly string[], set: SetSignal) {
     this.#id = id;
     this.#address = address;
-    this.#set = inOrder(set);
-    this.#owners = new Owners(address);
+    this.#set = withMonotonicTime(set);
+    this.#owners = new AddressOwners(address);
     this.#caches = new Map(
       hosts.map((host) => [host, { host, macs: new Map(), lastMacs: new Map(), moves: 0 }]),
     );
   }
 
-  onLink(seen: LinkSeen): void {
-    this.#owners.onLink(seen);
-    this.#ownersChanged(seen.tNs);
+  onLink(report: LinkObservation): void {
+    this.#owners.onLink(report);
+    this.#onOwnersChanged(report.tNs);
   }
 
-  onAddress(seen: AddressSeen): void {
-    this.#owners.onAddress(seen);
-    this.#ownersChanged(seen.tNs);
+  onAddress(report: AddressObservation): void {
+    this.#owners.onAddress(report);
+    this.#onOwnersChanged(report.tNs);
   }
 
-  onEntry(host: string, { key, address, mac, present }: NeighborSeen, tNs: number): void {
+  onEntry(host: string, { key, address, mac, present }: ArpEntry, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined || address !== this.#address) return;
     if (present) {
@@ -54,14 +59,14 @@ export class CachesReducer implements TableReducer<NeighborSeen> {
       cache.macs.set(key, mac);
       cache.lastMacs.set(key, mac);
     } else cache.macs.delete(key);
-    if (this.#known.has(cache)) this.#tell([cache], tNs);
+    if (this.#known.has(cache)) this.#publish([cache], tNs);
   }
 
   onKnown(host: string, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined) return;
     this.#known.add(cache);
-    this.#tell([cache], tNs);
+    this.#publish([cache], tNs);
   }
 
   onLost(host: string, tNs: number): void {
@@ -70,31 +75,38 @@ export class CachesReducer implements TableReducer<NeighborSeen> {
     this.#known.delete(cache);
     cache.moves = null;
     this.#moves = null;
-    const names = ['conflict', 'misled', 'moves', instance('owner', host), instance('moves', host)];
+    const names = [
+      'conflict',
+      'misled',
+      'moves',
+      instancePath('owner', host),
+      instancePath('moves', host),
+    ];
     for (const name of names) this.#set(`${this.#id}.${name}`, null, tNs);
   }
 
-  #countMove(cache: Cache): void {
+  #countMove(cache: HostNeighborCache): void {
     if (cache.moves !== null) cache.moves += 1;
     if (this.#moves !== null) this.#moves += 1;
   }
 
-  #ownersChanged(tNs: number): void {
+  #onOwnersChanged(tNs: number): void {
     this.#holders = this.#owners.holders();
-    this.#tell(this.#known, tNs);
+    this.#publish(this.#known, tNs);
   }
 
-  #tell(changed: Iterable<Cache>, tNs: number): void {
+  #publish(changed: Iterable<HostNeighborCache>, tNs: number): void {
     for (const cache of changed) {
       const macs = [...cache.macs.values()];
       // a holder sends nothing by what its cache still says
       const isMisled =
-        !this.#holders.has(cache.host) && macs.some((mac) => this.#holdersAt(mac).length === 0);
+        !this.#holders.has(cache.host) &&
+        macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
       if (isMisled) this.#misled.add(cache);
       else this.#misled.delete(cache);
-      const owner = soleName(macs.flatMap((mac) => this.#ownersOf(mac)));
-      this.#set(instance(`${this.#id}.owner`, cache.host), owner, tNs);
-      this.#set(instance(`${this.#id}.moves`, cache.host), cache.moves, tNs);
+      const owner = summarizeNames(macs.flatMap((mac) => this.#findOwners(mac)));
+      this.#set(instancePath(`${this.#id}.owner`, cache.host), owner, tNs);
+      this.#set(instancePath(`${this.#id}.moves`, cache.host), cache.moves, tNs);
     }
     if (this.#known.size < this.#caches.size) return;
     this.#set(`${this.#id}.conflict`, this.#isConflict(), tNs);
@@ -102,14 +114,18 @@ export class CachesReducer implements TableReducer<NeighborSeen> {
     this.#set(`${this.#id}.moves`, this.#moves, tNs);
   }
 
-  #holdersAt(mac: string): readonly string[] {
-    return this.#owners.having(mac).filter((node) => this.#holders.has(node));
+  #findHoldersWithMac(mac: string): readonly string[] {
+    return this.#owners.nodesWithMac(mac).filter((node) => this.#holders.has(node));
   }
 
   /** Of nodes that share a virtual MAC address, those that have the address answer. */
-  #ownersOf(mac: string): readonly string[] {
-    const ranks = [this.#holdersAt(mac), this.#owners.having(mac), this.#owners.everHaving(mac)];
-    return ranks.find(({ length }) => length > 0) ?? ['other'];
+  #findOwners(mac: string): readonly string[] {
+    const candidateLists = [
+      this.#findHoldersWithMac(mac),
+      this.#owners.nodesWithMac(mac),
+      this.#owners.nodesThatHadMac(mac),
+    ];
+    return candidateLists.find(({ length }) => length > 0) ?? ['other'];
   }
 
   #isConflict(): boolean {

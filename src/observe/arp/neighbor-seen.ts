@@ -1,7 +1,7 @@
 import type { TableEntry } from '../tables/table-mirror.ts';
 
 /** An entry of a host's neighbour cache, or of a switch's MAC table. */
-export interface NeighborSeen extends TableEntry {
+export interface ArpEntry extends TableEntry {
   /** null: it is of a MAC table */
   readonly address: string | null;
   readonly mac: string;
@@ -13,12 +13,12 @@ export interface NeighborSeen extends TableEntry {
 }
 
 /** A Linux bridge. Its VLAN filtering decides which entries of its MAC table it uses. */
-export interface BridgeSeen extends TableEntry {
+export interface BridgeEntry extends TableEntry {
   readonly index: number;
   readonly filtersVlans: boolean;
 }
 
 /** Any number of names as the value of one signal. */
-export function soleName(names: readonly string[]): string {
+export function summarizeNames(names: readonly string[]): string {
   return new Set(names).size > 1 ? 'several' : (names[0] ?? 'none');
 }

@@ -1,9 +1,9 @@
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { StartedNode } from '../../lab/lab.ts';
-import { converse, type DaemonSession, type Query } from './daemon-session.ts';
+import { runDaemonQuery, type DaemonSession, type DaemonQuery } from './daemon-session.ts';
 import { BIRD_SPEAKER } from './frr-dialect.ts';
-import { listeningSocket } from './listening-run.ts';
+import { findListeningSocket } from './listening-run.ts';
 
 export interface BirdReply {
   readonly isError: boolean;
@@ -20,8 +20,8 @@ interface BirdListener {
 }
 
 /** Reply codes: doc/reply_codes of BIRD. */
-const GREETING = 1;
-const FIRST_ERROR = 8000;
+const GREETING_CODE = 1;
+const MIN_ERROR_CODE = 8000;
 
 /** A connection to the control socket of BIRD, as birdc has it. One query at a time. */
 export class BirdControl {
@@ -32,7 +32,7 @@ export class BirdControl {
 
   /** Undefined where no BIRD listens. */
   static open(node: StartedNode, listener: BirdListener): BirdControl | undefined {
-    const path = listeningSocket(node, BIRD_SPEAKER.socket);
+    const path = findListeningSocket(node, BIRD_SPEAKER.socket);
     return path === null ? undefined : new BirdControl(path, listener);
   }
 
@@ -71,21 +71,21 @@ export class BirdControl {
     if (line.startsWith('+')) return this.#listener.onMessage?.(line.slice(1));
     if (/^<\d+ messages lost>/.test(line)) return this.#listener.onLoss?.();
     const [head = ' ', code, separator] = /^(\d{4})([ -])/.exec(line) ?? [];
-    if (Number(code) === GREETING) return;
+    if (Number(code) === GREETING_CODE) return;
     this.#lines.push(line.slice(head.length));
     if (separator !== ' ') return;
     const text = this.#lines.splice(0).join('\n');
-    this.#resolve?.({ isError: Number(code) >= FIRST_ERROR, text });
+    this.#resolve?.({ isError: Number(code) >= MIN_ERROR_CODE, text });
   }
 }
 
 /** Queries the BIRD of a node, through its restarts. */
-export function birdSession<Seen>(node: StartedNode, query: Query<Seen>): DaemonSession<Seen> {
+export function openBirdSession<T>(node: StartedNode, query: DaemonQuery<T>): DaemonSession<T> {
   let control: BirdControl | undefined;
   return {
-    ask() {
+    query() {
       control ??= BirdControl.open(node, { onClose: () => (control = undefined) });
-      return converse(query, async (command) => (await control?.query(command))?.text);
+      return runDaemonQuery(query, async (command) => (await control?.query(command))?.text);
     },
     close: () => control?.close(),
   };

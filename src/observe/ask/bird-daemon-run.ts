@@ -1,66 +1,73 @@
 import type { StartedNode } from '../../lab/lab.ts';
 import { birdBfd } from '../bfd/bird-bfd.ts';
 import { birdBgp } from '../bgp/bird-bgp.ts';
-import { birdOspf } from '../ospf/bird-ospf.ts';
+import { createBirdOspfDialect } from '../ospf/bird-ospf.ts';
 import { BirdControl, type BirdReply } from './bird-control-run.ts';
 import {
-  instanceOf,
-  parseInstances,
-  PROTOCOLS,
+  parseInstanceName,
+  parseBirdInstances,
+  SHOW_PROTOCOLS,
   type BirdDialect,
   type BirdInstance,
 } from './bird-dialect.ts';
-import { BirdProtocol } from './bird-protocol-run.ts';
-import type { DaemonContext } from './daemon-context-run.ts';
-import { Disconnected } from './daemon-session.ts';
-import { MS } from './dialect.ts';
-import { PATIENCE_POLLS } from './polling-run.ts';
+import { BirdProtocolMonitor } from './bird-protocol-run.ts';
+import type { DaemonMonitorContext } from './daemon-context-run.ts';
+import { DaemonDisconnectedError } from './daemon-session.ts';
+import { NS_PER_MILLISECOND } from './dialect.ts';
+import { TIMEOUT_POLLS } from './polling-run.ts';
 
-const DIALECTS: readonly BirdDialect[] = [birdBfd, birdOspf(2), birdOspf(3), birdBgp];
+const DIALECTS: readonly BirdDialect[] = [
+  birdBfd,
+  createBirdOspfDialect(2),
+  createBirdOspfDialect(3),
+  birdBgp,
+];
 /** with the largest buffer that it allows */
-const ECHO = 'echo all 65536';
+const ECHO_COMMAND = 'echo all 65536';
 
 /** What lasts as long as one process of the daemon. */
-interface Connection {
+interface BirdConnection {
   readonly control: BirdControl;
   /** undefined: not tried yet */
   isEchoed?: boolean;
   /** by the name of an instance */
-  readonly protocols: Map<string, BirdProtocol>;
+  readonly protocols: Map<string, BirdProtocolMonitor>;
   /** the debug flags that we have given to each instance */
   readonly flags: Map<string, string>;
 }
 
 /** Follows the BIRD of one node through its restarts. Its messages bear no time, so they are dated on arrival. */
-export class BirdDaemon {
+export class BirdMonitor {
   readonly #node: StartedNode;
-  readonly #context: DaemonContext;
-  readonly #protocols: readonly BirdProtocol[];
-  #connection: Connection | undefined;
-  #conversation: Promise<void> | undefined;
-  #question: { readonly askedNs: number; polls: number } | undefined;
+  readonly #context: DaemonMonitorContext;
+  readonly #protocols: readonly BirdProtocolMonitor[];
+  #connection: BirdConnection | undefined;
+  #queryLoop: Promise<void> | undefined;
+  #pendingQuery: { readonly askedNs: number; polls: number } | undefined;
   #isDue = false;
   #alarm: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
 
-  constructor(node: StartedNode, context: DaemonContext) {
+  constructor(node: StartedNode, context: DaemonMonitorContext) {
     this.#node = node;
     this.#context = context;
-    this.#protocols = DIALECTS.map((dialect) => new BirdProtocol(node.name, dialect, context));
+    this.#protocols = DIALECTS.map(
+      (dialect) => new BirdProtocolMonitor(node.name, dialect, context),
+    );
   }
 
   poll(): void {
-    const question = this.#question;
-    if (question !== undefined && ++question.polls === PATIENCE_POLLS) {
+    const pending = this.#pendingQuery;
+    if (pending !== undefined && ++pending.polls === TIMEOUT_POLLS) {
       for (const { table, tick } of this.#protocols) {
-        table.onSilence(question.askedNs);
+        table.onSilence(pending.askedNs);
         tick?.search(this.#context.now());
       }
     }
-    void this.#converse();
+    void this.#refresh();
   }
 
   onStarted(): void {
-    void this.#converse();
+    void this.#refresh();
   }
 
   /** Has the debug flags set again with the next question. */
@@ -71,49 +78,49 @@ export class BirdDaemon {
   /** From now on steps and timers are emitted. Resolves when the daemon tells them. */
   async startSteps(): Promise<void> {
     for (const protocol of this.#protocols) protocol.startSteps();
-    await this.#converse();
+    await this.#refresh();
   }
 
   stop(): void {
     this.#connection?.control.close();
     this.#connection = undefined;
     clearTimeout(this.#alarm?.timer);
-    const question = this.#question;
+    const pending = this.#pendingQuery;
     for (const { table } of this.#protocols) {
-      if (question !== undefined && question.polls > 0) table.onSilence(question.askedNs);
-      else table.settle();
+      if (pending !== undefined && pending.polls > 0) table.onSilence(pending.askedNs);
+      else table.flush();
     }
   }
 
-  async #converse(): Promise<void> {
+  async #refresh(): Promise<void> {
     const connection = (this.#connection ??= this.#connect());
-    if (connection === undefined) return this.#onGone();
+    if (connection === undefined) return this.#onDisconnected();
     this.#isDue = true;
-    await (this.#conversation ??= this.#askWhileDue(connection));
+    await (this.#queryLoop ??= this.#runQueryLoop(connection));
   }
 
-  #connect(): Connection | undefined {
+  #connect(): BirdConnection | undefined {
     const control = BirdControl.open(this.#node, {
-      onMessage: (text) => this.#hear(text),
+      onMessage: (text) => this.#onLogMessage(text),
       onLoss: () => this.#onLoss(-Infinity),
       onClose: () => {
-        if (this.#connection !== undefined) this.#onGone();
+        if (this.#connection !== undefined) this.#onDisconnected();
       },
     });
     return control && { control, protocols: new Map(), flags: new Map() };
   }
 
-  async #askWhileDue(connection: Connection): Promise<void> {
+  async #runQueryLoop(connection: BirdConnection): Promise<void> {
     try {
-      connection.isEchoed ??= await this.#listen(connection);
-      while (this.#isDue || this.#protocols.some(({ table }) => table.needsAnswer)) {
+      connection.isEchoed ??= await this.#enableEcho(connection);
+      while (this.#isDue || this.#protocols.some(({ table }) => table.needsQuery)) {
         this.#isDue = false;
-        await this.#askAll(connection);
+        await this.#queryAllProtocols(connection);
       }
     } catch (error) {
-      if (!(error instanceof Disconnected)) throw error;
+      if (!(error instanceof DaemonDisconnectedError)) throw error;
     } finally {
-      this.#conversation = undefined;
+      this.#queryLoop = undefined;
       this.#setAlarm();
     }
   }
@@ -128,16 +135,16 @@ export class BirdDaemon {
     clearTimeout(this.#alarm?.timer);
     this.#alarm = {
       atNs,
-      timer: setTimeout(() => this.#onAlarm(), Math.ceil((atNs - nowNs) / MS)),
+      timer: setTimeout(() => this.#onAlarm(), Math.ceil((atNs - nowNs) / NS_PER_MILLISECOND)),
     };
   }
 
   #onAlarm(): void {
     this.#alarm = undefined;
     // a conversation keeps it awake, and sets the alarm when it is over
-    if (this.#connection === undefined || this.#conversation !== undefined) return;
+    if (this.#connection === undefined || this.#queryLoop !== undefined) return;
     if (this.#deadlineNs <= this.#context.now()) {
-      void this.#converse();
+      void this.#refresh();
     } else {
       this.#connection.control.wake();
       this.#setAlarm();
@@ -148,82 +155,88 @@ export class BirdDaemon {
     return Math.min(...this.#protocols.map(({ deadlineNs }) => deadlineNs));
   }
 
-  async #listen(connection: Connection): Promise<boolean> {
+  async #enableEcho(connection: BirdConnection): Promise<boolean> {
     const { mayDebug } = this.#context;
-    const isEchoed = mayDebug && !(await this.#ask(connection, ECHO)).isError;
-    const whyNot = mayDebug
+    const isEchoed = mayDebug && !(await this.#send(connection, ECHO_COMMAND)).isError;
+    const noLogReason = mayDebug
       ? 'this BIRD version does not echo its log'
       : 'chaos does not change the debug settings of an existing lab';
-    for (const protocol of this.#protocols) protocol.onConnected(isEchoed ? undefined : whyNot);
+    for (const protocol of this.#protocols)
+      protocol.onConnected(isEchoed ? undefined : noLogReason);
     return isEchoed;
   }
 
-  async #askAll(connection: Connection): Promise<void> {
-    const askedNs = this.#context.now();
-    for (const { table } of this.#protocols) table.onAsked(askedNs);
-    const { isError, text } = await this.#ask(connection, PROTOCOLS);
-    const instances = parseInstances(text);
-    if (connection.isEchoed === true && (await this.#debugNew(connection, instances))) {
+  async #queryAllProtocols(connection: BirdConnection): Promise<void> {
+    const sentNs = this.#context.now();
+    for (const { table } of this.#protocols) table.onQuerySent(sentNs);
+    const { isError, text } = await this.#send(connection, SHOW_PROTOCOLS);
+    const instances = parseBirdInstances(text);
+    if (connection.isEchoed === true && (await this.#applyDebugFlags(connection, instances))) {
       // what has changed between the answer and the flags is in no message
       this.#isDue = true;
       return;
     }
     for (const protocol of this.#protocols) {
-      const own = instances.filter((instance) => protocol.dialect.owns(instance));
+      const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
       const hidden = protocol.dialect.hiddenIn?.(
-        (name) => this.#protocols.find(({ dialect }) => dialect.protocol === name)?.answer ?? '',
+        (name) =>
+          this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
       );
       await protocol.update(
-        askedNs,
-        async (command) => (isError ? null : this.#askEach(connection, own, command)),
+        sentNs,
+        async (command) =>
+          isError ? null : this.#queryInstances(connection, protocolInstances, command),
         hidden,
       );
     }
   }
 
   /** True: some instances did not have our flags yet. */
-  async #debugNew(connection: Connection, instances: readonly BirdInstance[]): Promise<boolean> {
+  async #applyDebugFlags(
+    connection: BirdConnection,
+    instances: readonly BirdInstance[],
+  ): Promise<boolean> {
     let hasNew = false;
     for (const protocol of this.#protocols) {
-      const own = instances.filter((instance) => protocol.dialect.owns(instance));
-      const flags = protocol.flagsFor(own);
-      for (const { name } of own) {
+      const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
+      const flags = protocol.flagsFor(protocolInstances);
+      for (const { name } of protocolInstances) {
         if (connection.flags.get(name) === flags) continue;
         hasNew = true;
         protocol.onConfigured();
         connection.protocols.set(name, protocol);
         connection.flags.set(name, flags);
-        await this.#ask(connection, `debug '${name}' ${flags}`);
+        await this.#send(connection, `debug '${name}' ${flags}`);
       }
     }
     return hasNew;
   }
 
   /** Null: the command was refused. */
-  async #askEach(
-    connection: Connection,
+  async #queryInstances(
+    connection: BirdConnection,
     instances: readonly BirdInstance[],
     command: string,
   ): Promise<string | null> {
-    if (command === PROTOCOLS) return instances.map(({ text }) => text).join('\n');
-    const answers: string[] = [];
+    if (command === SHOW_PROTOCOLS) return instances.map(({ text }) => text).join('\n');
+    const responses: string[] = [];
     for (const { name } of instances) {
-      const { isError, text } = await this.#ask(connection, `${command} '${name}'`);
+      const { isError, text } = await this.#send(connection, `${command} '${name}'`);
       if (isError) return null;
-      answers.push(text);
+      responses.push(text);
     }
-    return answers.join('\n');
+    return responses.join('\n');
   }
 
-  async #ask(connection: Connection, command: string): Promise<BirdReply> {
-    this.#question = { askedNs: this.#context.now(), polls: 0 };
+  async #send(connection: BirdConnection, command: string): Promise<BirdReply> {
+    this.#pendingQuery = { askedNs: this.#context.now(), polls: 0 };
     const reply = await connection.control.query(command);
-    this.#question = undefined;
-    if (reply === null || this.#connection !== connection) throw new Disconnected();
+    this.#pendingQuery = undefined;
+    if (reply === null || this.#connection !== connection) throw new DaemonDisconnectedError();
     return reply;
   }
 
-  #hear(message: string): void {
+  #onLogMessage(message: string): void {
     const connection = this.#connection;
     if (connection === undefined) return;
     const nowNs = this.#context.now();
@@ -232,9 +245,9 @@ export class BirdDaemon {
       connection.flags.clear();
       this.#onLoss(nowNs);
     }
-    const protocol = connection.protocols.get(instanceOf(message) ?? '');
+    const protocol = connection.protocols.get(parseInstanceName(message) ?? '');
     protocol?.onMessage(message, nowNs);
-    if (protocol?.table.needsAnswer === true) void this.#converse();
+    if (protocol?.table.needsQuery === true) void this.#refresh();
     else if (protocol?.tick !== undefined) this.#setAlarm();
   }
 
@@ -242,10 +255,10 @@ export class BirdDaemon {
   #onLoss(sinceNs: number): void {
     if (this.#connection === undefined) return;
     for (const { table } of this.#protocols) if (table.isLogged) table.onLoss(sinceNs);
-    void this.#converse();
+    void this.#refresh();
   }
 
-  #onGone(): void {
+  #onDisconnected(): void {
     this.#connection = undefined;
     const nowNs = this.#context.now();
     for (const { table } of this.#protocols) table.onDown(nowNs);

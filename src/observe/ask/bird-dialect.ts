@@ -1,9 +1,9 @@
 import type { RoutingProtocol } from '../../record/routing-events.ts';
-import { Unsupported } from '../unknown-reasons.ts';
-import type { TickRule } from './bird-tick.ts';
-import type { NeighborRow, StepRule, TableDialect, TimerRule } from './dialect.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
+import type { BirdTickRule } from './bird-tick.ts';
+import type { NeighborRow, RoutingStepRule, TableDialect, RoutingTimerRule } from './dialect.ts';
 
-export const PROTOCOLS = 'show protocols all';
+export const SHOW_PROTOCOLS = 'show protocols all';
 
 /** What BIRD calls a protocol: one BGP session, one OSPF process. */
 export interface BirdInstance {
@@ -29,23 +29,23 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
   /** Finds in its table the seconds that are left of timers which change a neighbour's state. */
   readonly countdown?: RegExp;
   /** Finds neighbours of this protocol that chaos cannot follow, in the last answer to the table command of another protocol. */
-  hiddenIn?(answerOf: (protocol: RoutingProtocol) => string): string | undefined;
-  readonly tick?: TickRule;
+  hiddenIn?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
+  readonly tick?: BirdTickRule;
   /** the flags that its steps need on top */
   stepDebugs?(instances: readonly BirdInstance[]): readonly string[];
-  readonly steps: readonly StepRule[];
-  readonly timers: Readonly<Record<string, readonly TimerRule[]>>;
+  readonly steps: readonly RoutingStepRule[];
+  readonly timers: Readonly<Record<string, readonly RoutingTimerRule[]>>;
 }
 
-export function parseInstances(answer: string): readonly BirdInstance[] {
-  return answer.split(/\n(?=\S)/).map((text) => {
+export function parseBirdInstances(response: string): readonly BirdInstance[] {
+  return response.split(/\n(?=\S)/).map((text) => {
     const [name = '', type = ''] = text.split(/\s+/, 2);
     return { name, type, text };
   });
 }
 
 /** Of 'uplink: Started', and of a channel's 'uplink.ipv4 > added'. */
-export function instanceOf(message: string): string | undefined {
+export function parseInstanceName(message: string): string | undefined {
   return /^(\S+?)(?::|\.[\w-]+ [<>]) /.exec(message)?.[1];
 }
 
@@ -55,26 +55,26 @@ export function instanceOf(message: string): string | undefined {
  * @param heading the title of the first column
  * @throws Unsupported for a line that is neither a row nor a heading
  */
-export function instanceRows(
-  answer: string,
+export function parseInstanceRows(
+  response: string,
   row: RegExp,
   heading: string,
 ): readonly (readonly string[])[] {
   let instance = '';
-  return answer.split('\n').flatMap((line) => {
+  return response.split('\n').flatMap((line) => {
     const match = row.exec(line);
     if (match !== null) return [[instance, ...match.slice(1)]];
     const [, name] = /^(\S+):(?: is not up)?$/.exec(line) ?? [];
     if (name !== undefined) instance = name;
     else if (line.trim() !== '' && !line.startsWith(heading)) {
-      throw new Unsupported(`lists a neighbor of ${instance} in an unknown format`);
+      throw new UnsupportedStateError(`lists a neighbor of ${instance} in an unknown format`);
     }
     return [];
   });
 }
 
 /** The value of an indented line 'Label: value'. */
-export function fieldOf(text: string, label: string): string | undefined {
+export function readBirdField(text: string, label: string): string | undefined {
   return new RegExp(`^\\s+${label}:(.*)`, 'm').exec(text)?.[1]?.trim();
 }
 
@@ -82,7 +82,7 @@ export function fieldOf(text: string, label: string): string | undefined {
 const SINCE_JITTER_MS = 250;
 
 /** Do two values of the column 'Since' mean the same moment? Its format is the configuration's to choose. */
-export function isSameMoment(a: string, b: string): boolean {
-  const msOf = (since: string): number => Date.parse(`1970-01-01T${since.replace(/.* /, '')}Z`);
-  return a === b || Math.abs(msOf(a) - msOf(b)) < SINCE_JITTER_MS;
+export function isSameSinceTime(a: string, b: string): boolean {
+  const toMs = (since: string): number => Date.parse(`1970-01-01T${since.replace(/.* /, '')}Z`);
+  return a === b || Math.abs(toMs(a) - toMs(b)) < SINCE_JITTER_MS;
 }

@@ -1,41 +1,41 @@
 import type { RoutingStep } from '../../record/routing-events.ts';
 import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
-import { TickFinder } from './bird-tick.ts';
-import type { DaemonContext } from './daemon-context-run.ts';
-import { MS, SECONDS, type NeighborRow } from './dialect.ts';
-import { StepReader } from './step-reader.ts';
+import { BirdTickFinder } from './bird-tick.ts';
+import type { DaemonMonitorContext } from './daemon-context-run.ts';
+import { NS_PER_MILLISECOND, NS_PER_SECOND, type NeighborRow } from './dialect.ts';
+import { RoutingStepReader } from './step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
-import { TimerReader } from './timer-reader.ts';
+import { RoutingTimerReader } from './timer-reader.ts';
 
 /** Gives a command for each instance of the protocol. Null: it was refused. */
-type Ask = (command: string) => Promise<string | null>;
+type QueryInstances = (command: string) => Promise<string | null>;
 
 /** The neighbours, steps and timers of one protocol of one BIRD. */
-export class BirdProtocol {
+export class BirdProtocolMonitor {
   readonly dialect: BirdDialect;
   readonly table: NeighborHistory<NeighborRow>;
-  readonly tick: TickFinder | undefined;
+  readonly tick: BirdTickFinder | undefined;
   /** when the first timer of its table runs out, unless a neighbour is heard before */
   deadlineNs: number = Infinity;
   /** The last answer to the command for its table. */
-  answer: string = '';
+  lastResponse: string = '';
   readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
-  readonly #context: DaemonContext;
-  readonly #steps: StepReader;
-  readonly #timers: TimerReader;
+  readonly #context: DaemonMonitorContext;
+  readonly #steps: RoutingStepReader;
+  readonly #timers: RoutingTimerReader;
   #wantsSteps = false;
   #areTimersDue = false;
   #last = { answer: '', askedNs: 0 };
 
-  constructor(node: string, dialect: BirdDialect, context: DaemonContext) {
+  constructor(node: string, dialect: BirdDialect, context: DaemonMonitorContext) {
     this.dialect = dialect;
     this.#source = { node, protocol: dialect.protocol };
     this.#context = context;
-    this.tick = dialect.tick && new TickFinder(dialect.tick);
-    this.#steps = new StepReader(dialect.steps);
-    this.#timers = new TimerReader(dialect.timers);
+    this.tick = dialect.tick && new BirdTickFinder(dialect.tick);
+    this.#steps = new RoutingStepReader(dialect.steps);
+    this.#timers = new RoutingTimerReader(dialect.timers);
     this.table = new NeighborHistory(dialect.table, {
-      onTable: (...told) => context.onTable(dialect.protocol, ...told),
+      onTable: (...args) => context.onTable(dialect.protocol, ...args),
       onUnsupported: (reason) => context.onUnsupported(dialect.protocol, reason),
       onUnexplained: () => context.onUnexplained(),
       onDetected: (what, since) => {
@@ -48,8 +48,8 @@ export class BirdProtocol {
 
   /** For the command `debug`: '{ states, events }'. */
   flagsFor(instances: readonly BirdInstance[]): string {
-    const ofSteps = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
-    return `{ ${[...this.dialect.table.debugs, ...(ofSteps ?? [])].join(', ')} }`;
+    const stepFlags = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
+    return `{ ${[...this.dialect.table.debugs, ...(stepFlags ?? [])].join(', ')} }`;
   }
 
   startSteps(): void {
@@ -58,9 +58,9 @@ export class BirdProtocol {
   }
 
   /** @param whyUnlogged why no messages will come, if so */
-  onConnected(whyUnlogged: string | undefined): void {
-    this.table.isLogged = whyUnlogged === undefined && this.dialect.unlogged === undefined;
-    if (whyUnlogged !== undefined) this.#context.onUnlogged(this.dialect.protocol, whyUnlogged);
+  onConnected(noLogReason: string | undefined): void {
+    this.table.isLogged = noLogReason === undefined && this.dialect.unlogged === undefined;
+    if (noLogReason !== undefined) this.#context.onUnlogged(this.dialect.protocol, noLogReason);
     this.#last = { answer: '', askedNs: 0 };
     this.onConfigured();
   }
@@ -83,27 +83,32 @@ export class BirdProtocol {
    *
    * @param hidden why its table is incomplete, if it is
    */
-  async update(askedNs: number, ask: Ask, hidden: string | undefined): Promise<void> {
+  async update(
+    askedNs: number,
+    query: QueryInstances,
+    incompleteReason: string | undefined,
+  ): Promise<void> {
     const { protocol, table, unlogged, countdown } = this.dialect;
-    const answer = await ask(table.command);
+    const answer = await query(table.command);
     const nowNs = this.#context.now();
-    this.deadlineNs = nowNs + (countdown && answer ? leastLeftNs(answer, countdown) : Infinity);
+    this.deadlineNs =
+      nowNs + (countdown && answer ? getMinRemainingNs(answer, countdown) : Infinity);
     if (answer === null) return this.table.onSilence(askedNs);
-    this.answer = answer;
-    if (hidden !== undefined) return this.table.onUnsupported(hidden, askedNs);
+    this.lastResponse = answer;
+    if (incompleteReason !== undefined) return this.table.onUnsupported(incompleteReason, askedNs);
     if (unlogged !== undefined && answer !== '') {
       this.#context.onUnlogged(protocol, unlogged.why);
       if (unlogged.hasFlapped(this.#last.answer, answer)) this.table.onSilence(this.#last.askedNs);
       this.#last = { answer, askedNs };
     }
     if (table.usesWallClock === true) this.table.isSkewed ||= this.#context.isSkewed();
-    this.table.onAnswer(answer, nowNs);
-    if (this.#wantsSteps && this.#areTimersDue) await this.#tellTimers(ask);
+    this.table.onResponse(answer, nowNs);
+    if (this.#wantsSteps && this.#areTimersDue) await this.#emitTimers(query);
   }
 
-  async #tellTimers(ask: Ask): Promise<void> {
+  async #emitTimers(query: QueryInstances): Promise<void> {
     this.#areTimersDue = false;
-    const timers = await this.#timers.read(async (command) => (await ask(command)) ?? '');
+    const timers = await this.#timers.read(async (command) => (await query(command)) ?? '');
     if (timers !== undefined)
       this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
@@ -114,7 +119,7 @@ export class BirdProtocol {
 }
 
 /** Tables round down to milliseconds. */
-function leastLeftNs(answer: string, countdown: RegExp): number {
-  const seconds = [...answer.matchAll(countdown)].map(([, left]) => Number(left));
-  return Math.min(...seconds) * SECONDS + 2 * MS;
+function getMinRemainingNs(answer: string, countdown: RegExp): number {
+  const seconds = [...answer.matchAll(countdown)].map(([, remaining]) => Number(remaining));
+  return Math.min(...seconds) * NS_PER_SECOND + 2 * NS_PER_MILLISECOND;
 }

@@ -1,5 +1,5 @@
 /** Of a protocol that does its work in a tick every second. */
-export interface TickRule {
+export interface BirdTickRule {
   /** a message after which one of the next ticks has work */
   readonly awaited: RegExp;
   /** a message that is written in a tick */
@@ -15,13 +15,13 @@ const BATCH_NS = 1e6;
 const FOLLOW_NS = 6.5 * TICK_NS;
 
 /** Says when to wake BIRD to hear its ticks on time: often until one is caught, then once a tick until it has been quiet. */
-export class TickFinder {
-  readonly #rule: TickRule;
+export class BirdTickFinder {
+  readonly #rule: BirdTickRule;
   #searchedFromNs = -Infinity;
   #caughtNs: number | undefined;
   #untilNs = -Infinity;
 
-  constructor(rule: TickRule) {
+  constructor(rule: BirdTickRule) {
     this.#rule = rule;
   }
 

@@ -3,7 +3,7 @@ import { ROUTING_RESOLUTION_NS } from '../lateness.ts';
 import type { NeighborRow, TableDialect } from './dialect.ts';
 
 /** Finds the neighbour that is up in two answers, but was down between them. */
-export class Continuity<Row extends NeighborRow> {
+export class FlapDetector<Row extends NeighborRow> {
   readonly #dialect: TableDialect<Row>;
   /** by key: the first answer that showed it up */
   readonly #first = new Map<string, { readonly row: Row; readonly tNs: number }>();
@@ -12,19 +12,19 @@ export class Continuity<Row extends NeighborRow> {
     this.#dialect = dialect;
   }
 
-  isBrokenIn(answer: readonly Row[], askedNs: number): boolean {
+  hasFlapped(response: readonly Row[], queriedNs: number): boolean {
     const slackNs = (this.#dialect.uptimeErrorNs ?? 0) + ROUTING_RESOLUTION_NS;
-    return [...this.#upRows(answer)].some(([key, row]) => {
+    return [...this.#upRows(response)].some(([key, row]) => {
       const first = this.#first.get(key);
       return (
         first !== undefined &&
-        this.#dialect.isUnbroken?.(row, first.row, askedNs - first.tNs - slackNs) === false
+        this.#dialect.hasStayedUp?.(row, first.row, queriedNs - first.tNs - slackNs) === false
       );
     });
   }
 
-  onAnswer(answer: readonly Row[], tNs: number): void {
-    const up = this.#upRows(answer);
+  onResponse(response: readonly Row[], tNs: number): void {
+    const up = this.#upRows(response);
     for (const key of this.#first.keys()) if (!up.has(key)) this.#first.delete(key);
     for (const [key, row] of up) if (!this.#first.has(key)) this.#first.set(key, { row, tNs });
   }
@@ -42,8 +42,8 @@ export class Continuity<Row extends NeighborRow> {
   #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
     const byKey = groupBy(rows, (row) => this.#dialect.keyOf(row));
     return new Map(
-      [...byKey].flatMap(([key, [row, twin]]) =>
-        row?.state === this.#dialect.up && !twin ? [[key, row] as const] : [],
+      [...byKey].flatMap(([key, [row, duplicate]]) =>
+        row?.state === this.#dialect.up && !duplicate ? [[key, row] as const] : [],
       ),
     );
   }

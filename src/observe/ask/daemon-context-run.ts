@@ -1,11 +1,11 @@
-import type { StampConverter } from '../../host/clock.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
 import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../record/routing-events.ts';
-import type { Answer } from './daemon-session.ts';
+import type { DaemonResponse } from './daemon-session.ts';
 import type { NeighborRow } from './dialect.ts';
 
 /** What the follower of one routing daemon gets from the client of the run. */
-export interface DaemonContext {
-  readonly stamps: StampConverter;
+export interface DaemonMonitorContext {
+  readonly stamps: TimestampConverter;
   /** false in a lab that outlives the run, where debugs would stay on */
   readonly mayDebug: boolean;
   now(): number;
@@ -14,7 +14,7 @@ export interface DaemonContext {
   emit(event: RoutingStep | RoutingTimers): void;
   onTable(
     protocol: RoutingProtocol,
-    table: Answer<readonly NeighborRow[]>,
+    table: DaemonResponse<readonly NeighborRow[]>,
     sinceNs: number,
     isGap: boolean,
   ): void;
@@ -23,5 +23,5 @@ export interface DaemonContext {
   /** Why the table is unknown, as a phrase that follows the node's name. `undefined`: the table is understood. */
   onUnsupported(protocol: RoutingProtocol, reason: string | undefined): void;
   /** Its log cannot be relied on, so changes are only sure to be found by the next poll. */
-  onUnlogged(protocol: RoutingProtocol, why: string): void;
+  onUnlogged(protocol: RoutingProtocol, reason: string): void;
 }

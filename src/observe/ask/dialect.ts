@@ -1,6 +1,6 @@
 import type { RoutingStage } from '../../record/routing-events.ts';
 import { isMap } from '../../scenario/is-map.ts';
-import { jsonDocuments } from './json.ts';
+import { parseJsonDocuments } from './json.ts';
 
 /** A neighbour or session in the table of a daemon. */
 export interface NeighborRow {
@@ -29,13 +29,13 @@ export interface TableDialect<Row extends NeighborRow> {
   /** as people do: 'neighbour 10.0.0.2 on eth1' */
   nameOf(row: Row): string;
   /** A reader for the lines of one log, in order. */
-  reader(): (line: string, tNs: number) => Change<Row> | undefined;
+  createLogParser(): (line: string, tNs: number) => NeighborStateChange<Row> | undefined;
   /** For daemons whose lines say more than the next state: completes `row`, which is in that state already. */
-  moved?(row: Row, before: Row | undefined, change: Change<Row>): Row;
+  applyChange?(row: Row, before: Row | undefined, change: NeighborStateChange<Row>): Row;
   /** Adds to a row of an answer what only the log tells. */
-  merged?(row: Row, before: Row): Row;
+  mergeLogDetails?(row: Row, before: Row): Row;
   /** Does a row prove that it has been up for all of the last `forNs`, since it was `before`? Undefined: it does not say. */
-  isUnbroken?(row: Row, before: Row, forNs: number): boolean | undefined;
+  hasStayedUp?(row: Row, before: Row, forNs: number): boolean | undefined;
   /** how far rounding may put `uptimeNs` below the truth */
   readonly uptimeErrorNs?: number;
   /** true: what `isUnbroken` reads jumps with the daemon's wall clock */
@@ -43,7 +43,7 @@ export interface TableDialect<Row extends NeighborRow> {
 }
 
 /** What a line of the log says about the table. */
-export interface Change<Row extends NeighborRow> {
+export interface NeighborStateChange<Row extends NeighborRow> {
   /** absent: the line does not say of which row, and only the next answer does */
   readonly key?: string;
   readonly from?: Row['state'];
@@ -52,7 +52,7 @@ export interface Change<Row extends NeighborRow> {
   readonly reason?: string | undefined;
 }
 
-export interface StepRule {
+export interface RoutingStepRule {
   readonly stage: RoutingStage;
   readonly line: RegExp;
   what(match: RegExpExecArray): string;
@@ -60,16 +60,16 @@ export interface StepRule {
   tookNs?(match: RegExpExecArray): number;
 }
 
-export interface TimerRule {
+export interface RoutingTimerRule {
   readonly name: string;
-  readNs(answer: string): readonly number[];
+  readNs(response: string): readonly number[];
 }
 
-export const MS = 1e6;
-export const SECONDS = 1e9;
+export const NS_PER_MILLISECOND = 1e6;
+export const NS_PER_SECOND = 1e9;
 
 /** The `isUnbroken` of tables that show an uptime. */
-export function hasUptime(
+export function hasMinUptime(
   { uptimeNs }: NeighborRow,
   _before: NeighborRow,
   forNs: number,
@@ -78,26 +78,30 @@ export function hasUptime(
 }
 
 /** A timer whose values are the products of the groups of a global pattern. */
-export function textTimer(name: string, pattern: RegExp, unitNs: number): TimerRule {
-  const readNs = (answer: string): readonly number[] =>
-    [...answer.matchAll(pattern)].map(([, ...factors]) =>
+export function createTextTimerRule(
+  name: string,
+  pattern: RegExp,
+  unitNs: number,
+): RoutingTimerRule {
+  const readNs = (response: string): readonly number[] =>
+    [...response.matchAll(pattern)].map(([, ...factors]) =>
       factors.reduce((product, factor) => product * Number(factor), unitNs),
     );
   return { name, readNs };
 }
 
 /** A timer that is a member of a JSON answer, at any depth; objects that `counts` refuses are passed over. */
-export function jsonTimer(
+export function createJsonTimerRule(
   name: string,
   member: string,
   unitNs: number,
-  counts: (owner: Readonly<Record<string, unknown>>) => boolean = () => true,
-): TimerRule {
+  isIncluded: (owner: Readonly<Record<string, unknown>>) => boolean = () => true,
+): RoutingTimerRule {
   const find = (json: unknown): readonly number[] => {
     if (!isMap(json)) return Array.isArray(json) ? json.flatMap(find) : [];
     const value = json[member];
     if (typeof value !== 'number') return Object.values(json).flatMap(find);
-    return counts(json) ? [value * unitNs] : [];
+    return isIncluded(json) ? [value * unitNs] : [];
   };
-  return { name, readNs: (answer) => find(jsonDocuments(answer)) };
+  return { name, readNs: (response) => find(parseJsonDocuments(response)) };
 }

@@ -2,20 +2,20 @@ import { SeqpacketReader } from '../../host/unix-socket.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { RoutingStep } from '../../record/routing-events.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
-import type { DaemonContext } from './daemon-context-run.ts';
-import { Disconnected } from './daemon-session.ts';
+import type { DaemonMonitorContext } from './daemon-context-run.ts';
+import { DaemonDisconnectedError } from './daemon-session.ts';
 import type { NeighborRow } from './dialect.ts';
-import { isKnownRelease, type FrrDialect } from './frr-dialect.ts';
+import { isSupportedFrrVersion, type FrrDialect } from './frr-dialect.ts';
 import { decodeLogLine, openLiveLog } from './frr-log-run.ts';
-import { speaksElsewhere } from './speakers.ts';
-import { StepReader } from './step-reader.ts';
+import { describeUnobservedSpeaker } from './speakers.ts';
+import { RoutingStepReader } from './step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
 import { FrrVty, vtyPath } from './frr-vty-run.ts';
-import { PATIENCE_POLLS } from './polling-run.ts';
-import { TimerReader } from './timer-reader.ts';
+import { TIMEOUT_POLLS } from './polling-run.ts';
+import { RoutingTimerReader } from './timer-reader.ts';
 
 /** So many lines at once may have filled the socket. */
-const CROWDED_LINES = 64;
+const OVERFLOW_RISK_LINES = 64;
 
 /** The sockets of a node at one poll. They are listed only on demand. */
 export interface NodeSockets {
@@ -26,27 +26,27 @@ export interface NodeSockets {
 }
 
 /** What lasts as long as one process of the daemon. */
-interface Connection {
+interface FrrConnection {
   readonly vty: FrrVty;
   log?: SeqpacketReader;
   lost: number;
-  heardNs: number;
-  isCrowded: boolean;
+  lastLineNs: number;
+  mayHaveOverflowed: boolean;
   hasTableDebugs: boolean;
   hasStepDebugs: boolean;
 }
 
 /** Follows one daemon of one node through its restarts. */
-export class FrrDaemon {
+export class FrrMonitor {
   readonly #node: StartedNode;
   readonly #dialect: FrrDialect;
-  readonly #context: DaemonContext;
+  readonly #context: DaemonMonitorContext;
   readonly #table: NeighborHistory<NeighborRow> | undefined;
-  readonly #steps: StepReader;
-  readonly #timers: TimerReader;
-  #connection: Connection | undefined;
-  #conversation: Promise<void> | undefined;
-  #question: { readonly askedNs: number; polls: number } | undefined;
+  readonly #steps: RoutingStepReader;
+  readonly #timers: RoutingTimerReader;
+  #connection: FrrConnection | undefined;
+  #queryLoop: Promise<void> | undefined;
+  #pendingQuery: { readonly askedNs: number; polls: number } | undefined;
   /** It has answered at least once, so without its socket it is down, and not somewhere else. */
   #hasAnswered = false;
   /** Why the table of this daemon is not all that the node has. */
@@ -55,16 +55,16 @@ export class FrrDaemon {
   #isTableDue = false;
   #timersDue: 'no' | 'at-poll' | 'now' = 'no';
 
-  constructor(node: StartedNode, dialect: FrrDialect, context: DaemonContext) {
+  constructor(node: StartedNode, dialect: FrrDialect, context: DaemonMonitorContext) {
     this.#node = node;
     this.#dialect = dialect;
     this.#context = context;
-    this.#steps = new StepReader(dialect.steps);
-    this.#timers = new TimerReader(dialect.timers);
+    this.#steps = new RoutingStepReader(dialect.steps);
+    this.#timers = new RoutingTimerReader(dialect.timers);
     this.#table =
       dialect.table &&
       new NeighborHistory(dialect.table, {
-        onTable: (...told) => context.onTable(dialect.protocol, ...told),
+        onTable: (...args) => context.onTable(dialect.protocol, ...args),
         onUnsupported: (reason) => context.onUnsupported(dialect.protocol, reason),
         onUnexplained: () => context.onUnexplained(),
         onDetected: (what, since) => {
@@ -78,8 +78,8 @@ export class FrrDaemon {
 
   /** Checks that the daemon still answers and that its table is what its log says, or looks whether it has come back. */
   poll(sockets: NodeSockets): void {
-    if (this.#question !== undefined && ++this.#question.polls === PATIENCE_POLLS) {
-      this.#table?.onSilence(this.#question.askedNs);
+    if (this.#pendingQuery !== undefined && ++this.#pendingQuery.polls === TIMEOUT_POLLS) {
+      this.#table?.onSilence(this.#pendingQuery.askedNs);
     }
     const isAbsent =
       this.#connection === undefined && !sockets.vtyFiles().includes(`${this.#dialect.daemon}.vty`);
@@ -97,14 +97,14 @@ export class FrrDaemon {
     }
     if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
     this.#isTableDue = true;
-    void this.#converse();
+    void this.#refresh();
   }
 
   /** A new process has opened its socket, and is about to be given its configuration. */
   onStarted(): void {
     if (this.#connection !== undefined) return;
     this.#table?.onDown(this.#context.now());
-    void this.#converse();
+    void this.#refresh();
   }
 
   /** Has the debugs turned on again before the next question. */
@@ -118,14 +118,14 @@ export class FrrDaemon {
   async startSteps(): Promise<void> {
     this.#wantsSteps = true;
     this.#timersDue = 'now';
-    if (this.#connection !== undefined) await this.#converse();
+    if (this.#connection !== undefined) await this.#refresh();
   }
 
   stop(): void {
     this.#disconnect();
-    const question = this.#question;
-    if (question !== undefined && question.polls > 0) this.#table?.onSilence(question.askedNs);
-    else this.#table?.settle();
+    const pending = this.#pendingQuery;
+    if (pending !== undefined && pending.polls > 0) this.#table?.onSilence(pending.askedNs);
+    else this.#table?.flush();
   }
 
   #findUnsupported(sockets: NodeSockets, isAbsent: boolean): string | undefined {
@@ -137,147 +137,148 @@ export class FrrDaemon {
     if (instance !== undefined)
       return `runs a numbered instance of ${daemon} (${instance}), which is not observed`;
     return isAbsent && !this.#hasAnswered
-      ? speaksElsewhere(sockets.listening(), this.#dialect)
+      ? describeUnobservedSpeaker(sockets.listening(), this.#dialect)
       : undefined;
   }
 
   /** Asks all that is due, one question at a time. */
-  #converse(): Promise<void> {
-    this.#conversation ??= this.#askWhatIsDue();
-    return this.#conversation;
+  #refresh(): Promise<void> {
+    this.#queryLoop ??= this.#runQueryLoop();
+    return this.#queryLoop;
   }
 
-  async #askWhatIsDue(): Promise<void> {
+  async #runQueryLoop(): Promise<void> {
     try {
       const connection = await (this.#connection ?? this.#connect());
-      for (let due = this.#next(connection); due; due = this.#next(connection)) await due;
+      for (let due = this.#startNextQuery(connection); due; due = this.#startNextQuery(connection))
+        await due;
     } catch (error) {
-      if (!(error instanceof Disconnected)) throw error;
+      if (!(error instanceof DaemonDisconnectedError)) throw error;
     } finally {
-      this.#conversation = undefined;
+      this.#queryLoop = undefined;
     }
   }
 
-  #next(connection: Connection): Promise<unknown> | undefined {
-    if (connection.isCrowded) {
-      connection.isCrowded = false;
+  #startNextQuery(connection: FrrConnection): Promise<unknown> | undefined {
+    if (connection.mayHaveOverflowed) {
+      connection.mayHaveOverflowed = false;
       // only the next line tells whether any were dropped
-      return this.#ask(connection, 'logmsg debugging chaos checks for lost lines');
+      return this.#send(connection, 'logmsg debugging chaos checks for lost lines');
     }
     if (!connection.hasTableDebugs) {
       connection.hasTableDebugs = true;
-      return this.#give(connection, this.#dialect.table?.debugs ?? []);
+      return this.#sendAll(connection, this.#dialect.table?.debugs ?? []);
     }
     if (this.#wantsSteps && connection.log !== undefined && !connection.hasStepDebugs) {
       connection.hasStepDebugs = true;
-      return this.#give(connection, this.#dialect.stepDebugs);
+      return this.#sendAll(connection, this.#dialect.stepDebugs);
     }
     const [table, command] = [this.#table, this.#dialect.table?.command];
-    if (table && command !== undefined && (this.#isTableDue || table.needsAnswer)) {
-      return this.#askTable(connection, table, command);
+    if (table && command !== undefined && (this.#isTableDue || table.needsQuery)) {
+      return this.#queryTable(connection, table, command);
     }
-    return this.#timersDue === 'now' ? this.#askTimers(connection) : undefined;
+    return this.#timersDue === 'now' ? this.#queryTimers(connection) : undefined;
   }
 
-  async #connect(): Promise<Connection> {
+  async #connect(): Promise<FrrConnection> {
     const path = vtyPath(this.#node, this.#dialect.daemon);
-    const connection: Connection = {
+    const connection: FrrConnection = {
       vty: new FrrVty(() => path),
       lost: 0,
-      heardNs: this.#context.now(),
-      isCrowded: false,
+      lastLineNs: this.#context.now(),
+      mayHaveOverflowed: false,
       hasTableDebugs: true,
       hasStepDebugs: false,
     };
     this.#connection = connection;
-    await this.#ask(connection, 'enable');
+    await this.#send(connection, 'enable');
     this.#hasAnswered = true;
-    const whyUnlogged = this.#context.mayDebug
-      ? await this.#listen(connection, path)
+    const noLogReason = this.#context.mayDebug
+      ? await this.#openLog(connection, path)
       : 'chaos does not change the debug settings of an existing lab';
-    if (this.#table !== undefined) this.#table.isLogged = whyUnlogged === undefined;
-    if (whyUnlogged !== undefined) this.#context.onUnlogged(this.#dialect.protocol, whyUnlogged);
+    if (this.#table !== undefined) this.#table.isLogged = noLogReason === undefined;
+    if (noLogReason !== undefined) this.#context.onUnlogged(this.#dialect.protocol, noLogReason);
     this.#isTableDue = true;
     if (this.#wantsSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
     return connection;
   }
 
   /** Opens the live log. Says why it cannot be relied on, if so. */
-  async #listen(connection: Connection, path: string): Promise<string | undefined> {
-    const fd = await this.#awaited(openLiveLog(path, () => this.#connection === connection));
+  async #openLog(connection: FrrConnection, path: string): Promise<string | undefined> {
+    const fd = await this.#trackPending(openLiveLog(path, () => this.#connection === connection));
     if (fd !== null) {
       connection.log = new SeqpacketReader(
         fd,
-        (packets) => this.#hear(connection, packets),
-        () => this.#onGone(connection),
+        (packets) => this.#onLogPackets(connection, packets),
+        () => this.#onDisconnected(connection),
       );
-      await this.#give(connection, this.#dialect.table?.debugs ?? []);
+      await this.#sendAll(connection, this.#dialect.table?.debugs ?? []);
     }
-    const [version = '?'] = /\d+\.\d+/.exec(await this.#ask(connection, 'show version')) ?? [];
+    const [version = '?'] = /\d+\.\d+/.exec(await this.#send(connection, 'show version')) ?? [];
     if (fd === null) return `FRR ${version} has no live log`;
-    return isKnownRelease(version)
+    return isSupportedFrrVersion(version)
       ? undefined
       : `the log format of FRR ${version} is not supported`;
   }
 
-  async #askTable(
-    connection: Connection,
+  async #queryTable(
+    connection: FrrConnection,
     table: NeighborHistory<NeighborRow>,
     command: string,
   ): Promise<void> {
     this.#isTableDue = false;
-    table.onAsked(this.#context.now());
-    const text = await this.#ask(connection, command);
+    table.onQuerySent(this.#context.now());
+    const text = await this.#send(connection, command);
     connection.log?.drain();
     if (this.#unsupported !== undefined)
       table.onUnsupported(this.#unsupported, this.#context.now());
-    else if (connection.isCrowded) this.#isTableDue = true;
-    else table.onAnswer(text, this.#context.now());
+    else if (connection.mayHaveOverflowed) this.#isTableDue = true;
+    else table.onResponse(text, this.#context.now());
   }
 
-  async #askTimers(connection: Connection): Promise<void> {
+  async #queryTimers(connection: FrrConnection): Promise<void> {
     this.#timersDue = 'no';
-    const timers = await this.#timers.read((command) => this.#ask(connection, command));
+    const timers = await this.#timers.read((command) => this.#send(connection, command));
     if (timers !== undefined)
       this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
 
-  async #give(connection: Connection, commands: readonly string[]): Promise<void> {
-    for (const command of commands) await this.#ask(connection, command);
+  async #sendAll(connection: FrrConnection, commands: readonly string[]): Promise<void> {
+    for (const command of commands) await this.#send(connection, command);
   }
 
-  async #ask(connection: Connection, command: string): Promise<string> {
+  async #send(connection: FrrConnection, command: string): Promise<string> {
     const isOpen = (): boolean => this.#connection === connection;
-    const answer = isOpen() ? await this.#awaited(connection.vty.query(command)) : null;
-    if (answer !== null && isOpen()) return answer.text;
-    this.#onGone(connection);
-    throw new Disconnected();
+    const response = isOpen() ? await this.#trackPending(connection.vty.query(command)) : null;
+    if (response !== null && isOpen()) return response.text;
+    this.#onDisconnected(connection);
+    throw new DaemonDisconnectedError();
   }
 
-  async #awaited<T>(answer: Promise<T>): Promise<T> {
-    this.#question = { askedNs: this.#context.now(), polls: 0 };
-    const value = await answer;
-    this.#question = undefined;
+  async #trackPending<T>(response: Promise<T>): Promise<T> {
+    this.#pendingQuery = { askedNs: this.#context.now(), polls: 0 };
+    const value = await response;
+    this.#pendingQuery = undefined;
     return value;
   }
 
-  #hear(connection: Connection, packets: readonly Buffer[]): void {
+  #onLogPackets(connection: FrrConnection, packets: readonly Buffer[]): void {
     const nowNs = this.#context.now();
     const lines = packets.flatMap((packet) => decodeLogLine(packet, this.#context.stamps) ?? []);
     const isBehind =
       nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#context.isSkewed();
     for (const { tNs: stampNs, lost, text } of lines) {
       const tNs = isBehind ? nowNs : Math.min(stampNs, nowNs);
-      if (lost > connection.lost) this.#table?.onLoss(connection.heardNs);
+      if (lost > connection.lost) this.#table?.onLoss(connection.lastLineNs);
       connection.lost = Math.max(connection.lost, lost);
-      connection.heardNs = tNs;
+      connection.lastLineNs = tNs;
       this.#table?.onLine(text, tNs);
       const step = this.#wantsSteps ? this.#steps.read(text, tNs) : undefined;
       if (step !== undefined) this.#emitStep(step);
     }
     if (this.#table === undefined) return;
-    if (lines.length >= CROWDED_LINES) connection.isCrowded = true;
-    if (connection.isCrowded || this.#table.needsAnswer) void this.#converse();
+    if (lines.length >= OVERFLOW_RISK_LINES) connection.mayHaveOverflowed = true;
+    if (connection.mayHaveOverflowed || this.#table.needsQuery) void this.#refresh();
   }
 
   get #source(): Pick<RoutingStep, 'node' | 'protocol'> {
@@ -288,7 +289,7 @@ export class FrrDaemon {
     this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
   }
 
-  #onGone(connection: Connection): void {
+  #onDisconnected(connection: FrrConnection): void {
     if (this.#connection !== connection) return;
     this.#disconnect();
     this.#table?.onDown(this.#context.now());

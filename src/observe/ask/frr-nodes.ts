@@ -1,22 +1,22 @@
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
-import { refuseNodes } from '../lab-view.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import { validateNodeNames } from '../lab-view.ts';
 
 /** The routers whose daemons are asked: those that a scenario names, or all that run FRR. */
-export function frrNodes(
-  named: readonly string[] | undefined,
+export function getFrrNodes(
+  listed: readonly string[] | undefined,
   topology: Topology,
 ): readonly string[] {
-  return named ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
+  return listed ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
 }
 
 /** What is wrong with the parameter `nodes` of an observer that asks FRR. */
-export function refuseFrrNodes(
-  named: readonly string[] | undefined,
+export function validateFrrNodes(
+  listed: readonly string[] | undefined,
   topology: Topology,
-): Refusal | undefined {
-  if (frrNodes(named, topology).length === 0) return { message: 'no node in the lab runs FRR' };
-  return refuseNodes(named, topology, ['nodes'], (node) =>
+): ParamRejection | undefined {
+  if (getFrrNodes(listed, topology).length === 0) return { message: 'no node in the lab runs FRR' };
+  return validateNodeNames(listed, topology, ['nodes'], (node) =>
     runsFrr(node) ? undefined : `'${node.name}' does not run FRR (its image is '${node.image}')`,
   );
 }

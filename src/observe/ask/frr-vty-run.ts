@@ -1,12 +1,12 @@
 import { connect, type Socket } from 'node:net';
 import { ChaosError } from '../../errors.ts';
-import { ifThere } from '../../host/absent.ts';
-import { pathInRoot } from '../../host/path-in-root.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import { resolveInRoot } from '../../host/path-in-root.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { converse, type DaemonSession, type Query } from './daemon-session.ts';
+import { runDaemonQuery, type DaemonSession, type DaemonQuery } from './daemon-session.ts';
 
 /** What a daemon said, and its return code (0: CMD_SUCCESS, lib/command.h of FRR). */
-export interface VtyAnswer {
+export interface VtyResponse {
   readonly code: number;
   readonly text: string;
 }
@@ -23,20 +23,20 @@ export function vtyDirectory({ initPid }: StartedNode): string {
 export function vtyPath({ initPid }: StartedNode, daemon: string): string {
   const root = `/proc/${String(initPid)}/root`;
   // of a node that is going away: no socket
-  return ifThere(root, () => pathInRoot(root, `/run/frr/${daemon}.vty`));
+  return readOrDefault(root, () => resolveInRoot(root, `/run/frr/${daemon}.vty`));
 }
 
 /** Queries one FRR daemon of a node, through its restarts. */
-export function frrSession<Seen>(
+export function openFrrSession<T>(
   node: StartedNode,
   daemon: string,
-  query: Query<Seen>,
-): DaemonSession<Seen> {
+  query: DaemonQuery<T>,
+): DaemonSession<T> {
   if (node.initPid === null)
     throw new ChaosError('lab-failed', `node '${node.name}' runs no services`);
   const vty = new FrrVty(() => vtyPath(node, daemon));
   return {
-    ask: () => converse(query, async (command) => (await vty.query(command))?.text),
+    query: () => runDaemonQuery(query, async (command) => (await vty.query(command))?.text),
     close: () => vty.close(),
   };
 }
@@ -49,7 +49,7 @@ export class FrrVty {
   readonly #path: () => string;
   #socket: Socket | null = null;
   #received: Buffer[] = [];
-  #waiting: { resolve(answer: VtyAnswer | null): void } | null = null;
+  #waiting: { resolve(response: VtyResponse | null): void } | null = null;
 
   /** @param path asked at each connection: a node that starts again has another file system */
   constructor(path: () => string) {
@@ -57,7 +57,7 @@ export class FrrVty {
   }
 
   /** Null when there is no daemon, or it went away before it had answered. */
-  query(command: string): Promise<VtyAnswer | null> {
+  query(command: string): Promise<VtyResponse | null> {
     if (this.#waiting !== null)
       throw new Error(`a query is already in progress on ${this.#path()}`);
     return new Promise((resolve) => {
@@ -69,46 +69,46 @@ export class FrrVty {
 
   close(): void {
     this.#socket?.destroy();
-    this.#lost(this.#socket);
+    this.#onClosed(this.#socket);
   }
 
   #open(): Socket {
     const socket = connect(this.#path());
     socket.on('data', (data) => {
-      if (socket === this.#socket) this.#take(data);
+      if (socket === this.#socket) this.#onData(data);
     });
     // 'close' follows, and says all that matters
     socket.on('error', () => undefined);
     socket.on('close', () => {
-      this.#lost(socket);
+      this.#onClosed(socket);
     });
     return socket;
   }
 
-  #take(data: Buffer): void {
+  #onData(data: Buffer): void {
     this.#received.push(data);
-    const answer = completeAnswer(this.#received);
-    if (answer === null) return;
+    const response = parseVtyResponse(this.#received);
+    if (response === null) return;
     this.#received = [];
-    this.#finish(answer);
+    this.#finish(response);
   }
 
-  #lost(socket: Socket | null): void {
+  #onClosed(socket: Socket | null): void {
     if (socket !== this.#socket) return;
     this.#socket = null;
     this.#received = [];
     this.#finish(null);
   }
 
-  #finish(answer: VtyAnswer | null): void {
+  #finish(response: VtyResponse | null): void {
     const waiting = this.#waiting;
     this.#waiting = null;
-    waiting?.resolve(answer);
+    waiting?.resolve(response);
   }
 }
 
 /** Null while its end is still to come. */
-export function completeAnswer(received: readonly Buffer[]): VtyAnswer | null {
+export function parseVtyResponse(received: readonly Buffer[]): VtyResponse | null {
   const bytes = received.length === 1 ? received[0]! : Buffer.concat(received);
   const end = bytes.length - TRAILER_BYTES;
   if (end < 0 || bytes[end] !== 0 || bytes[end + 1] !== 0 || bytes[end + 2] !== 0) return null;

@@ -1,6 +1,6 @@
-import { queueTimer, type FrrDialect } from './frr-dialect.ts';
+import { createQueueTimerRule, type FrrDialect } from './frr-dialect.ts';
 
-export const zebra: FrrDialect = {
+export const zebraDialect: FrrDialect = {
   daemon: 'zebra',
   protocol: 'zebra',
   // Any packet debug names each message that comes in; `recv` would add several lines for each route.
@@ -9,9 +9,9 @@ export const zebra: FrrDialect = {
     {
       stage: 'in-zebra',
       line: /^zebra message\[ZEBRA_(ROUTE|REMOTE_MACIP|REMOTE_VTEP)_(ADD|DEL)/,
-      what: ([, thing, act]) =>
-        `${thing === 'ROUTE' ? 'a route' : 'an EVPN route'} was ${act === 'ADD' ? 'sent to' : 'withdrawn from'} zebra`,
+      what: ([, objectType, action]) =>
+        `${objectType === 'ROUTE' ? 'a route' : 'an EVPN route'} was ${action === 'ADD' ? 'sent to' : 'withdrawn from'} zebra`,
     },
   ],
-  timers: { 'show work-queues': [queueTimer('route queue', 'route_node processing')] },
+  timers: { 'show work-queues': [createQueueTimerRule('route queue', 'route_node processing')] },
 };

@@ -2,7 +2,7 @@
 const TOKEN = /"(?:[^"\\]|\\.?)*"?|[{}]/gs;
 
 /** Splits JSON objects that follow each other without a separator. `rest` is the beginning of the next one. */
-export function splitObjects(text: string): { objects: string[]; rest: string } {
+export function splitJsonObjects(text: string): { objects: string[]; rest: string } {
   const objects: string[] = [];
   let start = 0;
   let depth = 0;

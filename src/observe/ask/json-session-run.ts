@@ -1,15 +1,15 @@
 import { Agent, request } from 'node:http';
 import type { Socket } from 'node:net';
 import type { SocketAddress } from '../../host/socket-address.ts';
-import { connectFrom, problemOf } from '../../host/stream-socket.ts';
-import { isOff, type StartedNode } from '../../lab/lab.ts';
-import { jsonOf } from './json.ts';
+import { connectTcpFrom, classifyConnectionError } from '../../host/stream-socket.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { parseDaemonJson } from './json.ts';
 
 /** 'down': nobody listens there; null: no answer, or none that can be read */
-export type JsonAnswer = { readonly body: unknown } | 'down' | null;
+export type JsonHttpResponse = { readonly body: unknown } | 'down' | null;
 
 /** Where a daemon listens for those in its own node. */
-export interface OwnPort {
+export interface LocalListenAddress {
   readonly address: SocketAddress;
   readonly port: number;
 }
@@ -18,18 +18,18 @@ export interface OwnPort {
  * Questions to a daemon's HTTP interface from within its own node, over one connection that stays open: no process for each,
  * and no way around what a fault does to the node's links. One question at a time.
  */
-export class JsonSession {
+export class JsonHttpSession {
   readonly #node: StartedNode;
-  readonly #to: OwnPort;
+  readonly #target: LocalListenAddress;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #socket: Socket | null = null;
   #isBusy = false;
 
-  constructor(node: StartedNode, to: OwnPort) {
+  constructor(node: StartedNode, to: LocalListenAddress) {
     this.#node = node;
-    this.#to = to;
+    this.#target = to;
     this.#agent.createConnection = () => {
-      this.#socket = connectFrom(node, { target: to.address, port: to.port });
+      this.#socket = connectTcpFrom(node, { target: to.address, port: to.port });
       return this.#socket;
     };
   }
@@ -38,14 +38,14 @@ export class JsonSession {
     return this.#isBusy;
   }
 
-  async post(path: string, body: unknown): Promise<JsonAnswer> {
-    if (isOff(this.#node)) {
+  async post(path: string, body: unknown): Promise<JsonHttpResponse> {
+    if (isPoweredOff(this.#node)) {
       this.#socket?.destroy();
       return 'down';
     }
     this.#isBusy = true;
     try {
-      return await this.#ask(path, JSON.stringify(body));
+      return await this.#send(path, JSON.stringify(body));
     } finally {
       this.#isBusy = false;
     }
@@ -61,29 +61,29 @@ export class JsonSession {
     this.#socket?.destroy();
   }
 
-  #ask(path: string, text: string): Promise<JsonAnswer> {
+  #send(path: string, text: string): Promise<JsonHttpResponse> {
     return new Promise((resolve) => {
       const headers = {
-        host: `localhost:${String(this.#to.port)}`,
+        host: `localhost:${String(this.#target.port)}`,
         'content-type': 'application/json',
         'content-length': Buffer.byteLength(text),
       };
-      const asked = request({ method: 'POST', path, headers, agent: this.#agent });
-      asked.once('error', (error) => {
-        resolve(problemOf(error) === 'refused' ? 'down' : null);
+      const httpRequest = request({ method: 'POST', path, headers, agent: this.#agent });
+      httpRequest.once('error', (error) => {
+        resolve(classifyConnectionError(error) === 'refused' ? 'down' : null);
       });
-      asked.once('response', (response) => {
-        const parts: Buffer[] = [];
-        response.on('data', (data: Buffer) => parts.push(data));
+      httpRequest.once('response', (response) => {
+        const chunks: Buffer[] = [];
+        response.on('data', (data: Buffer) => chunks.push(data));
         response.once('error', () => {
           resolve(null);
         });
         response.once('end', () => {
-          const body = jsonOf(Buffer.concat(parts).toString('utf8'));
+          const body = parseDaemonJson(Buffer.concat(chunks).toString('utf8'));
           resolve(body === undefined ? null : { body });
         });
       });
-      asked.end(text);
+      httpRequest.end(text);
     });
   }
 }

@@ -1,7 +1,7 @@
-import { splitObjects } from './json-objects.ts';
+import { splitJsonObjects } from './json-objects.ts';
 
 /** What a daemon says in JSON; undefined: something else. */
-export function jsonOf(text: string): unknown {
+export function parseDaemonJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
@@ -10,9 +10,9 @@ export function jsonOf(text: string): unknown {
 }
 
 /** Parses one JSON document, or several objects in a row: ospf6d prints one for each VRF. Invalid parts become `undefined`. */
-export function jsonDocuments(text: string): readonly unknown[] {
-  const single = jsonOf(text);
+export function parseJsonDocuments(text: string): readonly unknown[] {
+  const single = parseDaemonJson(text);
   if (single !== undefined) return [single];
-  const { objects, rest } = splitObjects(text);
-  return [...objects, rest].filter((part) => part.trim() !== '').map(jsonOf);
+  const { objects, rest } = splitJsonObjects(text);
+  return [...objects, rest].filter((part) => part.trim() !== '').map(parseDaemonJson);
 }

@@ -1,8 +1,8 @@
-import { isOff, type StartedNode } from '../../lab/lab.ts';
-import { isSeen, type Answer, type DaemonSession } from './daemon-session.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { hasResponseData, type DaemonResponse, type DaemonSession } from './daemon-session.ts';
 
 /** A server that is asked over one connection, which is made again when the server has ended it. */
-export abstract class KeptSession<Seen extends object> implements DaemonSession<Seen> {
+export abstract class ReconnectingSession<T extends object> implements DaemonSession<T> {
   protected readonly node: StartedNode;
   /** so often was an answer given up */
   #drops = 0;
@@ -13,19 +13,21 @@ export abstract class KeptSession<Seen extends object> implements DaemonSession<
 
   protected abstract isOpen(): boolean;
   /** by the connection that is open, or a new one */
-  protected abstract tryToAsk(): Promise<Answer<Seen>>;
+  protected abstract queryOnce(): Promise<DaemonResponse<T>>;
   protected abstract disconnect(): void;
 
-  async ask(): Promise<Answer<Seen>> {
-    if (isOff(this.node)) {
+  async query(): Promise<DaemonResponse<T>> {
+    if (isPoweredOff(this.node)) {
       this.drop();
       return 'down';
     }
     const wasOpen = this.isOpen();
     const drops = this.#drops;
-    const answer = await this.tryToAsk();
+    const response = await this.queryOnce();
     // the connection was of a server that has ended or changed its role since, and may take others
-    return !isSeen(answer) && wasOpen && this.#drops === drops ? this.tryToAsk() : answer;
+    return !hasResponseData(response) && wasOpen && this.#drops === drops
+      ? this.queryOnce()
+      : response;
   }
 
   drop(): void {

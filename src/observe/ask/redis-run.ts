@@ -1,55 +1,55 @@
 import { AbstractConnector, Redis } from 'ioredis';
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import { socketAddress, type SocketPath } from '../../host/socket-address.ts';
+import { toSocketAddress, type SocketEndpoints } from '../../host/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { Unsupported } from '../unknown-reasons.ts';
-import type { Answer } from './daemon-session.ts';
-import { connectFrom, problemOf } from '../../host/stream-socket.ts';
-import { KeptSession } from './kept-session-run.ts';
-import { redisPathIn } from './listening-run.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
+import type { DaemonResponse } from './daemon-session.ts';
+import { connectTcpFrom, classifyConnectionError } from '../../host/stream-socket.ts';
+import { ReconnectingSession } from './kept-session-run.ts';
+import { findRedisAddress } from './listening-run.ts';
 
 const PORTS = { server: 6379, sentinel: 26379 } as const;
-type Mode = keyof typeof PORTS;
-const LOCALHOST = socketAddress('127.0.0.1');
+type RedisMode = keyof typeof PORTS;
+const LOCALHOST = toSocketAddress('127.0.0.1');
 
 /** A Redis server or a sentinel, asked over one connection. */
-export class RedisSession<Seen extends object> extends KeptSession<Seen> {
-  readonly #mode: Mode;
-  #path: SocketPath;
-  readonly #question: (client: Redis) => Promise<Seen | null>;
+export class RedisSession<T extends object> extends ReconnectingSession<T> {
+  readonly #mode: RedisMode;
+  #path: SocketEndpoints;
+  readonly #runQuery: (client: Redis) => Promise<T | null>;
   #client: Redis | null = null;
   #socket: Socket | null = null;
-  #problem: unknown;
+  #socketError: unknown;
 
-  constructor(node: StartedNode, mode: Mode, question: (client: Redis) => Promise<Seen | null>) {
+  constructor(node: StartedNode, mode: RedisMode, query: (client: Redis) => Promise<T | null>) {
     super(node);
     this.#mode = mode;
     this.#path = { target: LOCALHOST, port: PORTS[mode] };
-    this.#question = question;
+    this.#runQuery = query;
   }
 
   protected isOpen(): boolean {
     return this.#client !== null;
   }
 
-  protected async tryToAsk(): Promise<Answer<Seen>> {
+  protected async queryOnce(): Promise<DaemonResponse<T>> {
     try {
-      return await this.#question((this.#client ??= this.#open()));
+      return await this.#runQuery((this.#client ??= this.#open()));
     } catch (error) {
-      if (error instanceof Unsupported) throw error;
-      const isRefused = problemOf(this.#problem) === 'refused';
+      if (error instanceof UnsupportedStateError) throw error;
+      const isRefused = classifyConnectionError(this.#socketError) === 'refused';
       this.disconnect();
-      return isRefused && !this.#isElsewhere() ? 'down' : null;
+      return isRefused && !this.#updateAddress() ? 'down' : null;
     }
   }
 
   /** It runs, and listens at another address or port: it is asked there from now on. */
-  #isElsewhere(): boolean {
-    const path = redisPathIn(this.node, this.#mode) ?? this.#path;
-    const isOther = !isDeepStrictEqual(path, this.#path);
+  #updateAddress(): boolean {
+    const path = findRedisAddress(this.node, this.#mode) ?? this.#path;
+    const hasChanged = !isDeepStrictEqual(path, this.#path);
     this.#path = path;
-    return isOther;
+    return hasChanged;
   }
 
   protected disconnect(): void {
@@ -59,11 +59,11 @@ export class RedisSession<Seen extends object> extends KeptSession<Seen> {
   }
 
   #open(): Redis {
-    this.#problem = undefined;
+    this.#socketError = undefined;
     const connect = (): Socket => {
-      const socket = connectFrom(this.node, this.#path);
+      const socket = connectTcpFrom(this.node, this.#path);
       socket.once('error', (error) => {
-        this.#problem = error;
+        this.#socketError = error;
       });
       this.#socket = socket;
       return socket;

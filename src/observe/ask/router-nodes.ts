@@ -1,25 +1,25 @@
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
-import { refuseNodes } from '../lab-view.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import { validateNodeNames } from '../lab-view.ts';
 import { runsFrr } from './frr-nodes.ts';
 
 /** The routers whose daemons are asked: those that a scenario names, or all that run FRR or BIRD. */
-export function routerNodes(
-  named: readonly string[] | undefined,
+export function getRouterNodes(
+  listed: readonly string[] | undefined,
   topology: Topology,
 ): readonly string[] {
-  return named ?? topology.nodes.filter(isRouter).map(({ name }) => name);
+  return listed ?? topology.nodes.filter(isRouter).map(({ name }) => name);
 }
 
 /** What is wrong with the parameter `nodes` of an observer that asks FRR and BIRD. */
-export function refuseRouterNodes(
-  named: readonly string[] | undefined,
+export function validateRouterNodes(
+  listed: readonly string[] | undefined,
   topology: Topology,
-): Refusal | undefined {
-  if (routerNodes(named, topology).length === 0) {
+): ParamRejection | undefined {
+  if (getRouterNodes(listed, topology).length === 0) {
     return { message: 'no node in the lab runs FRR or BIRD' };
   }
-  return refuseNodes(named, topology, ['nodes'], (node) =>
+  return validateNodeNames(listed, topology, ['nodes'], (node) =>
     isRouter(node)
       ? undefined
       : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,

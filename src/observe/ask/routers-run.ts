@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { skewFile } from '../../fault/clock-skew/clock-skew.ts';
-import { ifThere } from '../../host/absent.ts';
-import { monotonicNs, StampConverter } from '../../host/clock.ts';
+import { skewFilePath } from '../../fault/clock-skew/clock-skew.ts';
+import { readOrDefault } from '../../host/absent.ts';
+import { monotonicNs, TimestampConverter } from '../../host/clock.ts';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import type { RoutingProtocol } from '../../record/routing-events.ts';
 import { bfdd } from '../bfd/frr-bfd.ts';
@@ -12,70 +12,71 @@ import { ospf6d, ospfd } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import type { Watch, WatchContext } from '../watch.ts';
-import { BirdDaemon } from './bird-daemon-run.ts';
-import type { DaemonContext } from './daemon-context-run.ts';
-import type { Answer } from './daemon-session.ts';
-import { FrrDaemon } from './frr-daemon-run.ts';
+import { BirdMonitor } from './bird-daemon-run.ts';
+import type { DaemonMonitorContext } from './daemon-context-run.ts';
+import type { DaemonResponse } from './daemon-session.ts';
+import { FrrMonitor } from './frr-daemon-run.ts';
 import type { NeighborRow } from './dialect.ts';
 import type { FrrDialect } from './frr-dialect.ts';
 import { vtyDirectory } from './frr-vty-run.ts';
-import { zebra } from './frr-zebra.ts';
-import { listeningSockets } from './listening-run.ts';
-import type { AnswerReducer } from './polling-run.ts';
+import { zebraDialect } from './frr-zebra.ts';
+import { listListeningSockets } from './listening-run.ts';
+import type { ResponseReducer } from './polling-run.ts';
 import { runsBird } from './router-nodes.ts';
-import { findSpeaker } from './speakers.ts';
+import { findProtocolSpeaker } from './speakers.ts';
 
-interface TableReducer<Row> extends AnswerReducer<readonly Row[]> {
+interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   /** Changes may be missed until the next table of this node. */
   onGap?(node: string): void;
   /** This node speaks the protocol and is not observed. */
   onUnwatched(node: string, tNs: number): void;
 }
 
-export interface RouterListening<Row extends NeighborRow> {
+export interface RouterSubscription<Row extends NeighborRow> {
   readonly nodes: readonly string[];
   /** false: `nodes` is meant to be every router of the lab */
   readonly areNamed: boolean;
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
   /** gets the whole table at each change, with the daemon's stamp as `sinceNs`, and again at each poll */
-  readonly reducer: TableReducer<Row>;
+  readonly reducer: NeighborTableReducer<Row>;
   readonly reportUnknown: ReportUnknown;
 }
 
 /** Has the events `routing-step` and `routing-timers` of these nodes emitted, once however many observers ask. */
-export function followRouters(nodes: readonly string[], context: WatchContext): Watch {
-  const client = clientOf(context);
-  for (const node of nodes) client.follow(node);
+export function monitorRouters(nodes: readonly string[], context: WatchContext): Watch {
+  const client = getClient(context);
+  for (const node of nodes) client.monitor(node);
   return { stop: () => Promise.resolve(client.stop()) };
 }
 
 /** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons; of BIRD, that of the same protocol. */
-export function listenToRouters<Row extends NeighborRow>(
-  listening: RouterListening<Row>,
+export function subscribeToRouters<Row extends NeighborRow>(
+  subscription: RouterSubscription<Row>,
   context: WatchContext,
 ): Watch {
-  const { nodes, dialect } = listening;
-  const listener = { ...listening, protocol: dialect.protocol, context, isWarned: false };
-  if (!listening.areNamed) context.beforeTimeline(() => findUnwatched(listening, context));
-  for (const node of nodes) clientOf(context).listen(node, dialect.daemon, listener);
+  const { nodes, dialect } = subscription;
+  const listener = { ...subscription, protocol: dialect.protocol, context, isWarned: false };
+  if (!subscription.areNamed)
+    context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
+  for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
     context.limitResolution(BIRD_RESOLUTION_NS);
   }
-  return followRouters(nodes, context);
+  return monitorRouters(nodes, context);
 }
 
 /** The lab file does not show every router: a pulled image can bring its own daemons and configuration. */
-function findUnwatched<Row extends NeighborRow>(
-  { nodes, dialect, reducer, reportUnknown }: RouterListening<Row>,
-  { lab, room }: WatchContext,
+function reportUnobservedRouters<Row extends NeighborRow>(
+  { nodes, dialect, reducer, reportUnknown }: RouterSubscription<Row>,
+  { lab, linkNamespace }: WatchContext,
 ): void {
   for (const { name } of lab.topology.nodes) {
     const speaker = nodes.includes(name)
       ? undefined
-      : findSpeaker(listeningSockets(lab.node(name)), dialect);
+      : findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
     if (speaker === undefined) continue;
-    reducer.onUnwatched(name, room.now());
+    reducer.onUnwatched(name, linkNamespace.now());
     reportUnknown(
       `unwatched ${name}`,
       `${name} runs ${speaker} but is not observed. Bind its configuration, or list the other routers in \`nodes\``,
@@ -83,7 +84,7 @@ function findUnwatched<Row extends NeighborRow>(
   }
 }
 
-const DIALECTS: readonly FrrDialect[] = [zebra, ospfd, ospf6d, isisd, bgpd, bfdd];
+const DIALECTS: readonly FrrDialect[] = [zebraDialect, ospfd, ospf6d, isisd, bgpd, bfdd];
 /** one daemon for all protocols */
 const BIRD = 'bird';
 /** Its messages are dated on arrival, when it and the engine have both had the processor. */
@@ -91,35 +92,35 @@ const BIRD_RESOLUTION_NS = 20e6;
 /** Tables of different daemons arrive out of order. They wait this long, and are handed on in the order of their stamps. */
 const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
 /** The timeline waits no longer for a daemon that stands still. */
-const START_WITHIN_MS = 5000;
+const START_TIMEOUT_MS = 5000;
 
-interface Listener {
+interface RouterTableListener {
   readonly protocol: RoutingProtocol;
   readonly pollNs: number;
-  readonly reducer: TableReducer<NeighborRow>;
+  readonly reducer: NeighborTableReducer<NeighborRow>;
   readonly reportUnknown: ReportUnknown;
   readonly context: WatchContext;
   isWarned: boolean;
 }
 
-interface Followed {
+interface MonitoredDaemon {
   readonly node: string;
-  readonly daemon: FrrDaemon | BirdDaemon;
-  readonly listeners: Listener[];
-  readonly whyUnlogged: Map<RoutingProtocol, string>;
+  readonly daemon: FrrMonitor | BirdMonitor;
+  readonly listeners: RouterTableListener[];
+  readonly noLogReasons: Map<RoutingProtocol, string>;
 }
 
-interface News {
-  readonly of: Followed;
+interface NeighborTableUpdate {
+  readonly source: MonitoredDaemon;
   readonly protocol: RoutingProtocol;
-  readonly table: Answer<readonly NeighborRow[]>;
+  readonly table: DaemonResponse<readonly NeighborRow[]>;
   readonly sinceNs: number;
   readonly isGap: boolean;
 }
 
 const clients = new WeakMap<StartedLab, RouterClient>();
 
-function clientOf(context: WatchContext): RouterClient {
+function getClient(context: WatchContext): RouterClient {
   const client = clients.get(context.lab) ?? new RouterClient(context);
   clients.set(context.lab, client);
   return client;
@@ -128,39 +129,39 @@ function clientOf(context: WatchContext): RouterClient {
 /** The one client of a run. It treats all daemons of a node alike whoever listens, so a second observer costs them nothing. */
 class RouterClient {
   readonly #context: WatchContext;
-  readonly #stamps: StampConverter;
+  readonly #stamps: TimestampConverter;
   /** by node and daemon */
-  readonly #followed = new Map<string, ReadonlyMap<string, Followed>>();
+  readonly #monitored = new Map<string, ReadonlyMap<string, MonitoredDaemon>>();
   readonly #periodsNs = new Set<number>();
-  readonly #news: News[] = [];
+  readonly #updates: NeighborTableUpdate[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(context: WatchContext) {
     this.#context = context;
     // a delay between the two readings can only add to their difference
-    const origins = Array.from({ length: 4 }, () => -context.room.now() + monotonicNs());
-    this.#stamps = new StampConverter(Math.min(...origins));
+    const origins = Array.from({ length: 4 }, () => -context.linkNamespace.now() + monotonicNs());
+    this.#stamps = new TimestampConverter(Math.min(...origins));
     this.#pollEvery(DEFAULT_POLL_NS);
     context.beforeTimeline(() => this.#startSteps());
     context.onLabEvent((event) => {
       if (event.type !== 'service-started' || this.#isStopped) return;
-      this.#followed.get(event.node)?.get(event.service)?.daemon.onStarted();
+      this.#monitored.get(event.node)?.get(event.service)?.daemon.onStarted();
     });
   }
 
-  follow(name: string): void {
-    if (this.#followed.has(name)) return;
+  monitor(name: string): void {
+    if (this.#monitored.has(name)) return;
     const node = this.#context.lab.node(name);
     const daemons = runsBird(node.topology)
-      ? [[BIRD, this.#newDaemon(node, BIRD)] as const]
-      : DIALECTS.map((each) => [each.daemon, this.#newDaemon(node, each)] as const);
-    this.#followed.set(name, new Map(daemons));
+      ? [[BIRD, this.#createMonitor(node, BIRD)] as const]
+      : DIALECTS.map((each) => [each.daemon, this.#createMonitor(node, each)] as const);
+    this.#monitored.set(name, new Map(daemons));
   }
 
-  listen(node: string, daemon: string, listener: Listener): void {
-    this.follow(node);
-    const daemons = this.#followed.get(node);
+  subscribe(node: string, daemon: string, listener: RouterTableListener): void {
+    this.monitor(node);
+    const daemons = this.#monitored.get(node);
     (daemons?.get(daemon) ?? daemons?.get(BIRD))?.listeners.push(listener);
     this.#pollEvery(listener.pollNs);
   }
@@ -170,71 +171,80 @@ class RouterClient {
     this.#isStopped = true;
     for (const daemon of this.#daemons) daemon.stop();
     clearTimeout(this.#timer);
-    this.#handOn(Infinity);
+    this.#deliver(Infinity);
   }
 
-  get #daemons(): readonly Followed['daemon'][] {
-    return [...this.#followed.values()].flatMap((ofNode) =>
-      [...ofNode.values()].map(({ daemon }) => daemon),
+  get #daemons(): readonly MonitoredDaemon['daemon'][] {
+    return [...this.#monitored.values()].flatMap((nodeDaemons) =>
+      [...nodeDaemons.values()].map(({ daemon }) => daemon),
     );
   }
 
-  #newDaemon(node: StartedNode, dialect: FrrDialect | typeof BIRD): Followed {
-    const { room, lab } = this.#context;
+  #createMonitor(node: StartedNode, dialect: FrrDialect | typeof BIRD): MonitoredDaemon {
+    const { linkNamespace, lab } = this.#context;
     const service = dialect === BIRD ? BIRD : dialect.daemon;
-    const context: DaemonContext = {
+    const context: DaemonMonitorContext = {
       stamps: this.#stamps,
       mayDebug: lab.topology.attached === undefined,
-      now: () => room.now(),
-      isSkewed: () => existsSync(`/proc/${String(node.initPid)}/root${skewFile(service)}`),
-      emit: (event) => this.#context.emit(room.now(), event),
+      now: () => linkNamespace.now(),
+      isSkewed: () => existsSync(`/proc/${String(node.initPid)}/root${skewFilePath(service)}`),
+      emit: (event) => this.#context.emit(linkNamespace.now(), event),
       onTable: (protocol, table, sinceNs, isGap) => {
-        if (followed.listeners.length === 0) return;
-        this.#news.push({ of: followed, protocol, table, sinceNs, isGap });
-        this.#handOnLater();
+        if (monitored.listeners.length === 0) return;
+        this.#updates.push({ source: monitored, protocol, table, sinceNs, isGap });
+        this.#scheduleDelivery();
       },
       onUnexplained: () => {
-        for (const each of this.#followed.get(node.name)?.values() ?? []) {
+        for (const each of this.#monitored.get(node.name)?.values() ?? []) {
           each.daemon.renewDebugs();
         }
       },
       onUnsupported: (protocol, reason) => {
-        for (const listener of followed.listeners.filter((each) => each.protocol === protocol)) {
+        for (const listener of monitored.listeners.filter((each) => each.protocol === protocol)) {
           listener.reportUnknown(`table of ${node.name}`, reason && `${node.name} ${reason}`);
         }
       },
-      onUnlogged: (protocol, why) => {
-        followed.whyUnlogged.set(protocol, why);
+      onUnlogged: (protocol, reason) => {
+        monitored.noLogReasons.set(protocol, reason);
       },
     };
     const daemon =
-      dialect === BIRD ? new BirdDaemon(node, context) : new FrrDaemon(node, dialect, context);
-    const followed: Followed = { node: node.name, daemon, listeners: [], whyUnlogged: new Map() };
-    return followed;
+      dialect === BIRD ? new BirdMonitor(node, context) : new FrrMonitor(node, dialect, context);
+    const monitored: MonitoredDaemon = {
+      node: node.name,
+      daemon,
+      listeners: [],
+      noLogReasons: new Map(),
+    };
+    return monitored;
   }
 
   #pollEvery(periodNs: number): void {
     if (this.#periodsNs.has(periodNs)) return;
     this.#periodsNs.add(periodNs);
     const poll = (): void => {
-      this.#stamps.synchronise();
-      this.#poll(({ listeners }) => periodOf(listeners) === periodNs);
+      this.#stamps.synchronize();
+      this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs);
     };
-    this.#context.every(periodNs, poll, this.#context.room.now());
+    this.#context.every(periodNs, poll, this.#context.linkNamespace.now());
   }
 
-  #poll(isDue: (followed: Followed) => boolean): void {
+  #poll(isDue: (monitored: MonitoredDaemon) => boolean): void {
     if (this.#isStopped) return;
-    for (const [node, daemons] of this.#followed) {
+    for (const [node, daemons] of this.#monitored) {
       let files: readonly string[] | undefined;
       const vtyFiles = (): readonly string[] =>
-        (files ??= ifThere([], () => readdirSync(vtyDirectory(this.#context.lab.node(node)))));
-      for (const followed of daemons.values()) {
-        if (!isDue(followed)) continue;
+        (files ??= readOrDefault([], () =>
+          readdirSync(vtyDirectory(this.#context.lab.node(node))),
+        ));
+      for (const monitored of daemons.values()) {
+        if (!isDue(monitored)) continue;
         // only an observer of the daemon's table needs to know who else speaks its protocol
         const listening = (): readonly string[] =>
-          followed.listeners.length === 0 ? [] : listeningSockets(this.#context.lab.node(node));
-        followed.daemon.poll({ vtyFiles, listening });
+          monitored.listeners.length === 0
+            ? []
+            : listListeningSockets(this.#context.lab.node(node));
+        monitored.daemon.poll({ vtyFiles, listening });
       }
     }
   }
@@ -245,45 +255,45 @@ class RouterClient {
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([
       Promise.all(this.#daemons.map((daemon) => daemon.startSteps())),
-      new Promise((resolve) => (timer = setTimeout(resolve, START_WITHIN_MS))),
+      new Promise((resolve) => (timer = setTimeout(resolve, START_TIMEOUT_MS))),
     ]);
     clearTimeout(timer);
   }
 
-  #handOnLater(): void {
+  #scheduleDelivery(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      this.#handOn(this.#context.room.now() - ROUTING_RESOLUTION_NS);
-      if (this.#news.length > 0) this.#handOnLater();
+      this.#deliver(this.#context.linkNamespace.now() - ROUTING_RESOLUTION_NS);
+      if (this.#updates.length > 0) this.#scheduleDelivery();
     }, REORDER_NS / 1e6);
   }
 
-  #handOn(upToNs: number): void {
-    const nowNs = this.#context.room.now();
-    this.#news.sort((a, b) => a.sinceNs - b.sinceNs);
-    const due = this.#news.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
-    for (const { of, protocol, table, sinceNs, isGap } of this.#news.splice(0, due)) {
-      const whyUnlogged = of.whyUnlogged.get(protocol);
-      for (const listener of of.listeners.filter((each) => each.protocol === protocol)) {
-        if (whyUnlogged !== undefined) warn(listener, of.node, whyUnlogged);
-        if (isGap) listener.reducer.onGap?.(of.node);
-        listener.reducer.onAnswer(of.node, table, nowNs, sinceNs);
+  #deliver(upToNs: number): void {
+    const nowNs = this.#context.linkNamespace.now();
+    this.#updates.sort((a, b) => a.sinceNs - b.sinceNs);
+    const due = this.#updates.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
+    for (const { source, protocol, table, sinceNs, isGap } of this.#updates.splice(0, due)) {
+      const noLogReason = source.noLogReasons.get(protocol);
+      for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
+        if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
+        if (isGap) listener.reducer.onGap?.(source.node);
+        listener.reducer.onAnswer(source.node, table, nowNs, sinceNs);
       }
     }
   }
 }
 
-function periodOf(listeners: readonly Listener[]): number {
+function getPollPeriodNs(listeners: readonly RouterTableListener[]): number {
   return listeners.length === 0
     ? DEFAULT_POLL_NS
     : Math.min(...listeners.map(({ pollNs }) => pollNs));
 }
 
-function warn(listener: Listener, node: string, why: string): void {
+function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {
   if (listener.isWarned) return;
   listener.isWarned = true;
   const { context, pollNs } = listener;
   context.limitResolution(pollNs);
-  const message = `${context.id}: the time resolution is limited to the \`poll\` interval, because ${why}`;
-  context.emit(context.room.now(), { type: 'notice', node, message });
+  const message = `${context.id}: the time resolution is limited to the \`poll\` interval, because ${reason}`;
+  context.emit(context.linkNamespace.now(), { type: 'notice', node, message });
 }

@@ -1,4 +1,4 @@
-import type { FrrDialect, Speaker } from './frr-dialect.ts';
+import type { FrrDialect, ProtocolSpeaker } from './frr-dialect.ts';
 
 /**
  * Finds a program that speaks the protocol of an FRR daemon.
@@ -6,11 +6,17 @@ import type { FrrDialect, Speaker } from './frr-dialect.ts';
  * @param sockets the paths of a node's listening sockets
  * @returns its name and socket, for a notice
  */
-export function findSpeaker(sockets: readonly string[], dialect: FrrDialect): string | undefined {
+export function findProtocolSpeaker(
+  sockets: readonly string[],
+  dialect: FrrDialect,
+): string | undefined {
   const { daemon, otherSpeakers = [] } = dialect;
   // an OSPF instance has its number in the name of its socket
-  const own: Speaker = { socket: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`), name: daemon };
-  for (const { socket, name } of [own, ...otherSpeakers]) {
+  const frrSpeaker: ProtocolSpeaker = {
+    socket: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`),
+    name: daemon,
+  };
+  for (const { socket, name } of [frrSpeaker, ...otherSpeakers]) {
     const path = sockets.find((each) => socket.test(each));
     if (path !== undefined) return `${name} (${path})`;
   }
@@ -18,10 +24,10 @@ export function findSpeaker(sockets: readonly string[], dialect: FrrDialect): st
 }
 
 /** Explains why a node whose daemon has never answered may have neighbours all the same. */
-export function speaksElsewhere(
+export function describeUnobservedSpeaker(
   sockets: readonly string[],
   dialect: FrrDialect,
 ): string | undefined {
-  const speaker = findSpeaker(sockets, dialect);
+  const speaker = findProtocolSpeaker(sockets, dialect);
   return speaker && `runs ${speaker}, but only /run/frr/${dialect.daemon}.vty is observed`;
 }

@@ -1,17 +1,17 @@
-import { Unsupported } from '../unknown-reasons.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
 
 /**
  * Translates a state in a daemon's table. Log lines need no such check, because the table is read after each of them.
  *
  * @throws Unsupported for a name that is not in `states`
  */
-export function stateNamed<State>(
+export function parseNeighborState<State>(
   states: Readonly<Record<string, State>>,
   name: string,
   protocol: string,
 ): State {
   if (!Object.hasOwn(states, name)) {
-    throw new Unsupported(`reports the unknown ${protocol} state '${name}'`);
+    throw new UnsupportedStateError(`reports the unknown ${protocol} state '${name}'`);
   }
   return states[name]!;
 }

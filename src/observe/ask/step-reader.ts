@@ -1,16 +1,16 @@
 import type { RoutingStage, RoutingStep } from '../../record/routing-events.ts';
-import type { StepRule } from './dialect.ts';
+import type { RoutingStepRule } from './dialect.ts';
 
 /** Shorter than the least time between two runs of SPF or of best-path selection, by FRR's defaults (50 ms). */
 const BURST_GAP_NS = 20e6;
-const LONGEST_BURST_NS = 1e9;
+const MAX_BURST_NS = 1e9;
 
 /** Finds the steps in the log of one daemon: the first line of each burst of a stage. */
-export class StepReader {
-  readonly #rules: readonly StepRule[];
+export class RoutingStepReader {
+  readonly #rules: readonly RoutingStepRule[];
   readonly #bursts = new Map<RoutingStage, { readonly firstNs: number; lastNs: number }>();
 
-  constructor(rules: readonly StepRule[]) {
+  constructor(rules: readonly RoutingStepRule[]) {
     this.#rules = rules;
   }
 
@@ -19,7 +19,7 @@ export class StepReader {
       const match = rule.line.exec(line);
       if (match === null) continue;
       const burst = this.#bursts.get(rule.stage);
-      if (burst && tNs - burst.lastNs < BURST_GAP_NS && tNs - burst.firstNs < LONGEST_BURST_NS) {
+      if (burst && tNs - burst.lastNs < BURST_GAP_NS && tNs - burst.firstNs < MAX_BURST_NS) {
         burst.lastNs = tNs;
         return undefined;
       }

@@ -1,9 +1,9 @@
-import { processesIn } from '../../host/processes.ts';
+import { processesInNetns } from '../../host/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../watch.ts';
 
 export function runsProgram(node: StartedNode, name: RegExp): boolean {
-  return processesIn(node.netnsFd).some(({ command }) => name.test(command));
+  return processesInNetns(node.netnsFd).some(({ command }) => name.test(command));
 }
 
 /**
@@ -12,15 +12,15 @@ export function runsProgram(node: StartedNode, name: RegExp): boolean {
  *
  * @param runsDaemon by the name of the daemon
  */
-export function findUnwatched(
-  watched: readonly string[],
+export function reportUnobservedDaemons(
+  observed: readonly string[],
   runsDaemon: ReadonlyMap<string, (node: StartedNode) => boolean>,
   onFound: (reason: string, tNs: number) => void,
   context: WatchContext,
 ): void {
   context.beforeTimeline(() => {
     const others = context.lab.topology.nodes
-      .filter(({ name }) => !watched.includes(name))
+      .filter(({ name }) => !observed.includes(name))
       .map(({ name }) => context.lab.node(name))
       .filter(({ initPid }) => initPid !== null);
     for (const [daemon, runs] of runsDaemon) {
@@ -28,7 +28,7 @@ export function findUnwatched(
       if (node === undefined) continue;
       onFound(
         `${node.name} runs ${daemon} but is not observed, so the totals are unknown. List the nodes to observe in \`nodes\``,
-        context.room.now(),
+        context.linkNamespace.now(),
       );
     }
   });

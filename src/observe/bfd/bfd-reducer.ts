@@ -1,13 +1,19 @@
-import { familyOf } from '../../ip-address.ts';
+import { getIpFamily } from '../../ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { routerNodes } from '../ask/router-nodes.ts';
-import { Peers } from '../peers.ts';
-import type { AddressSeen, LinkSeen, SetSignal } from '../seen.ts';
-import { SessionReducer, type Drop, type Session } from '../session-reducer.ts';
+import { getRouterNodes } from '../ask/router-nodes.ts';
+import { PeerResolver } from '../peers.ts';
+import type { AddressObservation, LinkObservation, SetSignal } from '../seen.ts';
+import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import { BFD_STATES, bfdPairs, type BfdParams, type BfdState, type Diagnostic } from './bfd.ts';
+import {
+  BFD_STATES,
+  getBfdPairs,
+  type BfdParams,
+  type BfdState,
+  type BfdDiagnostic,
+} from './bfd.ts';
 
-export interface BfdSession extends Session {
+export interface BfdSession extends RoutingSession {
   /** its address */
   readonly neighbor: string;
   /** '' where it is bound to none */
@@ -16,11 +22,11 @@ export interface BfdSession extends Session {
   readonly state: BfdState;
   readonly detectionTimeNs: number;
   /** null: the daemon does not tell it */
-  readonly diagnostic: Diagnostic | null;
+  readonly diagnostic: BfdDiagnostic | null;
 }
 
 /** 'none' is kept for a session that was never lost. */
-function diagnosticOf(drop: Drop<BfdSession> | undefined): Diagnostic | null {
+function getDiagnostic(drop: SessionDrop<BfdSession> | undefined): BfdDiagnostic | null {
   if (drop === undefined) return 'none';
   const { row, isDaemonDown } = drop;
   if (isDaemonDown) return 'daemon-down';
@@ -30,7 +36,7 @@ function diagnosticOf(drop: Drop<BfdSession> | undefined): Diagnostic | null {
 
 /** Sessions as each daemon tells them, and addresses, in; the signals of bfd.ts out. */
 export class BfdReducer extends SessionReducer<BfdSession> {
-  readonly #peers: Peers;
+  readonly #peers: PeerResolver;
 
   constructor(
     id: string,
@@ -39,20 +45,20 @@ export class BfdReducer extends SessionReducer<BfdSession> {
     set: SetSignal,
     reportUnknown?: ReportUnknown,
   ) {
-    const peers = new Peers(topology);
+    const peers = new PeerResolver(topology);
     super(
       id,
       {
-        nodes: routerNodes(params.nodes, topology),
-        pairs: bfdPairs(params, topology),
+        nodes: getRouterNodes(params.nodes, topology),
+        pairs: getBfdPairs(params, topology),
         states: BFD_STATES,
         signals: { count: 'sessions', all: 'up' },
         isConfigured: false,
-        peersOf: (node, row) => peers.candidates(node, { ...row, address: row.neighbor }),
+        findPeers: (node, row) => peers.findCandidates(node, { ...row, address: row.neighbor }),
         // not every daemon tells discriminators, and only one end may name an interface
-        sharedId: (_node, { neighbor }) => familyOf(neighbor),
+        sharedId: (_node, { neighbor }) => getIpFamily(neighbor),
         details: {
-          diagnostic: (_up, last) => (last === null ? null : diagnosticOf(last)),
+          diagnostic: (_up, last) => (last === null ? null : getDiagnostic(last)),
           'detection-time': (up) =>
             up.length === 0 ? null : Math.max(...up.map((row) => row.detectionTimeNs)),
         },
@@ -63,11 +69,11 @@ export class BfdReducer extends SessionReducer<BfdSession> {
     this.#peers = peers;
   }
 
-  onLink(seen: LinkSeen): void {
-    this.#peers.onLink(seen);
+  onLink(report: LinkObservation): void {
+    this.#peers.onLink(report);
   }
 
-  onAddress(seen: AddressSeen): void {
-    this.#peers.onAddress(seen);
+  onAddress(report: AddressObservation): void {
+    this.#peers.onAddress(report);
   }
 }

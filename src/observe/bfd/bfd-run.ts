@@ -1,5 +1,5 @@
-import { listenToRouters } from '../ask/routers-run.ts';
-import { routerNodes } from '../ask/router-nodes.ts';
+import { subscribeToRouters } from '../ask/routers-run.ts';
+import { getRouterNodes } from '../ask/router-nodes.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BfdReducer } from './bfd-reducer.ts';
@@ -10,10 +10,10 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
   const unknowns = new UnknownReasons(context);
   const reducer = new BfdReducer(context.id, params, topology, context.set, unknowns.report);
-  context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
-  const nodes = routerNodes(params.nodes, topology);
+  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
+  const nodes = getRouterNodes(params.nodes, topology);
   return {
-    ...listenToRouters(
+    ...subscribeToRouters(
       {
         nodes,
         dialect: bfdd,
@@ -28,6 +28,6 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
       if (report.type === 'address') reducer.onAddress(report);
       else if (report.type === 'link') reducer.onLink(report);
     },
-    explain: () => [...unknowns.all, ...reducer.missing()],
+    explain: () => [...unknowns.all, ...reducer.describeMissing()],
   };
 };

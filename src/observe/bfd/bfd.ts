@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { routerNodes, refuseRouterNodes } from '../ask/router-nodes.ts';
+import { getRouterNodes, validateRouterNodes } from '../ask/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names, poll } from '../parameters.ts';
-import { sessionPairs } from '../peers.ts';
-import { LOGGED, pairSignals } from '../session-signals.ts';
-import { shownOfNeighbours } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { getSessionPairs } from '../peers.ts';
+import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
+import { toNeighborDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
 
 /** States of RFC 5880 6.2. Init counts as 'down', since bfdd does not log it; 'none': no such session. */
@@ -24,13 +24,13 @@ const DIAGNOSTICS = [
   'admin-down',
   'daemon-down',
 ] as const;
-export type Diagnostic = (typeof DIAGNOSTICS)[number];
+export type BfdDiagnostic = (typeof DIAGNOSTICS)[number];
 
 const schema = z.strictObject({
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
   ),
-  poll: poll('daemon'),
+  poll: pollParam('daemon'),
 });
 
 export type BfdParams = Readonly<z.output<typeof schema>>;
@@ -50,7 +50,7 @@ export const bfd: ObserverKind<BfdParams> = {
   },
   signals: (id, params, topology) => [
     {
-      ...LOGGED,
+      ...ROUTING_LOG_SIGNAL,
       path: `${id}.sessions`,
       valueType: 'count',
       unit: 'sessions',
@@ -58,22 +58,22 @@ export const bfd: ObserverKind<BfdParams> = {
         'number of sessions that are Up at both ends (at one end, if the peer is not observed)',
     },
     {
-      ...LOGGED,
+      ...ROUTING_LOG_SIGNAL,
       path: `${id}.up`,
       valueType: 'boolean',
       about: 'all sessions are Up, including every session that was Up earlier',
     },
-    ...bfdPairs(params, topology).flatMap(([from, to]): SignalSpec[] => [
-      ...pairSignals(id, [from, to], 'session', BFD_STATES),
+    ...getBfdPairs(params, topology).flatMap(([from, to]): SignalSpec[] => [
+      ...sessionPairSignals(id, [from, to], 'session', BFD_STATES),
       {
-        ...LOGGED,
-        path: instance(`${id}.diagnostic`, from, to),
+        ...ROUTING_LOG_SIGNAL,
+        path: instancePath(`${id}.diagnostic`, from, to),
         valueType: 'state',
         states: DIAGNOSTICS,
         about: `the diagnostic code from the last time that ${from} lost its session with ${to}`,
       },
       {
-        path: instance(`${id}.detection-time`, from, to),
+        path: instancePath(`${id}.detection-time`, from, to),
         valueType: 'duration',
         unit: 'ms',
         resolutionNs: params.poll,
@@ -82,18 +82,18 @@ export const bfd: ObserverKind<BfdParams> = {
     ]),
   ],
   shows: (id, params, topology) =>
-    shownOfNeighbours(`${id}.state`, bfdPairs(params, topology), BFD_STATES, {
+    toNeighborDiagramSignals(`${id}.state`, getBfdPairs(params, topology), BFD_STATES, {
       good: 'up',
       none: ['none', 'admin-down', 'down'],
     }),
-  refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
+  refuse: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   chain: bfdChain,
   load: async () => (await import('./bfd-run.ts')).startBfd,
 };
 
-export function bfdPairs(
+export function getBfdPairs(
   { nodes }: BfdParams,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  return sessionPairs(routerNodes(nodes, topology), nodes !== undefined, topology);
+  return getSessionPairs(getRouterNodes(nodes, topology), nodes !== undefined, topology);
 }

@@ -1,7 +1,7 @@
-import { instanceRows, isSameMoment, type BirdDialect } from '../ask/bird-dialect.ts';
-import { SECONDS, type Change } from '../ask/dialect.ts';
-import { stateNamed } from '../ask/state-names.ts';
-import { attempt, Unsupported } from '../unknown-reasons.ts';
+import { parseInstanceRows, isSameSinceTime, type BirdDialect } from '../ask/bird-dialect.ts';
+import { NS_PER_SECOND, type NeighborStateChange } from '../ask/dialect.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
+import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState } from './bfd.ts';
 
@@ -11,7 +11,7 @@ interface BirdBfdSession extends BfdSession {
   readonly intervalNs: number;
 }
 
-const SESSIONS = 'show bfd sessions';
+const SHOW_SESSIONS = 'show bfd sessions';
 /** address, interface, state, since, interval, timeout */
 const SESSION_ROW = /^(\S+) +(\S+) +(\w+) +(.*?) +([\d.]+) +([\d.]+)$/;
 const STATES: Readonly<Record<string, BfdState>> = {
@@ -21,37 +21,39 @@ const STATES: Readonly<Record<string, BfdState>> = {
   AdminDown: 'admin-down',
 };
 
-function parseSessions(answer: string): readonly BirdBfdSession[] {
-  return instanceRows(answer, SESSION_ROW, 'IP address').map(
+function parseSessions(response: string): readonly BirdBfdSession[] {
+  return parseInstanceRows(response, SESSION_ROW, 'IP address').map(
     ([instance = '', neighbor = '', via = '', state = '', since = '', interval, timeout]) => ({
       name: `${instance} ${neighbor} ${via}`,
       instance,
       neighbor,
       interface: via === '---' ? '' : via,
-      state: stateNamed(STATES, state, 'BFD'),
+      state: parseNeighborState(STATES, state, 'BFD'),
       since,
-      intervalNs: Math.round(Number(interval) * SECONDS),
-      detectionTimeNs: Math.round(Number(timeout) * SECONDS),
+      intervalNs: Math.round(Number(interval) * NS_PER_SECOND),
+      detectionTimeNs: Math.round(Number(timeout) * NS_PER_SECOND),
       diagnostic: null,
     }),
   );
 }
 
 /** An answer in an unknown format has none here. The table reports it. */
-function upSessions(answer: string): readonly BirdBfdSession[] {
-  const sessions = attempt(() => parseSessions(answer));
-  return sessions instanceof Unsupported ? [] : sessions.filter(({ state }) => state === 'up');
+function parseUpSessions(response: string): readonly BirdBfdSession[] {
+  const sessions = catchUnsupported(() => parseSessions(response));
+  return sessions instanceof UnsupportedStateError
+    ? []
+    : sessions.filter(({ state }) => state === 'up');
 }
 
 function hasFlapped(before: string, after: string): boolean {
-  const earlier = new Map(upSessions(before).map(({ name, since }) => [name, since]));
-  return upSessions(after).some(
-    ({ name, since }) => !isSameMoment(since, earlier.get(name) ?? since),
+  const earlier = new Map(parseUpSessions(before).map(({ name, since }) => [name, since]));
+  return parseUpSessions(after).some(
+    ({ name, since }) => !isSameSinceTime(since, earlier.get(name) ?? since),
   );
 }
 
 /** BGP and OSPF remove their session as soon as it fails, which dates the failure. */
-function changeOf(line: string): Change<BirdBfdSession> | undefined {
+function parseLogLine(line: string): NeighborStateChange<BirdBfdSession> | undefined {
   const [, instance, neighbor = ''] = /^(\S+): Session to (\S+) removed/.exec(line) ?? [];
   return instance === undefined ? undefined : { key: `${instance} ${neighbor}`, to: 'down' };
 }
@@ -61,25 +63,25 @@ export const birdBfd: BirdDialect<BirdBfdSession> = {
   owns: ({ type }) => type === 'BFD',
   table: {
     debugs: ['states', 'events'],
-    command: SESSIONS,
+    command: SHOW_SESSIONS,
     up: 'up',
     parse: parseSessions,
     keyOf: ({ instance, neighbor }) => `${instance} ${neighbor}`,
     nameOf: ({ neighbor }) => `session with ${neighbor}`,
-    reader: () => changeOf,
+    createLogParser: () => parseLogLine,
   },
   // BFD has a thread of its own, and only messages of the main thread are echoed
   unlogged: { why: 'BIRD does not report BFD state changes as they happen', hasFlapped },
   steps: [],
   timers: {
-    [SESSIONS]: [
+    [SHOW_SESSIONS]: [
       {
         name: 'transmit interval',
-        readNs: (text) => upSessions(text).map((row) => row.intervalNs),
+        readNs: (text) => parseUpSessions(text).map((row) => row.intervalNs),
       },
       {
         name: 'detection time',
-        readNs: (text) => upSessions(text).map((row) => row.detectionTimeNs),
+        readNs: (text) => parseUpSessions(text).map((row) => row.detectionTimeNs),
       },
     ],
   },

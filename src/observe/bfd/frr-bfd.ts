@@ -1,14 +1,20 @@
 import { z } from 'zod';
-import { hasUptime, jsonTimer, MS, SECONDS, type Change } from '../ask/dialect.ts';
+import {
+  hasMinUptime,
+  createJsonTimerRule,
+  NS_PER_MILLISECOND,
+  NS_PER_SECOND,
+  type NeighborStateChange,
+} from '../ask/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../ask/frr-dialect.ts';
-import { jsonOf } from '../ask/json.ts';
-import { stateNamed } from '../ask/state-names.ts';
-import { attempt, Unsupported } from '../unknown-reasons.ts';
+import { parseDaemonJson } from '../ask/json.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
+import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
-import type { BfdState, Diagnostic } from './bfd.ts';
+import type { BfdState, BfdDiagnostic } from './bfd.ts';
 
 /** Each diagnostic as the log and the table spell it. */
-const SPELLINGS: readonly (readonly [Diagnostic, log: string, table: string])[] = [
+const SPELLINGS: readonly (readonly [BfdDiagnostic, log: string, table: string])[] = [
   ['time-expired', 'control-expired', 'control detection time expired'],
   ['echo-failed', 'echo-failed', 'echo function failed'],
   ['neighbor-down', 'neighbor-down', 'neighbor signaled session down'],
@@ -19,11 +25,11 @@ const SPELLINGS: readonly (readonly [Diagnostic, log: string, table: string])[] 
   ['path-down', 'reverse-concat-path-down', 'reverse concatenated path down'],
 ];
 
-function diagnosticOf(words: string | undefined): Diagnostic {
-  return SPELLINGS.find(([, , table]) => table === words)?.[0] ?? 'none';
+function parseDiagnostic(text: string | undefined): BfdDiagnostic {
+  return SPELLINGS.find(([, , table]) => table === text)?.[0] ?? 'none';
 }
 
-const peers = z.array(
+const peersSchema = z.array(
   z.object({
     multihop: z.boolean(),
     peer: z.string(),
@@ -41,7 +47,7 @@ const peers = z.array(
 
 /** The answer to `show bfd peers json`; undefined: this is none. */
 function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
-  return peers.safeParse(jsonOf(text)).data?.map((line) => {
+  return peersSchema.safeParse(parseDaemonJson(text)).data?.map((line) => {
     // RFC 5880 6.8.4
     const intervalMs = Math.max(line['receive-interval'], line['remote-transmit-interval']);
     return {
@@ -51,10 +57,10 @@ function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
       neighbor: line.peer,
       interface: line.interface,
       vrf: line.vrf,
-      state: stateNamed(STATES, line.status, 'BFD'),
-      uptimeNs: line.uptime === undefined ? undefined : line.uptime * SECONDS,
-      detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * MS,
-      diagnostic: diagnosticOf(line.diagnostic),
+      state: parseNeighborState(STATES, line.status, 'BFD'),
+      uptimeNs: line.uptime === undefined ? undefined : line.uptime * NS_PER_SECOND,
+      detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * NS_PER_MILLISECOND,
+      diagnostic: parseDiagnostic(line.diagnostic),
     };
   });
 }
@@ -72,26 +78,31 @@ const STATE_LINE = /^state-change: \[(mhop:.*)\] (\S+) -> (\S+)(?: reason:(\S+))
 const SESSION_LINE = /^session-(new|delete): (mhop:.*)/;
 
 /** Of 'mhop:no peer:10.0.1.2 local:10.0.1.1 vrf:default ifname:eth1'. */
-function nameIn(session: string): string {
+function parseSessionName(session: string): string {
   const field = (name: string): string | undefined =>
     new RegExp(`\\b${name}:(\\S+)`).exec(session)?.[1];
   const from = field(field('mhop') === 'yes' ? 'local' : 'ifname');
   return [field('vrf') ?? 'default', field('peer'), from].join(' ');
 }
 
-function changeOf(line: string): Change<BfdSession> | undefined {
-  const [, act, made] = SESSION_LINE.exec(line) ?? [];
-  if (made !== undefined) {
-    const key = nameIn(made);
-    return act === 'new' ? { key, to: 'down' } : { key, to: 'none', reason: 'it was removed' };
+function parseLogLine(line: string): NeighborStateChange<BfdSession> | undefined {
+  const [, action, sessionText] = SESSION_LINE.exec(line) ?? [];
+  if (sessionText !== undefined) {
+    const key = parseSessionName(sessionText);
+    return action === 'new' ? { key, to: 'down' } : { key, to: 'none', reason: 'it was removed' };
   }
-  const [, session, from = '', to = '', why] = STATE_LINE.exec(line) ?? [];
+  const [, session, from = '', to = '', logReason] = STATE_LINE.exec(line) ?? [];
   if (session === undefined) return undefined;
-  const reason = SPELLINGS.find(([, log]) => log === why)?.[2];
-  return { key: nameIn(session), from: STATES[from] ?? 'down', to: STATES[to] ?? 'down', reason };
+  const reason = SPELLINGS.find(([, log]) => log === logReason)?.[2];
+  return {
+    key: parseSessionName(session),
+    from: STATES[from] ?? 'down',
+    to: STATES[to] ?? 'down',
+    reason,
+  };
 }
 
-const PEERS = 'show bfd peers json';
+const SHOW_PEERS = 'show bfd peers json';
 
 export const bfdd: FrrDialect<BfdSession> = {
   daemon: 'bfdd',
@@ -99,27 +110,27 @@ export const bfdd: FrrDialect<BfdSession> = {
   otherSpeakers: [BIRD_SPEAKER],
   table: {
     debugs: ['debug bfd peer'],
-    command: PEERS,
+    command: SHOW_PEERS,
     up: 'up',
     parse: parseBfdSessions,
     keyOf: ({ name }) => name,
     nameOf: (row) => `session with ${row.neighbor}${row.interface && ` on ${row.interface}`}`,
-    reader: () => changeOf,
-    isUnbroken: hasUptime,
-    uptimeErrorNs: SECONDS,
-    moved: (row, _before, { reason }) => ({ ...row, diagnostic: diagnosticOf(reason) }),
+    createLogParser: () => parseLogLine,
+    hasStayedUp: hasMinUptime,
+    uptimeErrorNs: NS_PER_SECOND,
+    applyChange: (row, _before, { reason }) => ({ ...row, diagnostic: parseDiagnostic(reason) }),
   },
   stepDebugs: [],
   steps: [],
   timers: {
-    [PEERS]: [
-      jsonTimer('transmit interval', 'transmit-interval', MS),
-      jsonTimer('receive interval', 'receive-interval', MS),
+    [SHOW_PEERS]: [
+      createJsonTimerRule('transmit interval', 'transmit-interval', NS_PER_MILLISECOND),
+      createJsonTimerRule('receive interval', 'receive-interval', NS_PER_MILLISECOND),
       {
         name: 'detection time',
         readNs(text) {
-          const rows = attempt(() => parseBfdSessions(text) ?? []);
-          if (rows instanceof Unsupported) return [];
+          const rows = catchUnsupported(() => parseBfdSessions(text) ?? []);
+          if (rows instanceof UnsupportedStateError) return [];
           return rows.flatMap((row) => (row.state === 'up' ? row.detectionTimeNs : []));
         },
       },

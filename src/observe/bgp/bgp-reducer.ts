@@ -1,23 +1,28 @@
 import type { Topology } from '../../lab/topology.ts';
-import { isSeen, type Answer } from '../ask/daemon-session.ts';
-import { routerNodes, runsBird } from '../ask/router-nodes.ts';
-import { Peers, type NeighborRef } from '../peers.ts';
-import { inOrder, type AddressSeen, type LinkSeen, type SetSignal } from '../seen.ts';
-import { SessionReducer, type Drop, type Session } from '../session-reducer.ts';
-import { instance } from '../signal-path.ts';
-import type { ReportUnknown } from '../unknown-reasons.ts';
-import { NO_ROUTE, type BgpRoute } from './bgp-route.ts';
+import { hasResponseData, type DaemonResponse } from '../ask/daemon-session.ts';
+import { getRouterNodes, runsBird } from '../ask/router-nodes.ts';
+import { PeerResolver, type NeighborRef } from '../peers.ts';
 import {
-  routerPairs,
-  SESSION_STATES,
+  withMonotonicTime,
+  type AddressObservation,
+  type LinkObservation,
+  type SetSignal,
+} from '../seen.ts';
+import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
+import { instancePath } from '../signal-path.ts';
+import type { ReportUnknown } from '../unknown-reasons.ts';
+import { NO_BGP_ROUTE, type BgpRoute } from './bgp-route.ts';
+import {
+  getBgpPairs,
+  BGP_STATES,
   type BgpParams,
-  type DownReason,
-  type SessionState,
+  type BgpDownReason,
+  type BgpState,
 } from './bgp.ts';
 
-export interface BgpSession extends Session {
+export interface BgpSession extends RoutingSession {
   readonly neighbor: NeighborRef;
-  readonly state: SessionState;
+  readonly state: BgpState;
   /** the ends of its TCP connection, the same for both routers */
   readonly connection: string;
   /** why it last went down, in the daemon's words */
@@ -28,7 +33,7 @@ export interface BgpSession extends Session {
 }
 
 /** The first that matches the daemon's words. */
-const REASONS: readonly (readonly [DownReason, RegExp])[] = [
+const REASONS: readonly (readonly [BgpDownReason, RegExp])[] = [
   ['daemon-down', /daemon is ending/],
   ['hold-timer', /hold timer/i],
   ['bfd', /bfd/i],
@@ -38,19 +43,19 @@ const REASONS: readonly (readonly [DownReason, RegExp])[] = [
   ['closed', /closed|reset by peer|socket/i],
 ];
 
-function reasonOf(drop: Drop<BgpSession> | undefined): DownReason | null {
+function getDownReason(drop: SessionDrop<BgpSession> | undefined): BgpDownReason | null {
   if (drop === undefined) return 'none';
   if (drop.isDaemonDown) return 'daemon-down';
   // the session was deleted before its reason could be read
   if (drop.row === undefined) return null;
-  return REASONS.find(([, words]) => words.test(drop.row?.reason ?? ''))?.[0] ?? 'other';
+  return REASONS.find(([, pattern]) => pattern.test(drop.row?.reason ?? ''))?.[0] ?? 'other';
 }
 
 /** Sessions and routes as each daemon tells them, and addresses, in; the signals of bgp.ts out. */
 export class BgpReducer extends SessionReducer<BgpSession> {
   readonly #id: string;
   readonly #set: SetSignal;
-  readonly #peers: Peers;
+  readonly #peers: PeerResolver;
   readonly #reportUnknown: ReportUnknown;
 
   constructor(
@@ -60,22 +65,22 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     set: SetSignal,
     reportUnknown: ReportUnknown = () => undefined,
   ) {
-    const peers = new Peers(topology);
-    const birds = new Set(topology.nodes.filter(runsBird).map(({ name }) => name));
+    const peers = new PeerResolver(topology);
+    const birdNodes = new Set(topology.nodes.filter(runsBird).map(({ name }) => name));
     super(
       id,
       {
-        nodes: routerNodes(params.nodes, topology),
-        pairs: routerPairs(params, topology),
-        states: SESSION_STATES,
+        nodes: getRouterNodes(params.nodes, topology),
+        pairs: getBgpPairs(params, topology),
+        states: BGP_STATES,
         signals: { count: 'sessions', all: 'established' },
         isConfigured: true,
-        peersOf: (node, { neighbor }) => peers.candidates(node, neighbor),
+        findPeers: (node, { neighbor }) => peers.findCandidates(node, neighbor),
         // BIRD tells the addresses of a connection, but not its ports
         sharedId: (_node, { connection }, peer = '') =>
-          birds.has(peer) ? connection.replace(/ \d+(?=,|$)/g, '') : connection,
+          birdNodes.has(peer) ? connection.replace(/ \d+(?=,|$)/g, '') : connection,
         details: {
-          reason: (_up, last) => (last === null ? null : reasonOf(last)),
+          reason: (_up, last) => (last === null ? null : getDownReason(last)),
           received: (up) => up.reduce((sum, { received }) => sum + received, 0),
           sent: (up) => up.reduce((sum, { sent }) => sum + sent, 0),
         },
@@ -84,22 +89,27 @@ export class BgpReducer extends SessionReducer<BgpSession> {
       reportUnknown,
     );
     this.#id = id;
-    this.#set = inOrder(set);
+    this.#set = withMonotonicTime(set);
     this.#peers = peers;
     this.#reportUnknown = reportUnknown;
   }
 
-  onLink(seen: LinkSeen): void {
-    this.#peers.onLink(seen);
+  onLink(report: LinkObservation): void {
+    this.#peers.onLink(report);
   }
 
-  onAddress(seen: AddressSeen): void {
-    this.#peers.onAddress(seen);
+  onAddress(report: AddressObservation): void {
+    this.#peers.onAddress(report);
   }
 
   /** What a router says of the parameter `prefix`. */
-  onRoute(node: string, answer: Answer<BgpRoute>, tNs: number, sinceNs: number = tNs): void {
-    const { paths, stalePaths, best } = isSeen(answer) ? answer : NO_ROUTE;
+  onRoute(
+    node: string,
+    response: DaemonResponse<BgpRoute>,
+    tNs: number,
+    sinceNs: number = tNs,
+  ): void {
+    const { paths, stalePaths, best } = hasResponseData(response) ? response : NO_BGP_ROUTE;
     this.#reportUnknown(`via of ${node}`, undefined);
     const values = {
       paths,
@@ -109,8 +119,8 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     };
     for (const [name, value] of Object.entries(values)) {
       this.#set(
-        instance(`${this.#id}.${name}`, node),
-        answer === null ? null : value,
+        instancePath(`${this.#id}.${name}`, node),
+        response === null ? null : value,
         tNs,
         sinceNs,
       );
@@ -119,16 +129,16 @@ export class BgpReducer extends SessionReducer<BgpSession> {
 
   #via(node: string, neighbor: NeighborRef | null): string | null {
     if (neighbor === null) return node;
-    const [first, ...others] = this.#peers.candidates(node, neighbor);
+    const [first, ...others] = this.#peers.findCandidates(node, neighbor);
     if (first !== undefined && others.length === 0) return first;
     const sender = neighbor.address ?? neighbor.interface ?? 'a neighbor';
-    const which =
+    const explanation =
       first === undefined
         ? 'is not another node in the lab'
         : `could be ${[first, ...others].join(' or ')}`;
     this.#reportUnknown(
       `via of ${node}`,
-      `${node} learned its best path from ${sender}, which ${which}`,
+      `${node} learned its best path from ${sender}, which ${explanation}`,
     );
     return null;
   }

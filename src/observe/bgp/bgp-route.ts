@@ -1,5 +1,5 @@
 import type { NeighborRef } from '../peers.ts';
-import { Unsupported } from '../unknown-reasons.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
 
 /** A router's paths to one prefix. */
 export interface BgpRoute {
@@ -11,18 +11,18 @@ export interface BgpRoute {
   readonly best?: { readonly asPathLength: number; readonly neighbor: NeighborRef | null };
 }
 
-export const NO_ROUTE: BgpRoute = { paths: 0, stalePaths: 0 };
+export const NO_BGP_ROUTE: BgpRoute = { paths: 0, stalePaths: 0 };
 
 /** Which route of a router to read. */
-export interface RouteTarget {
+export interface BgpRouteTarget {
   readonly prefix: string;
   /** `undefined`: the scenario names no VRF, so the default VRF is assumed. */
   readonly vrf: string | undefined;
 }
 
 /** "No path" would mislead if the scenario names no VRF and the prefix has only ever been in another one. */
-export function onlyElsewhere(prefix: string, where: string): Unsupported {
-  return new Unsupported(
-    `has ${prefix} only in ${where}. Set \`vrf\` to that name, or to \`default\` for the default VRF`,
+export function createWrongVrfError(prefix: string, location: string): UnsupportedStateError {
+  return new UnsupportedStateError(
+    `has ${prefix} only in ${location}. Set \`vrf\` to that name, or to \`default\` for the default VRF`,
   );
 }

@@ -1,17 +1,17 @@
 import type { StartedNode } from '../../lab/lab.ts';
-import { birdSession } from '../ask/bird-control-run.ts';
+import { openBirdSession } from '../ask/bird-control-run.ts';
 import type { DaemonSession } from '../ask/daemon-session.ts';
-import { frrSession } from '../ask/frr-vty-run.ts';
-import { listeningSockets } from '../ask/listening-run.ts';
+import { openFrrSession } from '../ask/frr-vty-run.ts';
+import { listListeningSockets } from '../ask/listening-run.ts';
 import { startPolling } from '../ask/polling-run.ts';
-import { routerNodes, runsBird } from '../ask/router-nodes.ts';
-import { listenToRouters } from '../ask/routers-run.ts';
-import { speaksElsewhere } from '../ask/speakers.ts';
-import { UnknownReasons, Unsupported } from '../unknown-reasons.ts';
+import { getRouterNodes, runsBird } from '../ask/router-nodes.ts';
+import { subscribeToRouters } from '../ask/routers-run.ts';
+import { describeUnobservedSpeaker } from '../ask/speakers.ts';
+import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BgpReducer } from './bgp-reducer.ts';
-import type { BgpRoute, RouteTarget } from './bgp-route.ts';
-import { vrfOf, type BgpParams } from './bgp.ts';
+import type { BgpRoute, BgpRouteTarget } from './bgp-route.ts';
+import { getNodeVrf, type BgpParams } from './bgp.ts';
 import { BirdRouteReader } from './bird-route.ts';
 import { bgpd } from './frr-bgp.ts';
 import { FrrRouteReader } from './frr-route.ts';
@@ -21,10 +21,10 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const { prefix, poll: pollNs } = params;
   const unknowns = new UnknownReasons(context);
   const reducer = new BgpReducer(context.id, params, topology, context.set, unknowns.report);
-  context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
-  const nodes = routerNodes(params.nodes, topology);
+  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
+  const nodes = getRouterNodes(params.nodes, topology);
   const areNamed = params.nodes !== undefined;
-  const sessions = listenToRouters(
+  const sessions = subscribeToRouters(
     { nodes, areNamed, dialect: bgpd, pollNs, reducer, reportUnknown: unknowns.report },
     context,
   );
@@ -35,7 +35,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
           {
             nodes,
             pollNs,
-            open: (node) => openRoute(node, { prefix, vrf: vrfOf(params, node.name) }),
+            open: (node) => openRouteSession(node, { prefix, vrf: getNodeVrf(params, node.name) }),
             reducer: { onAnswer: reducer.onRoute.bind(reducer) },
           },
           context,
@@ -46,7 +46,11 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
       else if (report.type === 'link') reducer.onLink(report);
     },
     explain: (path) => [
-      ...new Set([...unknowns.all, ...(routes?.explain?.(path) ?? []), ...reducer.missing()]),
+      ...new Set([
+        ...unknowns.all,
+        ...(routes?.explain?.(path) ?? []),
+        ...reducer.describeMissing(),
+      ]),
     ],
     async stop() {
       await Promise.all([sessions.stop(), routes?.stop()]);
@@ -54,17 +58,19 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   };
 };
 
-function openRoute(node: StartedNode, target: RouteTarget): DaemonSession<BgpRoute> {
-  if (runsBird(node.topology)) return birdSession(node, new BirdRouteReader(target).query);
-  const session = frrSession(node, bgpd.daemon, new FrrRouteReader(target).query);
+function openRouteSession(node: StartedNode, target: BgpRouteTarget): DaemonSession<BgpRoute> {
+  if (runsBird(node.topology)) return openBirdSession(node, new BirdRouteReader(target).query);
+  const session = openFrrSession(node, bgpd.daemon, new FrrRouteReader(target).query);
   let hasAnswered = false;
   return {
-    async ask() {
-      const answer = await session.ask();
-      hasAnswered ||= answer !== 'down';
-      const unsupported = hasAnswered ? undefined : speaksElsewhere(listeningSockets(node), bgpd);
-      if (unsupported !== undefined) throw new Unsupported(unsupported);
-      return answer;
+    async query() {
+      const response = await session.query();
+      hasAnswered ||= response !== 'down';
+      const unsupported = hasAnswered
+        ? undefined
+        : describeUnobservedSpeaker(listListeningSockets(node), bgpd);
+      if (unsupported !== undefined) throw new UnsupportedStateError(unsupported);
+      return response;
     },
     close: () => session.close(),
   };

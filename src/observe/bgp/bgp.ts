@@ -1,19 +1,19 @@
 import { z } from 'zod';
-import { hasHostBits, hostOf, networkOf } from '../../ip-prefix.ts';
+import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { nearName } from '../../scenario/near-name.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
-import { routerNodes, refuseRouterNodes } from '../ask/router-nodes.ts';
+import { suggestName } from '../../scenario/near-name.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import { getRouterNodes, validateRouterNodes } from '../ask/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names, poll } from '../parameters.ts';
-import { sessionPairs } from '../peers.ts';
-import { LOGGED, pairSignals } from '../session-signals.ts';
-import { shownOfNeighbours } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { getSessionPairs } from '../peers.ts';
+import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
+import { toNeighborDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { bgpChain } from './bgp-chain.ts';
 
 /** States of RFC 4271 8.2.2, in order; 'none': no such session, or the daemon does not run. */
-export const SESSION_STATES = [
+export const BGP_STATES = [
   'none',
   'idle',
   'connect',
@@ -22,7 +22,7 @@ export const SESSION_STATES = [
   'openconfirm',
   'established',
 ] as const;
-export type SessionState = (typeof SESSION_STATES)[number];
+export type BgpState = (typeof BGP_STATES)[number];
 
 const DOWN_REASONS = [
   'none',
@@ -35,13 +35,13 @@ const DOWN_REASONS = [
   'daemon-down',
   'other',
 ] as const;
-export type DownReason = (typeof DOWN_REASONS)[number];
+export type BgpDownReason = (typeof DOWN_REASONS)[number];
 
 /** It becomes a word of a daemon's command. */
 const vrfName = z.string().regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
 
 const schema = z.strictObject({
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'routers to observe (default: all nodes that run FRR or BIRD, with `state` signals for the pairs that share a network)',
   ),
   prefix: z
@@ -57,7 +57,7 @@ const schema = z.strictObject({
     .describe(
       'VRF of `prefix`: one name, or a name per router such as `{ pe1: red }` (default: the default VRF)',
     ),
-  poll: poll('daemon'),
+  poll: pollParam('daemon'),
 });
 
 export type BgpParams = Readonly<z.output<typeof schema>>;
@@ -83,7 +83,7 @@ export const bgp: ObserverKind<BgpParams> = {
   signals(id, params, topology) {
     return [
       {
-        ...LOGGED,
+        ...ROUTING_LOG_SIGNAL,
         path: `${id}.sessions`,
         valueType: 'count',
         unit: 'sessions',
@@ -91,50 +91,53 @@ export const bgp: ObserverKind<BgpParams> = {
           'number of sessions that are Established at both ends (at one end, if the peer is not observed)',
       },
       {
-        ...LOGGED,
+        ...ROUTING_LOG_SIGNAL,
         path: `${id}.established`,
         valueType: 'boolean',
         about:
           'all configured sessions are Established, and so is every dynamic session that was Established earlier',
       },
-      ...routerPairs(params, topology).flatMap((pair) => sessionSignals(id, pair, params.poll)),
+      ...getBgpPairs(params, topology).flatMap((pair) => sessionSignals(id, pair, params.poll)),
       ...prefixSignals(id, params, topology),
     ];
   },
   shows: (id, params, topology) =>
-    shownOfNeighbours(`${id}.state`, routerPairs(params, topology), SESSION_STATES, {
+    toNeighborDiagramSignals(`${id}.state`, getBgpPairs(params, topology), BGP_STATES, {
       good: 'established',
       none: ['none', 'idle'],
     }),
   refuse: (params, topology) =>
-    refuseRouterNodes(params.nodes, topology) ??
-    refusePrefix(params) ??
-    refuseVrf(params, topology),
+    validateRouterNodes(params.nodes, topology) ??
+    validatePrefix(params) ??
+    validateVrf(params, topology),
   chain: bgpChain,
   load: async () => (await import('./bgp-run.ts')).startBgp,
 };
 
-export function routerPairs(
+export function getBgpPairs(
   { nodes }: BgpParams,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  return sessionPairs(routerNodes(nodes, topology), nodes !== undefined, topology);
+  return getSessionPairs(getRouterNodes(nodes, topology), nodes !== undefined, topology);
 }
 
-export function vrfOf({ vrf }: BgpParams, node: string): string | undefined {
+export function getNodeVrf({ vrf }: BgpParams, node: string): string | undefined {
   return typeof vrf === 'object' ? new Map(Object.entries(vrf)).get(node) : vrf;
 }
 
-function refusePrefix({ prefix }: BgpParams): Refusal | undefined {
+function validatePrefix({ prefix }: BgpParams): ParamRejection | undefined {
   if (prefix === undefined || !hasHostBits(prefix)) return undefined;
   return {
     path: ['prefix'],
     message: `'${prefix}' has host bits set`,
-    expected: `${networkOf(prefix)} or ${networkOf(hostOf(prefix))}`,
+    expected: `${toNetworkPrefix(prefix)} or ${toNetworkPrefix(toHostAddress(prefix))}`,
   };
 }
 
-function refuseVrf({ nodes, prefix, vrf }: BgpParams, topology: Topology): Refusal | undefined {
+function validateVrf(
+  { nodes, prefix, vrf }: BgpParams,
+  topology: Topology,
+): ParamRejection | undefined {
   if (vrf === undefined) return undefined;
   if (prefix === undefined) {
     return {
@@ -143,15 +146,15 @@ function refuseVrf({ nodes, prefix, vrf }: BgpParams, topology: Topology): Refus
       expected: "'prefix' next to it",
     };
   }
-  const routers = routerNodes(nodes, topology);
-  const stranger =
+  const routers = getRouterNodes(nodes, topology);
+  const unknownRouter =
     typeof vrf === 'object' ? Object.keys(vrf).find((node) => !routers.includes(node)) : undefined;
-  if (stranger === undefined) return undefined;
+  if (unknownRouter === undefined) return undefined;
   return {
-    path: ['vrf', stranger],
-    message: `'${stranger}' is not an observed router`,
+    path: ['vrf', unknownRouter],
+    message: `'${unknownRouter}' is not an observed router`,
     expected: `one of ${routers.join(', ')}`,
-    near: nearName(stranger, routers),
+    near: suggestName(unknownRouter, routers),
   };
 }
 
@@ -162,22 +165,22 @@ function sessionSignals(
 ): readonly SignalSpec[] {
   const prefixes = { valueType: 'count', unit: 'prefixes', resolutionNs: pollNs } as const;
   return [
-    ...pairSignals(id, [from, to], 'session', SESSION_STATES),
+    ...sessionPairSignals(id, [from, to], 'session', BGP_STATES),
     {
-      ...LOGGED,
-      path: instance(`${id}.reason`, from, to),
+      ...ROUTING_LOG_SIGNAL,
+      path: instancePath(`${id}.reason`, from, to),
       valueType: 'state',
       states: DOWN_REASONS,
       about: `why ${from} last lost its session with ${to}`,
     },
     {
       ...prefixes,
-      path: instance(`${id}.received`, from, to),
+      path: instancePath(`${id}.received`, from, to),
       about: `number of prefixes that ${from} has accepted from ${to}`,
     },
     {
       ...prefixes,
-      path: instance(`${id}.sent`, from, to),
+      path: instancePath(`${id}.sent`, from, to),
       about: `number of prefixes that ${from} advertises to ${to}`,
     },
   ];
@@ -188,31 +191,31 @@ function prefixSignals(id: string, params: BgpParams, topology: Topology): reado
   if (prefix === undefined) return [];
   const polled = { resolutionNs: params.poll, unit: '' };
   const sources = ['none', ...topology.nodes.map(({ name }) => name)];
-  return routerNodes(nodes, topology).flatMap((node): SignalSpec[] => [
+  return getRouterNodes(nodes, topology).flatMap((node): SignalSpec[] => [
     {
       ...polled,
-      path: instance(`${id}.paths`, node),
+      path: instancePath(`${id}.paths`, node),
       valueType: 'count',
       unit: 'paths',
       about: `number of valid paths from ${node} to ${prefix}, including stale paths but not dampened paths`,
     },
     {
       ...polled,
-      path: instance(`${id}.stale-paths`, node),
+      path: instancePath(`${id}.stale-paths`, node),
       valueType: 'count',
       unit: 'paths',
       about: `number of paths from ${node} to ${prefix} that graceful restart retains for a lost session`,
     },
     {
       ...polled,
-      path: instance(`${id}.via`, node),
+      path: instancePath(`${id}.via`, node),
       valueType: 'state',
       states: sources,
       about: `the router from which ${node} learned its best path to ${prefix}; ${node} itself for a local route`,
     },
     {
       ...polled,
-      path: instance(`${id}.as-path-length`, node),
+      path: instancePath(`${id}.as-path-length`, node),
       valueType: 'count',
       unit: 'hops',
       about: `length of the AS path from ${node} to ${prefix}; unknown while there is no path`,

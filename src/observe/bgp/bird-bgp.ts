@@ -1,18 +1,18 @@
-import { networkOf } from '../../ip-prefix.ts';
+import { toNetworkPrefix } from '../../ip-prefix.ts';
 import {
-  fieldOf,
-  isSameMoment,
-  parseInstances,
-  PROTOCOLS,
+  readBirdField,
+  isSameSinceTime,
+  parseBirdInstances,
+  SHOW_PROTOCOLS,
   type BirdDialect,
   type BirdInstance,
 } from '../ask/bird-dialect.ts';
-import { SECONDS, textTimer, type Change } from '../ask/dialect.ts';
-import { stateNamed } from '../ask/state-names.ts';
-import { DEFAULT_VRF, type NeighborRef } from '../peers.ts';
-import { Unsupported } from '../unknown-reasons.ts';
+import { NS_PER_SECOND, createTextTimerRule, type NeighborStateChange } from '../ask/dialect.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
+import { DEFAULT_VRF_NAME, type NeighborRef } from '../peers.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BgpSession } from './bgp-reducer.ts';
-import type { SessionState } from './bgp.ts';
+import type { BgpState } from './bgp.ts';
 
 interface BirdBgpSession extends BgpSession {
   /** when it came up, as BIRD writes it */
@@ -20,7 +20,7 @@ interface BirdBgpSession extends BgpSession {
 }
 
 /** BIRD has 'Passive', 'Close' and 'Down' besides the states of the RFC. */
-const STATES: Readonly<Record<string, SessionState>> = {
+const STATES: Readonly<Record<string, BgpState>> = {
   Idle: 'idle',
   Connect: 'connect',
   Active: 'active',
@@ -33,13 +33,13 @@ const STATES: Readonly<Record<string, SessionState>> = {
 };
 
 /** Undefined for an instance that listens for a range of neighbours. It is not a session: it spawns them. */
-export function neighborOf({ text }: BirdInstance): NeighborRef | undefined {
-  const [address, name] = fieldOf(text, 'Neighbor address')?.split('%') ?? [];
+export function parseBirdNeighbor({ text }: BirdInstance): NeighborRef | undefined {
+  const [address, name] = readBirdField(text, 'Neighbor address')?.split('%') ?? [];
   if (address === undefined) return undefined;
-  return { address, interface: name, vrf: fieldOf(text, 'VRF') ?? DEFAULT_VRF };
+  return { address, interface: name, vrf: readBirdField(text, 'VRF') ?? DEFAULT_VRF_NAME };
 }
 
-function routeCounts(text: string): Pick<BgpSession, 'received' | 'sent'> {
+function parseRouteCounts(text: string): Pick<BgpSession, 'received' | 'sent'> {
   const total = (counter: RegExp): number =>
     [...text.matchAll(counter)].reduce((sum, [, count]) => sum + Number(count), 0);
   return {
@@ -48,27 +48,30 @@ function routeCounts(text: string): Pick<BgpSession, 'received' | 'sent'> {
   };
 }
 
-function parseSessions(answer: string): readonly BirdBgpSession[] {
-  const instances = answer === '' ? [] : parseInstances(answer);
-  const ranges = instances.flatMap(({ text }) => fieldOf(text, 'Neighbor range') ?? []);
+function parseSessions(response: string): readonly BirdBgpSession[] {
+  const instances = response === '' ? [] : parseBirdInstances(response);
+  const ranges = instances.flatMap(({ text }) => readBirdField(text, 'Neighbor range') ?? []);
   return instances.flatMap((instance) => {
     const { name, text } = instance;
-    if (fieldOf(text, 'Neighbor range') !== undefined) return [];
-    const neighbor = neighborOf(instance);
-    if (neighbor?.address === undefined) throw new Unsupported(`shows no neighbor for ${name}`);
+    if (readBirdField(text, 'Neighbor range') !== undefined) return [];
+    const neighbor = parseBirdNeighbor(instance);
+    if (neighbor?.address === undefined)
+      throw new UnsupportedStateError(`shows no neighbor for ${name}`);
     const { address, vrf = '' } = neighbor;
     return {
       name,
       // the names of spawned sessions depend on the order in which the neighbours connect
       target: `${vrf} ${address}`,
       interface: neighbor.interface,
-      isDynamic: ranges.some((range) => networkOf(address, Number(range.split('/')[1])) === range),
+      isDynamic: ranges.some(
+        (range) => toNetworkPrefix(address, Number(range.split('/')[1])) === range,
+      ),
       neighbor,
-      state: stateNamed(STATES, fieldOf(text, 'BGP state') ?? '', 'BGP'),
+      state: parseNeighborState(STATES, readBirdField(text, 'BGP state') ?? '', 'BGP'),
       since: / up +(.*?) +Established/.exec(text)?.[1] ?? '',
-      connection: [address, fieldOf(text, 'Source address')].sort().join(', '),
-      reason: fieldOf(text, 'Last error'),
-      ...routeCounts(text),
+      connection: [address, readBirdField(text, 'Source address')].sort().join(', '),
+      reason: readBirdField(text, 'Last error'),
+      ...parseRouteCounts(text),
     };
   });
 }
@@ -78,7 +81,7 @@ const REASON =
 const ROUTINE = /^(?:Got|Sending) (?!OPEN|NOTIFICATION)|^\.\.\./;
 
 /** The reason for the end of a session stands in a message before it. */
-function reader(): (line: string) => Change<BirdBgpSession> | undefined {
+function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession> | undefined {
   const reasons = new Map<string, string>();
   return (line) => {
     const [, key, message = ''] = /^(\S+): (.*)/.exec(line) ?? [];
@@ -97,12 +100,12 @@ function reader(): (line: string) => Change<BirdBgpSession> | undefined {
 }
 
 /** A message for each of many more routes would overflow the buffer of `echo`, and take news of sessions with it. */
-const MOST_TRACED_ROUTES = 500;
+const MAX_TRACED_ROUTES = 500;
 
 function stepDebugs(instances: readonly BirdInstance[]): readonly string[] {
-  const sessions = instances.map(({ text }) => routeCounts(text));
+  const sessions = instances.map(({ text }) => parseRouteCounts(text));
   const routes = sessions.reduce((sum, { received, sent }) => sum + received + sent, 0);
-  return routes > MOST_TRACED_ROUTES ? [] : ['routes'];
+  return routes > MAX_TRACED_ROUTES ? [] : ['routes'];
 }
 
 export const birdBgp: BirdDialect<BirdBgpSession> = {
@@ -110,13 +113,13 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
   owns: ({ type }) => type === 'BGP',
   table: {
     debugs: ['states', 'events', 'packets'],
-    command: PROTOCOLS,
+    command: SHOW_PROTOCOLS,
     up: 'established',
     parse: parseSessions,
     keyOf: ({ name }) => name,
     nameOf: ({ name, neighbor }) => `session with ${neighbor.address ?? name}`,
-    reader,
-    isUnbroken: (row, before) => isSameMoment(row.since, before.since),
+    createLogParser,
+    hasStayedUp: (row, before) => isSameSinceTime(row.since, before.since),
     usesWallClock: true,
   },
   countdown: /^ +(?:Hold timer|Connect delay|Error wait): +([\d.]+)\/[1-9]/gm,
@@ -135,9 +138,9 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
     },
   ],
   timers: {
-    [PROTOCOLS]: [
-      textTimer('keepalive', /^ +Keepalive timer: +\S+\/(\d+)/gm, SECONDS),
-      textTimer('hold', /^ +Hold timer: +\S+\/(\d+)/gm, SECONDS),
+    [SHOW_PROTOCOLS]: [
+      createTextTimerRule('keepalive', /^ +Keepalive timer: +\S+\/(\d+)/gm, NS_PER_SECOND),
+      createTextTimerRule('hold', /^ +Hold timer: +\S+\/(\d+)/gm, NS_PER_SECOND),
     ],
   },
 };

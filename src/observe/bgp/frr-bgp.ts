@@ -1,10 +1,16 @@
 import { z } from 'zod';
-import { jsonTimer, MS, SECONDS, textTimer, type Change } from '../ask/dialect.ts';
-import { BIRD_SPEAKER, queueTimer, type FrrDialect } from '../ask/frr-dialect.ts';
-import { jsonOf } from '../ask/json.ts';
-import { stateNamed } from '../ask/state-names.ts';
+import {
+  createJsonTimerRule,
+  NS_PER_MILLISECOND,
+  NS_PER_SECOND,
+  createTextTimerRule,
+  type NeighborStateChange,
+} from '../ask/dialect.ts';
+import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../ask/frr-dialect.ts';
+import { parseDaemonJson } from '../ask/json.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
 import type { BgpSession } from './bgp-reducer.ts';
-import { SESSION_STATES, type SessionState } from './bgp.ts';
+import { BGP_STATES, type BgpState } from './bgp.ts';
 
 export interface FrrBgpSession extends BgpSession {
   /** the address or interface by which the configuration and the log name it */
@@ -13,11 +19,11 @@ export interface FrrBgpSession extends BgpSession {
    * While both routers dial there are two connections (RFC 4271 6.8). The log tells both under one name, the table shows
    * only the outgoing one. `state` is that of the one that got furthest.
    */
-  readonly attempts?: readonly SessionState[];
+  readonly attempts?: readonly BgpState[];
 }
 
 /** 'Clearing' and 'Deleted' are on the way to Idle. */
-const STATES: Readonly<Record<string, SessionState>> = {
+const STATES: Readonly<Record<string, BgpState>> = {
   Idle: 'idle',
   Connect: 'connect',
   Active: 'active',
@@ -31,41 +37,44 @@ const STATES: Readonly<Record<string, SessionState>> = {
 /** Anything else that names a neighbour is an interface. */
 const ADDRESS = /^\d+(?:\.\d+){3}$|:.*:/;
 
-const counter = z.number().default(0);
-const neighbor = z.object({
+const counterSchema = z.number().default(0);
+const neighborSchema = z.object({
   bgpState: z.string(),
   hostLocal: z.string().default('Unknown'),
-  portLocal: counter,
+  portLocal: counterSchema,
   hostForeign: z.string().default('Unknown'),
-  portForeign: counter,
+  portForeign: counterSchema,
   hostname: z.string().optional(),
   /** the listen range that a dynamic neighbour matches */
   peerSubnetRangeGroup: z.string().optional(),
-  connectionsDropped: counter,
+  connectionsDropped: counterSchema,
   lastResetDueTo: z.string().optional(),
   lastNotificationReason: z.string().optional(),
   addressFamilyInfo: z
-    .record(z.string(), z.object({ acceptedPrefixCounter: counter, sentPrefixCounter: counter }))
+    .record(
+      z.string(),
+      z.object({ acceptedPrefixCounter: counterSchema, sentPrefixCounter: counterSchema }),
+    )
     .default({}),
 });
 /** by VRF, beside its id and its name */
-const neighbors = z.record(
+const neighborsSchema = z.record(
   z.string(),
-  z.record(z.string(), z.union([neighbor, z.string(), z.number()])),
+  z.record(z.string(), z.union([neighborSchema, z.string(), z.number()])),
 );
 
 /** The answer to `show bgp vrf all neighbors json`; undefined: this is none. */
 export function parseBgpSessions(text: string): readonly FrrBgpSession[] | undefined {
-  const vrfs = neighbors.safeParse(jsonOf(text)).data;
+  const vrfs = neighborsSchema.safeParse(parseDaemonJson(text)).data;
   if (vrfs === undefined) return undefined;
   return Object.entries(vrfs).flatMap(([vrf, lines]) =>
     Object.entries(lines).flatMap(([host, line]) =>
-      typeof line === 'object' ? sessionOf(vrf, host, line) : [],
+      typeof line === 'object' ? toSession(vrf, host, line) : [],
     ),
   );
 }
 
-function sessionOf(vrf: string, host: string, line: z.infer<typeof neighbor>): FrrBgpSession {
+function toSession(vrf: string, host: string, line: z.infer<typeof neighborSchema>): FrrBgpSession {
   const ends = [`${line.hostLocal} ${line.portLocal}`, `${line.hostForeign} ${line.portForeign}`];
   const families = Object.values(line.addressFamilyInfo);
   const isDynamic = line.peerSubnetRangeGroup !== undefined;
@@ -81,7 +90,7 @@ function sessionOf(vrf: string, host: string, line: z.infer<typeof neighbor>): F
       hostname: line.hostname,
     },
     isDynamic,
-    state: stateNamed(STATES, line.bgpState, 'BGP'),
+    state: parseNeighborState(STATES, line.bgpState, 'BGP'),
     connection: ends.sort().join(', '),
     // the counter of a dynamic neighbour is deleted with it
     drops: isDynamic ? undefined : line.connectionsDropped,
@@ -97,7 +106,7 @@ const NOTIFICATION_LINE = /^%NOTIFICATION.*?: (sent|received) \w+ neighbor (\S+)
 /** Cease, Connection Collision Resolution: it ends the spare connection, not the session */
 const COLLISION = '6/7';
 /** Fast external failover stops the sessions of an interface at once. */
-const FAILOVER_WITHIN_NS = 100 * MS;
+const FAILOVER_WITHIN_NS = 100 * NS_PER_MILLISECOND;
 const REASONS: Readonly<Record<string, string>> = {
   Hold_Timer_expired: 'hold timer expired',
   TCP_connection_closed: 'the peer closed the connection',
@@ -105,7 +114,10 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** The reason for the end of a session stands in lines before it. That of the table may be of an earlier end. */
-function reader(): (line: string, tNs: number) => Change<FrrBgpSession> | undefined {
+function createLogParser(): (
+  line: string,
+  tNs: number,
+) => NeighborStateChange<FrrBgpSession> | undefined {
   const reasons = new Map<string, string>();
   let interfaceDownNs = -Infinity;
   let isEnding = false;
@@ -129,31 +141,35 @@ function reader(): (line: string, tNs: number) => Change<FrrBgpSession> | undefi
   };
 }
 
-function moved(
+function applyChange(
   row: FrrBgpSession,
   before: FrrBgpSession | undefined,
-  { from, to }: Change<FrrBgpSession>,
+  { from, to }: NeighborStateChange<FrrBgpSession>,
 ): FrrBgpSession {
   if (before === undefined) return row;
   const earlier = before.attempts ?? [before.state];
   const index = earlier.findIndex((state) => state === from);
   const others = to === 'established' ? [] : earlier.filter((_, at) => at !== index);
   const attempts = [...others, to].filter((state) => state !== 'idle');
-  const state = SESSION_STATES.findLast((each) => attempts.some((at) => at === each)) ?? 'idle';
+  const state = BGP_STATES.findLast((each) => attempts.some((at) => at === each)) ?? 'idle';
   const drops =
     before.drops === undefined ? undefined : before.drops + (from === 'established' ? 1 : 0);
   return { ...row, state, attempts, drops };
 }
 
-function merged(row: FrrBgpSession, { state, attempts = [] }: FrrBgpSession): FrrBgpSession {
-  const isAgreed = attempts.includes(row.state) || (row.state === 'idle' && attempts.length > 0);
-  return isAgreed && state !== 'established' ? { ...row, state, attempts } : row;
+function mergeLogDetails(
+  row: FrrBgpSession,
+  { state, attempts = [] }: FrrBgpSession,
+): FrrBgpSession {
+  const isConsistent =
+    attempts.includes(row.state) || (row.state === 'idle' && attempts.length > 0);
+  return isConsistent && state !== 'established' ? { ...row, state, attempts } : row;
 }
 
 const isNegotiated = ({ bgpState }: Readonly<Record<string, unknown>>): boolean =>
   bgpState === 'Established';
-const COALESCE = [textTimer('coalesce', /Coalesce Time: (\d+)/g, MS)];
-const NEIGHBORS = 'show bgp vrf all neighbors json';
+const COALESCE = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MILLISECOND)];
+const SHOW_NEIGHBORS = 'show bgp vrf all neighbors json';
 
 export const bgpd: FrrDialect<FrrBgpSession> = {
   daemon: 'bgpd',
@@ -161,16 +177,16 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
   otherSpeakers: [BIRD_SPEAKER],
   table: {
     debugs: ['debug bgp neighbor-events'],
-    command: NEIGHBORS,
+    command: SHOW_NEIGHBORS,
     up: 'established',
     parse: parseBgpSessions,
     keyOf: ({ host }) => host,
     idOf: ({ name }) => name,
     nameOf: ({ host }) => `session with ${host}`,
-    reader,
-    moved,
-    merged,
-    isUnbroken: (row, before) => row.connection === before.connection,
+    createLogParser,
+    applyChange,
+    mergeLogDetails,
+    hasStayedUp: (row, before) => row.connection === before.connection,
   },
   stepDebugs: ['debug bgp updates in', 'debug bgp zebra'],
   steps: [
@@ -182,7 +198,8 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
     {
       stage: 'computed',
       line: /^Tx route (add|delete) .*? (\S+\/\d+)/,
-      what: ([, act, prefix = '']) => `${act === 'add' ? 'a new best' : 'no'} path to ${prefix}`,
+      what: ([, action, prefix = '']) =>
+        `${action === 'add' ? 'a new best' : 'no'} path to ${prefix}`,
     },
     {
       stage: 'computed',
@@ -191,15 +208,24 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
     },
   ],
   timers: {
-    [NEIGHBORS]: [
-      jsonTimer('keepalive', 'bgpTimerKeepAliveIntervalMsecs', MS, isNegotiated),
-      jsonTimer('hold', 'bgpTimerHoldTimeMsecs', MS, isNegotiated),
-      jsonTimer('advertisement interval', 'minBtwnAdvertisementRunsTimerMsecs', MS),
-      jsonTimer('connect retry', 'connectRetryTimer', SECONDS),
+    [SHOW_NEIGHBORS]: [
+      createJsonTimerRule(
+        'keepalive',
+        'bgpTimerKeepAliveIntervalMsecs',
+        NS_PER_MILLISECOND,
+        isNegotiated,
+      ),
+      createJsonTimerRule('hold', 'bgpTimerHoldTimeMsecs', NS_PER_MILLISECOND, isNegotiated),
+      createJsonTimerRule(
+        'advertisement interval',
+        'minBtwnAdvertisementRunsTimerMsecs',
+        NS_PER_MILLISECOND,
+      ),
+      createJsonTimerRule('connect retry', 'connectRetryTimer', NS_PER_SECOND),
     ],
     'show bgp ipv4 unicast update-groups': COALESCE,
     'show bgp ipv6 unicast update-groups': COALESCE,
     'show bgp l2vpn evpn update-groups': COALESCE,
-    'show work-queues': [queueTimer('best-path queue', 'process_queue')],
+    'show work-queues': [createQueueTimerRule('best-path queue', 'process_queue')],
   },
 };

@@ -1,23 +1,28 @@
 import { z } from 'zod';
-import { familyOf } from '../../ip-address.ts';
-import type { Ask, Query } from '../ask/daemon-session.ts';
-import { jsonOf } from '../ask/json.ts';
-import { DEFAULT_VRF, type NeighborRef } from '../peers.ts';
-import { unknownFormat, Unsupported } from '../unknown-reasons.ts';
-import { NO_ROUTE, onlyElsewhere, type BgpRoute, type RouteTarget } from './bgp-route.ts';
+import { getIpFamily } from '../../ip-address.ts';
+import type { SendDaemonCommand, DaemonQuery } from '../ask/daemon-session.ts';
+import { parseDaemonJson } from '../ask/json.ts';
+import { DEFAULT_VRF_NAME, type NeighborRef } from '../peers.ts';
+import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
+import {
+  NO_BGP_ROUTE,
+  createWrongVrfError,
+  type BgpRoute,
+  type BgpRouteTarget,
+} from './bgp-route.ts';
 
-const flag = z.boolean().default(false);
-const path = z.object({
+const flagSchema = z.boolean().default(false);
+const pathSchema = z.object({
   aspath: z.object({ length: z.number(), string: z.string() }),
   /** A path that is kept only for its dampening history has no such member. */
-  valid: flag,
-  removed: flag,
-  dampeningSuppressed: flag,
-  stale: flag,
-  sourced: flag,
-  aggregated: flag,
+  valid: flagSchema,
+  removed: flagSchema,
+  dampeningSuppressed: flagSchema,
+  stale: flagSchema,
+  sourced: flagSchema,
+  aggregated: flagSchema,
   community: z.object({ string: z.string() }).optional(),
-  bestpath: z.object({ overall: flag }).optional(),
+  bestpath: z.object({ overall: flagSchema }).optional(),
   /** The VRF that the path was leaked from. */
   nhVrfName: z.string().optional(),
   nexthops: z.array(z.object({ ip: z.string() })),
@@ -27,36 +32,40 @@ const path = z.object({
     hostname: z.string().optional(),
   }),
 });
-type Path = z.infer<typeof path>;
+type FrrBgpPath = z.infer<typeof pathSchema>;
 
-const withPaths = z.object({ paths: z.array(path) });
-const unicastPaths = z.union([
-  withPaths.transform(({ paths }) => paths),
+const pathListSchema = z.object({ paths: z.array(pathSchema) });
+const unicastPathsSchema = z.union([
+  pathListSchema.transform(({ paths }) => paths),
   z.strictObject({}).transform(() => []),
 ]);
 /** by route distinguisher */
-const vpnPaths = z
-  .record(z.string(), withPaths)
+const vpnPathsSchema = z
+  .record(z.string(), pathListSchema)
   .transform((tables) => Object.values(tables).flatMap(({ paths }) => paths));
-const instances = z.object({ vrfs: z.record(z.string(), z.unknown()).default({}) });
+const instancesSchema = z.object({ vrfs: z.record(z.string(), z.unknown()).default({}) });
 
-async function read<T>(ask: Ask, command: string, schema: z.ZodType<T>): Promise<T> {
-  const { data } = schema.safeParse(jsonOf(await ask(command)));
-  if (data === undefined) throw unknownFormat(command);
+async function queryJson<T>(
+  sendCommand: SendDaemonCommand,
+  command: string,
+  schema: z.ZodType<T>,
+): Promise<T> {
+  const { data } = schema.safeParse(parseDaemonJson(await sendCommand(command)));
+  if (data === undefined) throw createUnknownFormatError(command);
   return data;
 }
 
-const isUsable = ({ valid, removed, dampeningSuppressed }: Path): boolean =>
+const isUsable = ({ valid, removed, dampeningSuppressed }: FrrBgpPath): boolean =>
   valid && !removed && !dampeningSuppressed;
-const isBest = ({ bestpath }: Path): boolean => bestpath?.overall === true;
-const isStale = ({ stale, community }: Path): boolean =>
+const isBest = ({ bestpath }: FrrBgpPath): boolean => bestpath?.overall === true;
+const isStale = ({ stale, community }: FrrBgpPath): boolean =>
   stale || community?.string.split(' ').includes('llgr-stale') === true;
 /** bgpd presents a leaked path as its own, even if a neighbour sent it. */
-const isLocal = ({ sourced, aggregated }: Path): boolean => sourced || aggregated;
-const isLeaked = (each: Path): boolean => isLocal(each) && each.nhVrfName !== undefined;
-const nextHopOf = ({ nexthops }: Path): string => nexthops[0]?.ip ?? '';
+const isLocal = ({ sourced, aggregated }: FrrBgpPath): boolean => sourced || aggregated;
+const isLeaked = (each: FrrBgpPath): boolean => isLocal(each) && each.nhVrfName !== undefined;
+const getNextHop = ({ nexthops }: FrrBgpPath): string => nexthops[0]?.ip ?? '';
 
-function senderOf(each: Path, vrf: string): NeighborRef | null {
+function getSender(each: FrrBgpPath, vrf: string): NeighborRef | null {
   if (isLocal(each)) return null;
   const { peerId, interface: name, hostname } = each.peer;
   // an unnumbered neighbour loses its address with its session, while its stale paths stay
@@ -66,52 +75,62 @@ function senderOf(each: Path, vrf: string): NeighborRef | null {
 
 /** Reads the route of one prefix from one bgpd, poll after poll. */
 export class FrrRouteReader {
-  readonly #target: RouteTarget;
+  readonly #target: BgpRouteTarget;
   /** The prefix has been in the observed VRF. */
   #wasFound = false;
   #lastLeak: { readonly id: string; readonly sender: NeighborRef | null } | undefined;
 
-  constructor(target: RouteTarget) {
+  constructor(target: BgpRouteTarget) {
     this.#target = target;
   }
 
-  readonly query: Query<BgpRoute> = async (ask) => {
-    const { vrf = DEFAULT_VRF } = this.#target;
-    const { vrfs } = await read(ask, 'show bgp vrfs json', instances);
+  readonly query: DaemonQuery<BgpRoute> = async (sendCommand) => {
+    const { vrf = DEFAULT_VRF_NAME } = this.#target;
+    const { vrfs } = await queryJson(sendCommand, 'show bgp vrfs json', instancesSchema);
     const names = Object.keys(vrfs);
-    if (!names.includes(vrf) && vrf !== DEFAULT_VRF && !this.#wasFound) {
-      throw new Unsupported(`has no BGP instance in the VRF '${vrf}'`);
+    if (!names.includes(vrf) && vrf !== DEFAULT_VRF_NAME && !this.#wasFound) {
+      throw new UnsupportedStateError(`has no BGP instance in the VRF '${vrf}'`);
     }
-    const listed = names.includes(vrf) ? await this.#pathsIn(ask, vrf) : [];
+    const listed = names.includes(vrf) ? await this.#readPaths(sendCommand, vrf) : [];
     this.#wasFound ||= listed.length > 0;
-    if (!this.#wasFound && this.#target.vrf === undefined) await this.#checkOtherVrfs(ask, names);
+    if (!this.#wasFound && this.#target.vrf === undefined)
+      await this.#checkOtherVrfs(sendCommand, names);
     const paths = listed.filter(isUsable);
-    if (paths.length === 0) return NO_ROUTE;
-    const counts = { paths: paths.length, stalePaths: await this.#countStale(ask, paths) };
+    if (paths.length === 0) return NO_BGP_ROUTE;
+    const counts = { paths: paths.length, stalePaths: await this.#countStale(sendCommand, paths) };
     const best = paths.find(isBest);
     if (best === undefined) return counts;
-    const neighbor = isLeaked(best) ? await this.#senderOfLeak(ask, best) : senderOf(best, vrf);
+    const neighbor = isLeaked(best)
+      ? await this.#findLeakSender(sendCommand, best)
+      : getSender(best, vrf);
     return { ...counts, best: { asPathLength: best.aspath.length, neighbor } };
   };
 
-  #pathsIn(ask: Ask, vrf: string): Promise<readonly Path[]> {
+  #readPaths(sendCommand: SendDaemonCommand, vrf: string): Promise<readonly FrrBgpPath[]> {
     const { prefix } = this.#target;
-    const scope = vrf === DEFAULT_VRF ? '' : `vrf ${vrf} `;
-    return read(ask, `show bgp ${scope}${familyOf(prefix)} unicast ${prefix} json`, unicastPaths);
+    const scope = vrf === DEFAULT_VRF_NAME ? '' : `vrf ${vrf} `;
+    return queryJson(
+      sendCommand,
+      `show bgp ${scope}${getIpFamily(prefix)} unicast ${prefix} json`,
+      unicastPathsSchema,
+    );
   }
 
-  async #checkOtherVrfs(ask: Ask, names: readonly string[]): Promise<void> {
-    for (const name of names.filter((each) => each !== DEFAULT_VRF)) {
-      const paths = await this.#pathsIn(ask, name);
-      if (paths.length > 0) throw onlyElsewhere(this.#target.prefix, `the VRF '${name}'`);
+  async #checkOtherVrfs(sendCommand: SendDaemonCommand, names: readonly string[]): Promise<void> {
+    for (const name of names.filter((each) => each !== DEFAULT_VRF_NAME)) {
+      const paths = await this.#readPaths(sendCommand, name);
+      if (paths.length > 0) throw createWrongVrfError(this.#target.prefix, `the VRF '${name}'`);
     }
   }
 
   /** Only the original of a leaked path is marked as stale. */
-  async #countStale(ask: Ask, paths: readonly Path[]): Promise<number | null> {
+  async #countStale(
+    sendCommand: SendDaemonCommand,
+    paths: readonly FrrBgpPath[],
+  ): Promise<number | null> {
     let count = 0;
     for (const each of paths) {
-      const originals = isLeaked(each) ? await this.#originalsOf(ask, each) : [each];
+      const originals = isLeaked(each) ? await this.#findOriginals(sendCommand, each) : [each];
       const [stale, ...others] = new Set(originals.map(isStale));
       if (stale === undefined || others.length > 0) return null;
       if (stale) count += 1;
@@ -120,32 +139,42 @@ export class FrrRouteReader {
   }
 
   /** The paths that a leaked path may be a copy of: in the VRF that it came from, or in the VPN table. */
-  async #originalsOf(ask: Ask, leaked: Path): Promise<readonly Path[]> {
+  async #findOriginals(
+    sendCommand: SendDaemonCommand,
+    leaked: FrrBgpPath,
+  ): Promise<readonly FrrBgpPath[]> {
     const { prefix } = this.#target;
-    const { nhVrfName: source = DEFAULT_VRF } = leaked;
-    const vpnCommand = `show bgp ${familyOf(prefix)} vpn ${prefix} json`;
+    const { nhVrfName: source = DEFAULT_VRF_NAME } = leaked;
+    const vpnCommand = `show bgp ${getIpFamily(prefix)} vpn ${prefix} json`;
     const paths = [
-      ...(await this.#pathsIn(ask, source)),
-      ...(source === DEFAULT_VRF ? await read(ask, vpnCommand, vpnPaths) : []),
+      ...(await this.#readPaths(sendCommand, source)),
+      ...(source === DEFAULT_VRF_NAME
+        ? await queryJson(sendCommand, vpnCommand, vpnPathsSchema)
+        : []),
     ].filter((each) => isUsable(each) && !isLeaked(each));
-    const same = paths.filter(
+    const matching = paths.filter(
       (each) =>
-        nextHopOf(each) === nextHopOf(leaked) && each.aspath.string === leaked.aspath.string,
+        getNextHop(each) === getNextHop(leaked) && each.aspath.string === leaked.aspath.string,
     );
-    if (same.length > 0) return same.some(isBest) ? same.filter(isBest) : same;
+    if (matching.length > 0) return matching.some(isBest) ? matching.filter(isBest) : matching;
     // a policy has changed the copy
     return paths.length === 1 ? paths : [];
   }
 
-  async #senderOfLeak(ask: Ask, leaked: Path): Promise<NeighborRef | null> {
-    const { nhVrfName: source = DEFAULT_VRF } = leaked;
-    const id = `${source} ${nextHopOf(leaked)} ${leaked.aspath.string}`;
-    const senders = (await this.#originalsOf(ask, leaked)).map((each) => senderOf(each, source));
+  async #findLeakSender(
+    sendCommand: SendDaemonCommand,
+    leaked: FrrBgpPath,
+  ): Promise<NeighborRef | null> {
+    const { nhVrfName: source = DEFAULT_VRF_NAME } = leaked;
+    const id = `${source} ${getNextHop(leaked)} ${leaked.aspath.string}`;
+    const senders = (await this.#findOriginals(sendCommand, leaked)).map((each) =>
+      getSender(each, source),
+    );
     const [sender] = senders;
     // the copy is withdrawn a moment after the original
     if (sender === undefined && this.#lastLeak?.id === id) return this.#lastLeak.sender;
     if (sender === undefined || new Set(senders.map((each) => JSON.stringify(each))).size > 1) {
-      throw new Unsupported(
+      throw new UnsupportedStateError(
         `has a path to ${this.#target.prefix} that was leaked from the VRF '${source}', and its sender was not found`,
       );
     }

@@ -4,7 +4,7 @@ import type { TableEntry } from '../tables/table-mirror.ts';
 export const TCP_STATE = { SYN_SENT: 1, ESTABLISHED: 3, FIN_WAIT: 4, CLOSE: 8 } as const;
 
 /** A tracked connection, as `ConnectionMessage` of host/ctnetlink.ts describes it. */
-export interface ConnectionSeen extends TableEntry {
+export interface TrackedConnection extends TableEntry {
   readonly client: string;
   readonly server: string;
   readonly flows: readonly [string, string];
@@ -14,16 +14,16 @@ export interface ConnectionSeen extends TableEntry {
 }
 
 /** The TCP packets that have left a firewall since the last look, as `LeavingPackets` of host/leaving-packets.ts reads them. */
-export interface LeavingSeen {
+export interface EgressSample {
   readonly flows: ReadonlySet<string>;
   /** false: packets were missed, or left encrypted or encapsulated */
   readonly isComplete: boolean;
 }
 
 /** 'lacking': a firewall with such an entry, or with none, would not let the session's packets pass. */
-export type Phase = 'lacking' | 'established' | 'ended';
+export type ConnectionPhase = 'lacking' | 'established' | 'ended';
 
-export function phaseOf(tcpState: number): Phase {
+export function getConnectionPhase(tcpState: number): ConnectionPhase {
   if (tcpState === TCP_STATE.ESTABLISHED) return 'established';
   return tcpState >= TCP_STATE.FIN_WAIT && tcpState <= TCP_STATE.CLOSE ? 'ended' : 'lacking';
 }

@@ -1,17 +1,17 @@
-import { hostOf, isHostPrefix, isInPrefix } from '../../ip-prefix.ts';
+import { toHostAddress, isHostPrefix, isInPrefix } from '../../ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { inOrder, type AddressSeen, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import { withMonotonicTime, type AddressObservation, type SetSignal } from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import { TCP_STATE, type ConnectionSeen, type LeavingSeen } from './connection-seen.ts';
-import { trackingNodes, type ConntrackParams } from './conntrack.ts';
+import { TCP_STATE, type TrackedConnection, type EgressSample } from './connection-seen.ts';
+import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
 import { PairSessions } from './pair-sessions.ts';
 
-const UNSEEN_PACKETS =
+const UNSEEN_PACKETS_MESSAGE =
   'a session reached both firewalls but was not seen leaving both. Their packets are encrypted or encapsulated, or too many to sample (try a shorter `poll`)';
 
-interface Table {
+interface ConntrackTableState {
   /** by key: whether it is a connection of others. Said once, since addresses come and go */
   readonly entries: Map<string, boolean>;
   readonly sessions: Set<string>;
@@ -23,15 +23,15 @@ interface Table {
 }
 
 /** Tracked connections and addresses in, the signals of conntrack.ts out (but for `invalid`, which is a counter of the kernel). */
-export class ConntrackReducer implements TableReducer<ConnectionSeen> {
+export class ConntrackReducer implements TableReducer<TrackedConnection> {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #reportUnknown: ReportUnknown;
-  readonly #tables = new Map<string, Table>();
+  readonly #tables = new Map<string, ConntrackTableState>();
   readonly #pair: readonly string[];
   readonly #sessions = new PairSessions();
   /** up to when the lag has been told */
-  #lagToldNs = 0;
+  #lagPublishedNs = 0;
   /** when a table of the pair was last dumped after a loss: of what was missing then, nobody knows since when */
   #regainedNs = -Infinity;
   #hasLost = false;
@@ -46,25 +46,25 @@ export class ConntrackReducer implements TableReducer<ConnectionSeen> {
   ) {
     this.#reportUnknown = reportUnknown;
     this.#id = id;
-    this.#set = inOrder(set);
+    this.#set = withMonotonicTime(set);
     this.#pair = params.pair ?? [];
-    const newOwn = (): Pick<Table, 'addresses' | 'localPrefixes'> => ({
+    const createAddressState = (): Pick<ConntrackTableState, 'addresses' | 'localPrefixes'> => ({
       addresses: new Set(),
       localPrefixes: new Map(),
     });
-    const ofPair = newOwn();
-    for (const node of trackingNodes(params, topology)) {
+    const pairAddressState = createAddressState();
+    for (const node of getConntrackNodes(params, topology)) {
       this.#tables.set(node, {
         entries: new Map(),
         sessions: new Set(),
-        ...(this.#pair.includes(node) ? ofPair : newOwn()),
+        ...(this.#pair.includes(node) ? pairAddressState : createAddressState()),
         isKnown: false,
       });
     }
   }
 
-  onAddress({ node, address }: AddressSeen): void {
-    this.#tables.get(node)?.addresses.add(hostOf(address));
+  onAddress({ node, address }: AddressObservation): void {
+    this.#tables.get(node)?.addresses.add(toHostAddress(address));
   }
 
   /** A local route makes a node answer for a prefix that is on none of its interfaces. */
@@ -72,89 +72,99 @@ export class ConntrackReducer implements TableReducer<ConnectionSeen> {
     const table = this.#tables.get(node);
     table?.localPrefixes.set(
       node,
-      prefixes.filter((prefix) => !isHostPrefix(prefix) || !table.addresses.has(hostOf(prefix))),
+      prefixes.filter(
+        (prefix) => !isHostPrefix(prefix) || !table.addresses.has(toHostAddress(prefix)),
+      ),
     );
   }
 
   /** One of the pair counts no packets: nobody knows which sessions it carries. */
-  onUncounted(): void {
+  onAccountingDisabled(): void {
     this.#isCounting = false;
   }
 
-  onEntry(node: string, entry: ConnectionSeen, tNs: number): void {
+  onEntry(node: string, entry: TrackedConnection, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
     const { entries, sessions } = table;
     const { key, client, server, tcpState, present } = entry;
-    const isOfOthers = entries.get(key) ?? !(isOwn(table, client) || isOwn(table, server));
-    if (present) entries.set(key, isOfOthers);
+    const isTransit =
+      entries.get(key) ?? !(isLocalAddress(table, client) || isLocalAddress(table, server));
+    if (present) entries.set(key, isTransit);
     else entries.delete(key);
-    if (present && isOfOthers && tcpState === TCP_STATE.ESTABLISHED) sessions.add(key);
+    if (present && isTransit && tcpState === TCP_STATE.ESTABLISHED) sessions.add(key);
     else if (!present || tcpState !== null) sessions.delete(key);
-    this.#tellTable(node, table, tNs);
-    if (!isOfOthers || !this.#pair.includes(node)) return;
+    this.#publishTable(node, table, tNs);
+    if (!isTransit || !this.#pair.includes(node)) return;
     const oldestNs = this.#sessions.missingSinceNs;
     this.#sessions.onEntry(node === this.#pair[0] ? 0 : 1, entry, tNs);
-    if (oldestNs !== this.#sessions.missingSinceNs) this.#tellLag(oldestNs, tNs);
-    this.#tellPair(tNs);
+    if (oldestNs !== this.#sessions.missingSinceNs) this.#publishLag(oldestNs, tNs);
+    this.#publishPair(tNs);
   }
 
-  onLeaving(node: string, seen: LeavingSeen, tNs: number): void {
-    this.#sessions.onLeaving(node === this.#pair[0] ? 0 : 1, seen);
-    this.#tellPair(tNs);
+  onEgress(node: string, sample: EgressSample, tNs: number): void {
+    this.#sessions.onEgress(node === this.#pair[0] ? 0 : 1, sample);
+    this.#publishPair(tNs);
   }
 
   onKnown(node: string, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
-    this.#tellLag(this.#sessions.missingSinceNs, tNs);
+    this.#publishLag(this.#sessions.missingSinceNs, tNs);
     if (this.#hasLost && !this.#isPairKnown()) this.#regainedNs = tNs;
     table.isKnown = true;
-    this.#tellTable(node, table, tNs);
-    this.#tellPair(tNs);
+    this.#publishTable(node, table, tNs);
+    this.#publishPair(tNs);
   }
 
   onLost(node: string, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
-    this.#tellLag(this.#sessions.missingSinceNs, tNs);
+    this.#publishLag(this.#sessions.missingSinceNs, tNs);
     table.isKnown = false;
     this.#hasLost ||= this.#pair.includes(node);
-    this.#tellTable(node, table, tNs);
-    this.#tellPair(tNs);
+    this.#publishTable(node, table, tNs);
+    this.#publishPair(tNs);
   }
 
   #isPairKnown(): boolean {
     return this.#pair.every((node) => this.#tables.get(node)?.isKnown);
   }
 
-  #tellTable(node: string, { entries, sessions, isKnown }: Table, tNs: number): void {
-    this.#set(instance(`${this.#id}.entries`, node), isKnown ? entries.size : null, tNs);
-    this.#set(instance(`${this.#id}.sessions`, node), isKnown ? sessions.size : null, tNs);
+  #publishTable(
+    node: string,
+    { entries, sessions, isKnown }: ConntrackTableState,
+    tNs: number,
+  ): void {
+    this.#set(instancePath(`${this.#id}.entries`, node), isKnown ? entries.size : null, tNs);
+    this.#set(instancePath(`${this.#id}.sessions`, node), isKnown ? sessions.size : null, tNs);
   }
 
-  #tellPair(tNs: number): void {
+  #publishPair(tNs: number): void {
     if (this.#pair.length === 0) return;
     const { missing, survived } = this.#sessions;
     const isKnown = this.#isPairKnown();
     const isCounted = isKnown && this.#isCounting && !this.#hasLost;
     this.#set(`${this.#id}.missing`, isKnown ? missing : null, tNs);
     this.#set(`${this.#id}.survived`, isCounted ? survived : null, tNs);
-    this.#reportUnknown('survived', survived === null ? UNSEEN_PACKETS : undefined);
+    this.#reportUnknown('survived', survived === null ? UNSEEN_PACKETS_MESSAGE : undefined);
     if (!isKnown) this.#set(`${this.#id}.lag`, null, tNs);
     else if (missing === 0) this.#set(`${this.#id}.lag`, 0, tNs);
   }
 
   /** An age grows, and a signal has steps: each step is told at its end, with the most that the age came to. */
-  #tellLag(oldestNs: number | undefined, tNs: number): void {
-    const fromNs = this.#lagToldNs;
-    this.#lagToldNs = Math.max(fromNs, tNs);
+  #publishLag(oldestNs: number | undefined, tNs: number): void {
+    const fromNs = this.#lagPublishedNs;
+    this.#lagPublishedNs = Math.max(fromNs, tNs);
     if (oldestNs === undefined || tNs <= fromNs || !this.#isPairKnown()) return;
     this.#set(`${this.#id}.lag`, oldestNs > this.#regainedNs ? tNs - oldestNs : null, tNs, fromNs);
   }
 }
 
-function isOwn({ addresses, localPrefixes }: Table, address: string): boolean {
+function isLocalAddress(
+  { addresses, localPrefixes }: ConntrackTableState,
+  address: string,
+): boolean {
   if (addresses.has(address)) return true;
   const prefixes = [...localPrefixes.values()].flat();
   return address !== '' && prefixes.some((prefix) => isInPrefix(address, prefix));

@@ -1,19 +1,21 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
-import { refuseNodes } from '../lab-view.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import { validateNodeNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names, poll } from '../parameters.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { instancePath } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
 
 const schema = z.strictObject({
-  pair: names.describe('two nodes whose kernel conntrack tables should contain the same sessions'),
-  nodes: names.describe(
+  pair: nameListParam.describe(
+    'two nodes whose kernel conntrack tables should contain the same sessions',
+  ),
+  nodes: nameListParam.describe(
     'additional nodes to observe (default without `pair`: all nodes with the image chaos/firewall)',
   ),
-  poll: poll('kernel'),
+  poll: pollParam('kernel'),
 });
 
 export type ConntrackParams = Readonly<z.output<typeof schema>>;
@@ -33,19 +35,19 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     entries: 'depends',
   },
   signals: (id, params, topology) => [
-    ...trackingNodes(params, topology).flatMap((node) => [
-      count(
-        instance(`${id}.entries`, node),
+    ...getConntrackNodes(params, topology).flatMap((node) => [
+      countSignal(
+        instancePath(`${id}.entries`, node),
         'entries',
         `number of conntrack entries on ${node}, including its own connections`,
       ),
-      count(
-        instance(`${id}.sessions`, node),
+      countSignal(
+        instancePath(`${id}.sessions`, node),
         'sessions',
         `number of established TCP connections between other hosts that ${node} tracks`,
       ),
-      count(
-        instance(`${id}.invalid`, node),
+      countSignal(
+        instancePath(`${id}.invalid`, node),
         'packets',
         `number of packets that ${node} classified as invalid (neither part of a connection nor the start of one), since the start`,
         params.poll,
@@ -54,19 +56,19 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     ...pairSignals(id, params),
   ],
   refuse: (params, topology) =>
-    refuseNodes(params.nodes, topology, ['nodes']) ??
-    refuseNodes(params.pair, topology, ['pair']) ??
-    refuseTooFew(params, topology),
+    validateNodeNames(params.nodes, topology, ['nodes']) ??
+    validateNodeNames(params.pair, topology, ['pair']) ??
+    validateNodeCount(params, topology),
   chain: conntrackChain,
   load: async () => (await import('./conntrack-run.ts')).startConntrack,
 };
 
-export function trackingNodes(
+export function getConntrackNodes(
   { pair = [], nodes = [] }: ConntrackParams,
   topology: Topology,
 ): readonly string[] {
-  const named = new Set([...pair, ...nodes]);
-  if (named.size > 0) return [...named];
+  const listed = new Set([...pair, ...nodes]);
+  if (listed.size > 0) return [...listed];
   return topology.nodes
     .filter(({ mappedImage }) => mappedImage === 'firewall')
     .map(({ name }) => name);
@@ -75,7 +77,11 @@ export function trackingNodes(
 function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): readonly SignalSpec[] {
   if (pair === undefined) return [];
   return [
-    count(`${id}.missing`, 'sessions', 'number of sessions that only one node of the pair has'),
+    countSignal(
+      `${id}.missing`,
+      'sessions',
+      'number of sessions that only one node of the pair has',
+    ),
     {
       path: `${id}.lag`,
       valueType: 'duration',
@@ -84,7 +90,7 @@ function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): reado
       about:
         'how long the oldest missing session has been missing, updated when that ends or at the next poll; 0 if none is missing',
     },
-    count(
+    countSignal(
       `${id}.survived`,
       'sessions',
       'number of sessions that both nodes of the pair have forwarded in both directions, since the start',
@@ -93,7 +99,7 @@ function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): reado
   ];
 }
 
-function count(
+function countSignal(
   path: string,
   unit: string,
   about: string,
@@ -102,7 +108,10 @@ function count(
   return { path, about, unit, valueType: 'count', resolutionNs };
 }
 
-function refuseTooFew(params: ConntrackParams, topology: Topology): Refusal | undefined {
+function validateNodeCount(
+  params: ConntrackParams,
+  topology: Topology,
+): ParamRejection | undefined {
   const { pair } = params;
   if (pair !== undefined && (pair.length !== 2 || pair[0] === pair[1])) {
     return {
@@ -111,6 +120,6 @@ function refuseTooFew(params: ConntrackParams, topology: Topology): Refusal | un
       expected: 'two different nodes',
     };
   }
-  if (trackingNodes(params, topology).length > 0) return undefined;
+  if (getConntrackNodes(params, topology).length > 0) return undefined;
   return { message: 'no node has the image chaos/firewall', expected: "'pair' or 'nodes'" };
 }

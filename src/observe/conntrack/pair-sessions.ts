@@ -1,15 +1,15 @@
 import {
-  phaseOf,
+  getConnectionPhase,
   TCP_STATE,
-  type ConnectionSeen,
-  type LeavingSeen,
-  type Phase,
+  type TrackedConnection,
+  type EgressSample,
+  type ConnectionPhase,
 } from './connection-seen.ts';
 
 /** A TCP connection as one of the pair has it. */
-interface Side {
+interface FirewallSessionState {
   /** 'ended' outlasts the entry: who saw the end does not miss what the other one still has */
-  phase: Phase;
+  phase: ConnectionPhase;
   present: boolean;
   /** of its entry; only a change of it changes the phase, since dumps repeat what is left of an earlier connection */
   tcpState: number | null;
@@ -22,22 +22,22 @@ interface Side {
   passed: readonly [boolean, boolean];
 }
 
-interface Session {
-  readonly sides: readonly [Side, Side];
+interface PairSession {
+  readonly sides: readonly [FirewallSessionState, FirewallSessionState];
   hasSurvived: boolean;
 }
 
 /** The TCP connections of two firewalls, held against each other. */
 export class PairSessions {
-  readonly #sessions = new Map<string, Session>();
+  readonly #sessions = new Map<string, PairSession>();
   /** since when, the oldest first */
   readonly #missing = new Map<string, number>();
   /** The flows that left each firewall before the last look. An entry can be reported after its first packets. */
-  readonly #left: [Set<string>, Set<string>] = [new Set(), new Set()];
+  readonly #egressFlows: [Set<string>, Set<string>] = [new Set(), new Set()];
   /** false: packets may have left this firewall unseen */
   readonly #isComplete: [boolean, boolean] = [true, true];
   /** Sessions that both firewalls have counted, but that were not seen to pass one whose packets were not all seen. */
-  readonly #doubtful = new Set<Session>();
+  readonly #uncertain = new Set<PairSession>();
   #survived = 0;
 
   get missing(): number {
@@ -51,65 +51,66 @@ export class PairSessions {
 
   /** `null`: a session may have passed both firewalls unseen. */
   get survived(): number | null {
-    return this.#doubtful.size > 0 ? null : this.#survived;
+    return this.#uncertain.size > 0 ? null : this.#survived;
   }
 
-  onLeaving(member: 0 | 1, { flows, isComplete }: LeavingSeen): void {
-    this.#left[member] = new Set(flows);
+  onEgress(member: 0 | 1, { flows, isComplete }: EgressSample): void {
+    this.#egressFlows[member] = new Set(flows);
     this.#isComplete[member] &&= isComplete;
     for (const session of this.#sessions.values()) this.#evaluate(session, member);
   }
 
-  onEntry(member: 0 | 1, entry: ConnectionSeen, tNs: number): void {
+  onEntry(member: 0 | 1, entry: TrackedConnection, tNs: number): void {
     const { key, tcpState, present, isByPacket } = entry;
     if (tcpState === null && !this.#sessions.has(key)) return;
     const session = this.#sessions.get(key) ?? {
-      sides: [newSide(), newSide()],
+      sides: [createSide(), createSide()],
       hasSurvived: false,
     };
     this.#sessions.set(key, session);
     if (present && isByPacket && tcpState === TCP_STATE.SYN_SENT) this.#reopen(session);
     const { sides } = session;
-    update(sides[member], entry);
+    updateSide(sides[member], entry);
     this.#evaluate(session, member);
 
     const phases = sides.map(({ phase }) => phase);
     if (!phases.includes('established') || !phases.includes('lacking')) this.#missing.delete(key);
     else if (!this.#missing.has(key)) this.#missing.set(key, tNs);
     // one that went with a firewall's power may yet be taken up by the other
-    const mayGoOn =
+    const mayContinue =
       !phases.includes('ended') && sides.some((side) => hasCounted(side) || hasPassed(side));
-    if (!mayGoOn && !sides.some((side) => side.present)) this.#sessions.delete(key);
+    if (!mayContinue && !sides.some((side) => side.present)) this.#sessions.delete(key);
   }
 
   /** A new connection reuses the ports, so the state of both sides is outdated. */
-  #reopen(session: Session): void {
+  #reopen(session: PairSession): void {
     session.hasSurvived = false;
     for (const [member, side] of session.sides.entries()) {
-      for (const flow of side.flows ?? []) this.#left[member]?.delete(flow);
+      for (const flow of side.flows ?? []) this.#egressFlows[member]?.delete(flow);
       side.phase = 'lacking';
       side.counted = [false, false];
       side.passed = [false, false];
     }
   }
 
-  #evaluate(session: Session, member: 0 | 1): void {
+  #evaluate(session: PairSession, member: 0 | 1): void {
     if (session.hasSurvived) return;
     const { sides } = session;
     const side = sides[member];
-    const has = (way: 0 | 1): boolean =>
-      side.passed[way] || (side.flows !== undefined && this.#left[member].has(side.flows[way]));
+    const has = (direction: 0 | 1): boolean =>
+      side.passed[direction] ||
+      (side.flows !== undefined && this.#egressFlows[member].has(side.flows[direction]));
     side.passed = [has(0), has(1)];
     session.hasSurvived = sides.every(hasPassed);
     if (session.hasSurvived) this.#survived += 1;
     const mayHavePassed = (each: 0 | 1): boolean =>
       hasPassed(sides[each]) || (hasCounted(sides[each]) && !this.#isComplete[each]);
-    if (session.hasSurvived) this.#doubtful.delete(session);
-    else if (mayHavePassed(0) && mayHavePassed(1)) this.#doubtful.add(session);
+    if (session.hasSurvived) this.#uncertain.delete(session);
+    else if (mayHavePassed(0) && mayHavePassed(1)) this.#uncertain.add(session);
   }
 }
 
-function newSide(): Side {
+function createSide(): FirewallSessionState {
   return {
     phase: 'lacking',
     present: false,
@@ -121,19 +122,23 @@ function newSide(): Side {
   };
 }
 
-function hasCounted({ counted }: Side): boolean {
+function hasCounted({ counted }: FirewallSessionState): boolean {
   return counted[0] && counted[1];
 }
 
-function hasPassed({ passed }: Side): boolean {
+function hasPassed({ passed }: FirewallSessionState): boolean {
   return passed[0] && passed[1];
 }
 
-function update(side: Side, { present, tcpState, packets, flows }: ConnectionSeen): void {
+function updateSide(
+  side: FirewallSessionState,
+  { present, tcpState, packets, flows }: TrackedConnection,
+): void {
   side.flows = flows;
   // a reset is an answer too, and no sign of life
   if (packets !== null && tcpState !== TCP_STATE.CLOSE) {
-    const has = (way: 0 | 1): boolean => side.counted[way] || packets[way] > side.packets[way];
+    const has = (direction: 0 | 1): boolean =>
+      side.counted[direction] || packets[direction] > side.packets[direction];
     side.counted = [has(0), has(1)];
   }
   side.present = present;
@@ -143,6 +148,6 @@ function update(side: Side, { present, tcpState, packets, flows }: ConnectionSee
     if (side.phase === 'established') side.phase = 'lacking';
   } else if (tcpState !== null && tcpState !== side.tcpState) {
     side.tcpState = tcpState;
-    side.phase = phaseOf(tcpState);
+    side.phase = getConnectionPhase(tcpState);
   }
 }

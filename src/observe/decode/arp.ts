@@ -1,4 +1,4 @@
-import { ipv4, mac, u16 } from './bytes.ts';
+import { readIpv4Address, readMacAddress, readUint16Be } from './bytes.ts';
 import type { FrameBody } from './frame.ts';
 
 type ArpBody = Extract<FrameBody, { readonly protocol: 'arp' }>;
@@ -13,15 +13,15 @@ const ETHERNET_IPV4 = [0, 1, 8, 0, 6, 4] as const;
 export function decodeArp(bytes: Uint8Array): ArpBody | undefined {
   if (bytes.length < ARP_BYTES) return undefined;
   if (!ETHERNET_IPV4.every((byte, i) => bytes[i] === byte)) return undefined;
-  const code = u16(bytes, 6);
+  const code = readUint16Be(bytes, 6);
   if (code !== 1 && code !== 2) return undefined;
-  const senderIp = ipv4(bytes, 14);
-  const targetIp = ipv4(bytes, 24);
+  const senderIp = readIpv4Address(bytes, 14);
+  const targetIp = readIpv4Address(bytes, 24);
   const plain = code === 1 ? 'request' : 'reply';
   return {
     protocol: 'arp',
     operation: senderIp === targetIp ? 'gratuitous' : plain,
-    senderMac: mac(bytes, 8),
+    senderMac: readMacAddress(bytes, 8),
     senderIp,
     targetIp,
   };

@@ -1,10 +1,10 @@
-import { hex, u16, u32 } from './bytes.ts';
+import { readHexString, readUint16Be, readUint32Be } from './bytes.ts';
 import type { FrameBody } from './frame.ts';
 
 type BpduBody = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
 
 /** 802.1D-2004 9.3: where the fields are, from the protocol identifier on */
-const AT = {
+const OFFSET = {
   version: 2,
   type: 3,
   flags: 4,
@@ -20,7 +20,7 @@ const AT = {
   internalPathCost: 89,
   internalBridgeId: 93,
 } as const;
-const MULTIPLE = { version: 3, bytes: 102 } as const;
+const MSTP = { version: 3, bytes: 102 } as const;
 const CONFIG_BYTES = 35;
 const TCN_BYTES = 4;
 const TYPES: Readonly<Record<number, BpduBody['bpduType']>> = {
@@ -33,28 +33,28 @@ const FLAG_TOPOLOGY_CHANGE_ACK = 0x80;
 
 /** A TCN says nothing but its type: its identifiers are '' and its times 0. `bytes` starts after the LLC header. */
 export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
-  if (bytes.length < TCN_BYTES || u16(bytes, 0) !== 0) return undefined;
-  const bpduType = TYPES[bytes[AT.type] ?? -1];
+  if (bytes.length < TCN_BYTES || readUint16Be(bytes, 0) !== 0) return undefined;
+  const bpduType = TYPES[bytes[OFFSET.type] ?? -1];
   if (bpduType === undefined) return undefined;
   if (bpduType === 'tcn') return { ...EMPTY, bpduType };
   if (bytes.length < CONFIG_BYTES) return undefined;
-  const flags = bytes[AT.flags] ?? 0;
+  const flags = bytes[OFFSET.flags] ?? 0;
   // of several trees this is the common one: a region looks like one bridge there, the bridge itself stands behind
-  const isMultiple = (bytes[AT.version] ?? 0) >= MULTIPLE.version && bytes.length >= MULTIPLE.bytes;
-  const internalCost = isMultiple ? u32(bytes, AT.internalPathCost) : 0;
+  const isMstp = (bytes[OFFSET.version] ?? 0) >= MSTP.version && bytes.length >= MSTP.bytes;
+  const internalCost = isMstp ? readUint32Be(bytes, OFFSET.internalPathCost) : 0;
   return {
     protocol: 'bpdu',
     bpduType,
-    rootId: bridgeId(bytes, AT.rootId),
-    rootPathCost: u32(bytes, AT.rootPathCost) + internalCost,
-    bridgeId: bridgeId(bytes, isMultiple ? AT.internalBridgeId : AT.bridgeId),
-    portId: u16(bytes, AT.portId),
+    rootId: readBridgeId(bytes, OFFSET.rootId),
+    rootPathCost: readUint32Be(bytes, OFFSET.rootPathCost) + internalCost,
+    bridgeId: readBridgeId(bytes, isMstp ? OFFSET.internalBridgeId : OFFSET.bridgeId),
+    portId: readUint16Be(bytes, OFFSET.portId),
     topologyChange: (flags & FLAG_TOPOLOGY_CHANGE) !== 0,
     topologyChangeAck: (flags & FLAG_TOPOLOGY_CHANGE_ACK) !== 0,
-    messageAgeMs: milliseconds(bytes, AT.messageAge),
-    maxAgeMs: milliseconds(bytes, AT.maxAge),
-    helloTimeMs: milliseconds(bytes, AT.helloTime),
-    forwardDelayMs: milliseconds(bytes, AT.forwardDelay),
+    messageAgeMs: readTimeMs(bytes, OFFSET.messageAge),
+    maxAgeMs: readTimeMs(bytes, OFFSET.maxAge),
+    helloTimeMs: readTimeMs(bytes, OFFSET.helloTime),
+    forwardDelayMs: readTimeMs(bytes, OFFSET.forwardDelay),
   };
 }
 
@@ -74,11 +74,11 @@ const EMPTY: BpduBody = {
 };
 
 /** '8000.aac1ab000001', as sysfs and brctl write it: priority (with system id extension), then address */
-function bridgeId(bytes: Uint8Array, at: number): string {
-  return `${hex(bytes, at, 2)}.${hex(bytes, at + 2, 6)}`;
+function readBridgeId(bytes: Uint8Array, offset: number): string {
+  return `${readHexString(bytes, offset, 2)}.${readHexString(bytes, offset + 2, 6)}`;
 }
 
 /** Times are in 1/256 s. */
-function milliseconds(bytes: Uint8Array, at: number): number {
-  return (u16(bytes, at) * 1000) / 256;
+function readTimeMs(bytes: Uint8Array, offset: number): number {
+  return (readUint16Be(bytes, offset) * 1000) / 256;
 }

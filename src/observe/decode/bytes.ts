@@ -2,44 +2,51 @@ import { canonicalAddress } from '../../ip-address.ts';
 
 /** Reading of big-endian fields; the callers have checked that they are there. */
 
-export function u16(bytes: Uint8Array, at: number): number {
-  return ((bytes[at] ?? 0) << 8) | (bytes[at + 1] ?? 0);
+export function readUint16Be(bytes: Uint8Array, offset: number): number {
+  return ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
 }
 
-export function u32(bytes: Uint8Array, at: number): number {
-  return u16(bytes, at) * 0x1_0000 + u16(bytes, at + 2);
+export function readUint32Be(bytes: Uint8Array, offset: number): number {
+  return readUint16Be(bytes, offset) * 0x1_0000 + readUint16Be(bytes, offset + 2);
 }
 
 /** 'aa:c1:ab:00:00:01' */
-export function mac(bytes: Uint8Array, at: number): string {
-  return hex(bytes, at, 6, ':');
+export function readMacAddress(bytes: Uint8Array, offset: number): string {
+  return readHexString(bytes, offset, 6, ':');
 }
 
 /** '10.0.0.1' */
-export function ipv4(bytes: Uint8Array, at: number): string {
-  return bytes.subarray(at, at + 4).join('.');
+export function readIpv4Address(bytes: Uint8Array, offset: number): string {
+  return bytes.subarray(offset, offset + 4).join('.');
 }
 
 /** 'fe80::1' */
-export function ipv6(bytes: Uint8Array, at: number): string {
-  const groups = Array.from({ length: 8 }, (_, k) => u16(bytes, at + 2 * k).toString(16));
+export function readIpv6Address(bytes: Uint8Array, offset: number): string {
+  const groups = Array.from({ length: 8 }, (_, k) =>
+    readUint16Be(bytes, offset + 2 * k).toString(16),
+  );
   return canonicalAddress(groups.join(':'));
 }
 
-export function hex(bytes: Uint8Array, at: number, length: number, separator = ''): string {
+export function readHexString(
+  bytes: Uint8Array,
+  offset: number,
+  length: number,
+  separator = '',
+): string {
   let text = '';
-  for (let i = at; i < at + length; i += 1) {
-    if (i > at) text += separator;
+  for (let i = offset; i < offset + length; i += 1) {
+    if (i > offset) text += separator;
     text += (bytes[i] ?? 0).toString(16).padStart(2, '0');
   }
   return text;
 }
 
 /** The Internet checksum's sum of 16-bit words (RFC 1071), not yet complemented: 0xffff where a checksum is right. */
-export function onesSum(bytes: Uint8Array, from: number, to: number, start = 0): number {
+export function onesComplementSum(bytes: Uint8Array, from: number, to: number, start = 0): number {
   let sum = start;
-  for (let at = from; at < to; at += 2) {
-    sum += at + 1 < to ? u16(bytes, at) : (bytes[at] ?? 0) << 8;
+  for (let offset = from; offset < to; offset += 2) {
+    sum += offset + 1 < to ? readUint16Be(bytes, offset) : (bytes[offset] ?? 0) << 8;
   }
   while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
   return sum;

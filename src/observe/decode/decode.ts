@@ -1,14 +1,14 @@
 import type { Direction } from '../../want/want.ts';
 import { decodeArp } from './arp.ts';
 import { decodeBpdu } from './bpdu.ts';
-import { mac, u16 } from './bytes.ts';
-import type { Frame, FrameBody } from './frame.ts';
+import { readMacAddress, readUint16Be } from './bytes.ts';
+import type { ControlFrame, FrameBody } from './frame.ts';
 import { decodeIp } from './ip.ts';
 import { decodeOspf } from './ospf.ts';
 import { decodeVrrp } from './vrrp.ts';
 
 /** A frame as the capture reports it (a RoomReport of type 'frame' is one). */
-export interface CapturedFrame {
+export interface UndecodedFrame {
   readonly tNs: number;
   readonly link: string;
   readonly direction: Direction;
@@ -19,10 +19,10 @@ export interface CapturedFrame {
 
 const ETHERNET_BYTES = 14;
 const TAG_BYTES = 4;
-const MOST_TAGS = 3;
+const MAX_TAGS = 3;
 /** 802.1Q 9.6: a tag with VLAN 0 says a priority, and no VLAN */
 const PRIORITY_ONLY = 0;
-const LARGEST_802_3_LENGTH = 1500;
+const MAX_802_3_LENGTH = 1500;
 const LLC_BYTES = 3;
 const ETHER_TYPE = {
   ipv4: 0x0800,
@@ -34,28 +34,28 @@ const ETHER_TYPE = {
 const IP_PROTOCOL = { ospf: 89, vrrp: 112 } as const;
 
 /** Undefined: not a control frame that we know, or not a valid one. Never throws, whatever the bytes. */
-export function decodeFrame(captured: CapturedFrame): Frame | undefined {
+export function decodeFrame(captured: UndecodedFrame): ControlFrame | undefined {
   const { tNs, link, direction, stage, bytes } = captured;
   if (bytes.length < ETHERNET_BYTES) return undefined;
   const vlans: number[] = [];
-  let at = ETHERNET_BYTES - 2;
-  for (let tags = 0; tags < MOST_TAGS && isTag(u16(bytes, at)); tags += 1) {
-    const vlan = u16(bytes, at + 2) & 0x0fff;
+  let offset = ETHERNET_BYTES - 2;
+  for (let tags = 0; tags < MAX_TAGS && isTag(readUint16Be(bytes, offset)); tags += 1) {
+    const vlan = readUint16Be(bytes, offset + 2) & 0x0fff;
     if (vlan !== PRIORITY_ONLY) vlans.push(vlan);
-    at += TAG_BYTES;
+    offset += TAG_BYTES;
   }
-  const body = decodeBody(bytes, at);
+  const body = decodeBody(bytes, offset);
   if (body === undefined) return undefined;
-  const sourceMac = mac(bytes, 6);
+  const sourceMac = readMacAddress(bytes, 6);
   return { tNs, link, direction, stage, sourceMac, vlans, body };
 }
 
 /** `at`: where the Ethernet type is, behind all tags */
-function decodeBody(bytes: Uint8Array, at: number): FrameBody | undefined {
-  if (bytes.length < at + 2) return undefined;
-  const type = u16(bytes, at);
-  const payload = bytes.subarray(at + 2);
-  if (type <= LARGEST_802_3_LENGTH) return decodeLlc(payload.subarray(0, type));
+function decodeBody(bytes: Uint8Array, offset: number): FrameBody | undefined {
+  if (bytes.length < offset + 2) return undefined;
+  const type = readUint16Be(bytes, offset);
+  const payload = bytes.subarray(offset + 2);
+  if (type <= MAX_802_3_LENGTH) return decodeLlc(payload.subarray(0, type));
   if (type === ETHER_TYPE.arp) return decodeArp(payload);
   const isIp = type === ETHER_TYPE.ipv4 || type === ETHER_TYPE.ipv6;
   return isIp ? decodeIpPayload(payload) : undefined;
@@ -79,29 +79,30 @@ function decodeIpPayload(bytes: Uint8Array): FrameBody | undefined {
 }
 
 /** One line for people: 'VRRPv2 vrid 51 prio 150 from 10.0.0.2', 'VLAN 10: VRRPv2 ...'. */
-export function frameSummary(frame: Frame): string {
+export function summarizeFrame(frame: ControlFrame): string {
   const { vlans } = frame;
-  return `${vlans.length === 0 ? '' : `VLAN ${vlans.join('.')}: `}${bodySummary(frame)}`;
+  return `${vlans.length === 0 ? '' : `VLAN ${vlans.join('.')}: `}${summarizeBody(frame)}`;
 }
 
-function bodySummary({ body, sourceMac }: Frame): string {
+function summarizeBody({ body, sourceMac }: ControlFrame): string {
   switch (body.protocol) {
     case 'bpdu':
-      return bpduSummary(body, sourceMac);
+      return summarizeBpdu(body, sourceMac);
     case 'vrrp':
       return `VRRPv${body.version} vrid ${body.vrid} prio ${body.priority} from ${body.source}`;
     case 'ospf': {
-      const heard = body.packetType === 'hello' ? `, neighbors: ${list(body.neighbors)}` : '';
-      return `OSPF${body.version === 3 ? 'v3' : ''} ${body.packetType} of ${body.routerId} area ${body.area} from ${body.source}${heard}`;
+      const neighborList =
+        body.packetType === 'hello' ? `, neighbors: ${formatList(body.neighbors)}` : '';
+      return `OSPF${body.version === 3 ? 'v3' : ''} ${body.packetType} of ${body.routerId} area ${body.area} from ${body.source}${neighborList}`;
     }
     case 'arp':
-      return arpSummary(body);
+      return summarizeArp(body);
     default:
       return body satisfies never;
   }
 }
 
-function bpduSummary(body: Extract<FrameBody, { protocol: 'bpdu' }>, sourceMac: string): string {
+function summarizeBpdu(body: Extract<FrameBody, { protocol: 'bpdu' }>, sourceMac: string): string {
   if (body.bpduType === 'tcn') return `STP topology change notification from ${sourceMac}`;
   const name = body.bpduType === 'rst' ? 'RSTP' : 'STP';
   const flags = `${body.topologyChange ? ' TC' : ''}${body.topologyChangeAck ? ' TCA' : ''}`;
@@ -109,7 +110,7 @@ function bpduSummary(body: Extract<FrameBody, { protocol: 'bpdu' }>, sourceMac: 
   return `${name} root ${body.rootId} cost ${body.rootPathCost} from ${body.bridgeId} port ${port}${flags}`;
 }
 
-function arpSummary(body: Extract<FrameBody, { protocol: 'arp' }>): string {
+function summarizeArp(body: Extract<FrameBody, { protocol: 'arp' }>): string {
   switch (body.operation) {
     case 'request':
       return `ARP who has ${body.targetIp}, tell ${body.senderIp}`;
@@ -122,6 +123,6 @@ function arpSummary(body: Extract<FrameBody, { protocol: 'arp' }>): string {
   }
 }
 
-function list(names: readonly string[]): string {
+function formatList(names: readonly string[]): string {
   return names.length === 0 ? 'none' : names.join(' ');
 }

@@ -1,5 +1,5 @@
 import { addressBytes } from '../../ip-address.ts';
-import { ipv4, ipv6 } from './bytes.ts';
+import { readIpv4Address, readIpv6Address } from './bytes.ts';
 
 /* DNS messages as far as the fault and the probe `dns` need them: RFC 1035, 4.1. */
 
@@ -53,33 +53,33 @@ export function readHeader(message: Buffer): DnsHeader | undefined {
 export function readQuestion(message: Buffer): DnsQuestion | undefined {
   if (message.length < HEADER_BYTES + 5 || message.readUInt16BE(4) !== 1) return undefined;
   const labels: string[] = [];
-  let at = HEADER_BYTES;
+  let offset = HEADER_BYTES;
   for (;;) {
-    const length = message[at];
+    const length = message[offset];
     if (length === undefined || length > 63) return undefined;
-    at += 1;
+    offset += 1;
     if (length === 0) break;
-    labels.push(message.toString('latin1', at, at + length).toLowerCase());
-    at += length;
+    labels.push(message.toString('latin1', offset, offset + length).toLowerCase());
+    offset += length;
   }
-  if (at + 4 > message.length) return undefined;
-  const type = message.readUInt16BE(at);
-  return { id: message.readUInt16BE(0), name: labels.join('.'), type, end: at + 4 };
+  if (offset + 4 > message.length) return undefined;
+  const type = message.readUInt16BE(offset);
+  return { id: message.readUInt16BE(0), name: labels.join('.'), type, end: offset + 4 };
 }
 
 /** Is it this name, or below it? */
-export function isWithin(name: string, zone: string): boolean {
+export function isInDnsZone(name: string, zone: string): boolean {
   const top = zone.toLowerCase().replace(/\.$/u, '');
   return name === top || name.endsWith(`.${top}`);
 }
 
 /** An answer with an error and nothing else. */
-export function errorAnswer(query: Buffer, { end }: DnsQuestion, rcode: number): Buffer {
-  return answer(query, end, rcode, Buffer.alloc(0), 0);
+export function buildErrorAnswer(query: Buffer, { end }: DnsQuestion, rcode: number): Buffer {
+  return buildAnswer(query, end, rcode, Buffer.alloc(0), 0);
 }
 
 /** An answer with one address; undefined when it is not what was asked for (an A for an AAAA). */
-export function addressAnswer(
+export function buildAddressAnswer(
   query: Buffer,
   { end, type }: DnsQuestion,
   address: string,
@@ -93,10 +93,16 @@ export function addressAnswer(
   head.writeUInt16BE(CLASS_IN, 4);
   head.writeUInt32BE(ttlS, 6);
   head.writeUInt16BE(bytes.length, 10);
-  return answer(query, end, 0, Buffer.concat([head, bytes]), 1);
+  return buildAnswer(query, end, 0, Buffer.concat([head, bytes]), 1);
 }
 
-function answer(query: Buffer, end: number, rcode: number, records: Buffer, count: number): Buffer {
+function buildAnswer(
+  query: Buffer,
+  end: number,
+  rcode: number,
+  records: Buffer,
+  count: number,
+): Buffer {
   const head = Buffer.from(query.subarray(0, end));
   // QR, the query's opcode and RD, RA; no authority, no additional records
   head.writeUInt16BE(0x8080 | (query.readUInt16BE(2) & 0x7900) | rcode, 2);
@@ -111,13 +117,13 @@ export function withTtl(message: Buffer, ttlS: number): Buffer {
   const question = readQuestion(message);
   if (question === undefined) return changed;
   const count = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
-  for (const { type, ttlAt } of recordsOf(message, question, count)) {
+  for (const { type, ttlAt } of readRecords(message, question, count)) {
     if (type !== TYPE.OPT) changed.writeUInt32BE(ttlS, ttlAt);
   }
   return changed;
 }
 
-export function addressQuery(id: number, name: string, type: AddressType): Buffer {
+export function buildAddressQuery(id: number, name: string, type: AddressType): Buffer {
   const head = Buffer.alloc(HEADER_BYTES);
   head.writeUInt16BE(id, 0);
   head.writeUInt16BE(FLAG.recursionDesired, 2);
@@ -133,18 +139,21 @@ export function addressQuery(id: number, name: string, type: AddressType): Buffe
 export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress | undefined {
   const flags = message.readUInt16BE(2) & (FLAG.response | FLAG.truncated | FLAG.rcode);
   if (flags !== FLAG.response) return undefined;
-  const records = recordsOf(message, question, message.readUInt16BE(6));
+  const records = readRecords(message, question, message.readUInt16BE(6));
   const bytes = question.type === TYPE.A ? 4 : 16;
   const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
   if (first === undefined) return undefined;
   // an alias may expire before its address; a TTL with the top bit set is 0 (RFC 2181, 8)
   const ttlS = Math.max(0, Math.min(...records.map(({ ttlAt }) => message.readInt32BE(ttlAt))));
-  return { address: (question.type === TYPE.A ? ipv4 : ipv6)(first.data, 0), ttlS };
+  return {
+    address: (question.type === TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
+    ttlS,
+  };
 }
 
 /** The data of every answer record that has the type of the question. */
-export function answerData(message: Buffer, question: DnsQuestion): readonly Buffer[] {
-  return recordsOf(message, question, message.readUInt16BE(6))
+export function readAnswerData(message: Buffer, question: DnsQuestion): readonly Buffer[] {
+  return readRecords(message, question, message.readUInt16BE(6))
     .filter(({ type }) => type === question.type)
     .map(({ data }) => data);
 }
@@ -152,7 +161,7 @@ export function answerData(message: Buffer, question: DnsQuestion): readonly Buf
 /** Whether the message holds every answer record that its header announces. */
 export function isCompleteAnswer(message: Buffer, question: DnsQuestion): boolean {
   const count = message.readUInt16BE(6);
-  const records = recordsOf(message, question, count);
+  const records = readRecords(message, question, count);
   return (
     records.length === count &&
     records.every(({ ttlAt, data }) => data.length === message.readUInt16BE(ttlAt + 4))
@@ -167,26 +176,26 @@ interface DnsRecord {
 }
 
 /** The first `count`, as far as the message has them. */
-function recordsOf(message: Buffer, { end }: DnsQuestion, count: number): readonly DnsRecord[] {
+function readRecords(message: Buffer, { end }: DnsQuestion, count: number): readonly DnsRecord[] {
   const records: DnsRecord[] = [];
   for (let next = end; records.length < count;) {
-    const at = afterName(message, next);
-    if (at + 10 > message.length) break;
-    next = at + 10 + message.readUInt16BE(at + 8);
+    const offset = skipName(message, next);
+    if (offset + 10 > message.length) break;
+    next = offset + 10 + message.readUInt16BE(offset + 8);
     records.push({
-      type: message.readUInt16BE(at),
-      ttlAt: at + 4,
-      data: message.subarray(at + 10, next),
+      type: message.readUInt16BE(offset),
+      ttlAt: offset + 4,
+      data: message.subarray(offset + 10, next),
     });
   }
   return records;
 }
 
-function afterName(message: Buffer, from: number): number {
-  for (let at = from; ;) {
-    const length = message[at] ?? 0;
-    if (length >= 0xc0) return at + 2;
-    if (length === 0) return at + 1;
-    at += 1 + length;
+function skipName(message: Buffer, from: number): number {
+  for (let offset = from; ;) {
+    const length = message[offset] ?? 0;
+    if (length >= 0xc0) return offset + 2;
+    if (length === 0) return offset + 1;
+    offset += 1 + length;
   }
 }

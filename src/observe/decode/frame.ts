@@ -2,7 +2,7 @@ import type { Direction } from '../../want/want.ts';
 import type { IpFamily } from '../../ip-address.ts';
 
 /** A decoded control frame, on the wire that it was seen on. `in`: before any fault; `out`: after drop and delay. */
-export interface Frame {
+export interface ControlFrame {
   readonly tNs: number;
   readonly link: string;
   readonly direction: Direction;
@@ -14,7 +14,7 @@ export interface Frame {
 }
 
 /** Two routers become neighbours only where they agree on these: RFC 2328 10.5 and 10.6, RFC 5340 4.2.2.1. */
-export interface OspfDemands {
+export interface OspfAdjacencyParams {
   readonly 'hello interval'?: string;
   readonly 'dead interval'?: string;
   /** version 2 */
@@ -62,7 +62,7 @@ export type FrameBody =
       readonly source: string;
       readonly neighbors: readonly string[];
       /** what the sender demands of a neighbour, as a hello or the first database description says it */
-      readonly demands?: OspfDemands;
+      readonly demands?: OspfAdjacencyParams;
     }
   | {
       readonly protocol: 'arp';

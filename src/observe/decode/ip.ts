@@ -1,5 +1,5 @@
 import type { IpFamily } from '../../ip-address.ts';
-import { ipv4, ipv6, onesSum, u16 } from './bytes.ts';
+import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
 
 /** What a packet of either version of IP carries. */
 export interface IpPacket {
@@ -11,7 +11,7 @@ export interface IpPacket {
   /** without Ethernet padding; cut short where the capture was */
   readonly payload: Uint8Array;
   /** the capture has all of the payload */
-  readonly whole: boolean;
+  readonly isComplete: boolean;
   /** sum over a pseudo header (RFC 793 3.1, RFC 8200 8.1) for so many bytes, for checksums that include it */
   pseudoHeaderSum(bytes: number): number;
 }
@@ -30,55 +30,55 @@ function decodeIpv4(bytes: Uint8Array): IpPacket | undefined {
   if (bytes.length < IPV4_HEADER_BYTES) return undefined;
   const first = bytes[0] ?? 0;
   const headerBytes = (first & 0x0f) * 4;
-  const totalBytes = u16(bytes, 2);
+  const totalBytes = readUint16Be(bytes, 2);
   if (first >> 4 !== 4 || headerBytes < IPV4_HEADER_BYTES) return undefined;
   if (bytes.length < headerBytes || totalBytes < headerBytes) return undefined;
-  if ((u16(bytes, 6) & 0x1fff) !== 0) return undefined;
-  if (onesSum(bytes, 0, headerBytes) !== 0xffff) return undefined;
+  if ((readUint16Be(bytes, 6) & 0x1fff) !== 0) return undefined;
+  if (onesComplementSum(bytes, 0, headerBytes) !== 0xffff) return undefined;
   const payload = bytes.subarray(headerBytes, Math.min(totalBytes, bytes.length));
-  const inner = behindHeaders(bytes[9] ?? 0, payload);
+  const inner = skipExtensionHeaders(bytes[9] ?? 0, payload);
   return {
     family: 'ipv4',
-    source: ipv4(bytes, 12),
-    destination: ipv4(bytes, 16),
+    source: readIpv4Address(bytes, 12),
+    destination: readIpv4Address(bytes, 16),
     ...inner,
-    whole: totalBytes <= bytes.length,
-    pseudoHeaderSum: (length) => onesSum(bytes, 12, 20, inner.ipProtocol + length),
+    isComplete: totalBytes <= bytes.length,
+    pseudoHeaderSum: (length) => onesComplementSum(bytes, 12, 20, inner.ipProtocol + length),
   };
 }
 
 /** RFC 8200 */
 function decodeIpv6(bytes: Uint8Array): IpPacket | undefined {
   if (bytes.length < IPV6_HEADER_BYTES) return undefined;
-  const totalBytes = IPV6_HEADER_BYTES + u16(bytes, 4);
+  const totalBytes = IPV6_HEADER_BYTES + readUint16Be(bytes, 4);
   const payload = bytes.subarray(IPV6_HEADER_BYTES, Math.min(totalBytes, bytes.length));
-  const inner = behindHeaders(bytes[6] ?? 0, payload);
+  const inner = skipExtensionHeaders(bytes[6] ?? 0, payload);
   if (inner.ipProtocol === HEADER.fragment) return undefined;
   return {
     family: 'ipv6',
-    source: ipv6(bytes, 8),
-    destination: ipv6(bytes, 24),
+    source: readIpv6Address(bytes, 8),
+    destination: readIpv6Address(bytes, 24),
     ...inner,
-    whole: totalBytes <= bytes.length,
-    pseudoHeaderSum: (length) => onesSum(bytes, 8, 40, inner.ipProtocol + length),
+    isComplete: totalBytes <= bytes.length,
+    pseudoHeaderSum: (length) => onesComplementSum(bytes, 8, 40, inner.ipProtocol + length),
   };
 }
 
 /** Past the headers that stand between IP and what it carries; those of a later fragment end the way. */
-function behindHeaders(
+function skipExtensionHeaders(
   first: number,
   payload: Uint8Array,
 ): Pick<IpPacket, 'ipProtocol' | 'payload'> {
   let [ipProtocol, rest] = [first, payload];
   for (;;) {
-    const length = headerBytes(ipProtocol, rest);
+    const length = getExtensionHeaderBytes(ipProtocol, rest);
     if (length === undefined || rest.length < length) return { ipProtocol, payload: rest };
     ipProtocol = rest[0] ?? 0;
     rest = rest.subarray(length);
   }
 }
 
-function headerBytes(ipProtocol: number, bytes: Uint8Array): number | undefined {
+function getExtensionHeaderBytes(ipProtocol: number, bytes: Uint8Array): number | undefined {
   switch (ipProtocol) {
     case HEADER.hopByHop:
     case HEADER.routing:
@@ -88,7 +88,7 @@ function headerBytes(ipProtocol: number, bytes: Uint8Array): number | undefined 
       // RFC 4302 2.2
       return 8 + 4 * (bytes[1] ?? 0);
     case HEADER.fragment:
-      return (u16(bytes, 2) & 0xfff8) === 0 ? 8 : undefined;
+      return (readUint16Be(bytes, 2) & 0xfff8) === 0 ? 8 : undefined;
     default:
       return undefined;
   }

@@ -1,4 +1,4 @@
-import { ipv4, ipv6, onesSum, u16 } from './bytes.ts';
+import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
 import type { FrameBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
 
@@ -21,9 +21,9 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
   const addressCount = bytes[3] ?? 0;
   const addressBytes = packet.family === 'ipv4' ? 4 : 16;
   const end = HEADER_BYTES + addressBytes * addressCount;
-  if (packet.whole && (bytes.length < end || !rightChecksum(packet, version, end)))
+  if (packet.isComplete && (bytes.length < end || !isChecksumValid(packet, version, end)))
     return undefined;
-  const read = packet.family === 'ipv4' ? ipv4 : ipv6;
+  const read = packet.family === 'ipv4' ? readIpv4Address : readIpv6Address;
   const captured = Math.min(addressCount, Math.floor((bytes.length - HEADER_BYTES) / addressBytes));
   return {
     protocol: 'vrrp',
@@ -31,7 +31,8 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
     family: packet.family,
     vrid: bytes[1] ?? 0,
     priority: bytes[2] ?? 0,
-    advertIntervalMs: version === 2 ? (bytes[5] ?? 0) * 1000 : (u16(bytes, 4) & 0x0fff) * 10,
+    advertIntervalMs:
+      version === 2 ? (bytes[5] ?? 0) * 1000 : (readUint16Be(bytes, 4) & 0x0fff) * 10,
     source: packet.source,
     addresses: Array.from({ length: captured }, (_, i) =>
       read(bytes, HEADER_BYTES + addressBytes * i),
@@ -44,17 +45,23 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
  * pseudo header, which version 3 has, can be left out (`v3_checksum_as_v2`), or name the group where the packet goes to
  * one router (`unicast` of old versions). Over IPv6 the kernel makes the checksum, over everything that is sent.
  */
-function rightChecksum(packet: IpPacket, version: 2 | 3, end: number): boolean {
+function isChecksumValid(packet: IpPacket, version: 2 | 3, end: number): boolean {
   const bytes = packet.payload;
-  const isRight = (to: number, start = 0): boolean => onesSum(bytes, 0, to, start) === 0xffff;
+  const isValid = (to: number, start = 0): boolean =>
+    onesComplementSum(bytes, 0, to, start) === 0xffff;
   if (packet.family === 'ipv6') {
-    return [bytes.length, end].some((to) => isRight(to, packet.pseudoHeaderSum(to)));
+    return [bytes.length, end].some((to) => isValid(to, packet.pseudoHeaderSum(to)));
   }
   if (version === 2)
-    return isRight(Math.min(end + AUTHENTICATION_BYTES, bytes.length)) || isRight(end);
-  const toGroup = onesSum(Uint8Array.from(packet.source.split('.').map(Number)), 0, 4, GROUP_SUM);
+    return isValid(Math.min(end + AUTHENTICATION_BYTES, bytes.length)) || isValid(end);
+  const toGroup = onesComplementSum(
+    Uint8Array.from(packet.source.split('.').map(Number)),
+    0,
+    4,
+    GROUP_SUM,
+  );
   return (
-    isRight(end, packet.pseudoHeaderSum(end)) || isRight(end) || isRight(end, toGroup + VRRP + end)
+    isValid(end, packet.pseudoHeaderSum(end)) || isValid(end) || isValid(end, toGroup + VRRP + end)
   );
 }
 

@@ -1,6 +1,13 @@
-import { hasUptime, MS, SECONDS, textTimer, type Change, type TimerRule } from '../ask/dialect.ts';
+import {
+  hasMinUptime,
+  NS_PER_MILLISECOND,
+  NS_PER_SECOND,
+  createTextTimerRule,
+  type NeighborStateChange,
+  type RoutingTimerRule,
+} from '../ask/dialect.ts';
 import type { FrrDialect } from '../ask/frr-dialect.ts';
-import { stateNamed } from '../ask/state-names.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 
@@ -27,11 +34,12 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 };
 
 /** Of '1m5s', or '-' for none. It is a difference of whole seconds, so it may be one too many. */
-function leastUptimeNs(text: string): number | undefined {
+function parseMinUptimeNs(text: string): number | undefined {
   if (!/^(?:-|(?:\d+[wdhms])+)$/.test(text)) return undefined;
   const parts = [...text.matchAll(/(\d+)(\D)/g)];
   return (
-    parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) * SECONDS
+    parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) *
+    NS_PER_SECOND
   );
 }
 
@@ -47,8 +55,8 @@ function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefine
     name: snpa === NO_SNPA ? name : `${name} ${level} ${snpa}`,
     system,
     interface: name,
-    uptimeNs: leastUptimeNs(uptime),
-    state: stateNamed(STATE_NAMES, state, 'IS-IS'),
+    uptimeNs: parseMinUptimeNs(uptime),
+    state: parseNeighborState(STATE_NAMES, state, 'IS-IS'),
     ...(snpa !== NO_SNPA && { lan: { level: Number(level), mac: snpa.match(/\w\w/g)!.join(':') } }),
   }));
 }
@@ -60,7 +68,7 @@ const STATE_LINE = /^ISIS-Adj \(.*\): Adjacency state change (\d)->(\d): (.*)/;
 const CIRCUIT_DOWN_LINE = /^CSM_EVENT for \S+: (?:IF_DOWN_FROM_Z|ISIS_DISABLE)/;
 
 /** Lines name the neighbour only with `log-adjacency-changes`, which is configuration. */
-function changeOf(line: string): Change<IsisAdjacency> | undefined {
+function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefined {
   if (CIRCUIT_DOWN_LINE.test(line)) return { from: 'up', to: 'none', reason: 'interface down' };
   const [, from, to, reason] = STATE_LINE.exec(line) ?? [];
   if (reason === undefined) return undefined;
@@ -68,13 +76,13 @@ function changeOf(line: string): Change<IsisAdjacency> | undefined {
 }
 
 /** Only the configuration shows it, and leaves out the default. */
-const DEFAULT_LSP_GENERATION_NS = 30 * SECONDS;
-const configured = textTimer(
+const DEFAULT_LSP_GENERATION_NS = 30 * NS_PER_SECOND;
+const configured = createTextTimerRule(
   'LSP generation',
   /^ lsp-.*gen-interval (?:level-\d )?(\d+)/gm,
-  SECONDS,
+  NS_PER_SECOND,
 );
-const lspGeneration: TimerRule = {
+const lspGeneration: RoutingTimerRule = {
   ...configured,
   readNs(text) {
     const values = configured.readNs(text);
@@ -94,9 +102,9 @@ export const isisd: FrrDialect<IsisAdjacency> = {
     keyOf: ({ name }) => name,
     nameOf: (row) =>
       `${row.lan ? `level-${row.lan.level} ` : ''}neighbor ${row.system} on ${row.interface}`,
-    reader: () => changeOf,
-    isUnbroken: hasUptime,
-    uptimeErrorNs: 2 * SECONDS,
+    createLogParser: () => parseLogLine,
+    hasStayedUp: hasMinUptime,
+    uptimeErrorNs: 2 * NS_PER_SECOND,
     usesWallClock: true,
   },
   stepDebugs: ['debug isis spf-events'],
@@ -114,13 +122,15 @@ export const isisd: FrrDialect<IsisAdjacency> = {
   ],
   timers: {
     'show isis interface detail': [
-      textTimer('hello', /Hello interval: (\d+)/g, SECONDS),
-      textTimer('hold', /Hello interval: (\d+), Holddown count: (\d+)/g, SECONDS),
+      createTextTimerRule('hello', /Hello interval: (\d+)/g, NS_PER_SECOND),
+      createTextTimerRule('hold', /Hello interval: (\d+), Holddown count: (\d+)/g, NS_PER_SECOND),
     ],
-    'show isis summary': [textTimer('SPF interval', /minimum interval +: (\d+)$/gm, SECONDS)],
+    'show isis summary': [
+      createTextTimerRule('SPF interval', /minimum interval +: (\d+)$/gm, NS_PER_SECOND),
+    ],
     'write terminal': [
       lspGeneration,
-      textTimer('SPF delay', /^ spf-delay-ietf init-delay (\d+)/gm, MS),
+      createTextTimerRule('SPF delay', /^ spf-delay-ietf init-delay (\d+)/gm, NS_PER_MILLISECOND),
     ],
   },
 };

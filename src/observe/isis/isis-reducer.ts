@@ -1,14 +1,14 @@
 import type { Topology } from '../../lab/topology.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
-import { joinedPairs } from '../lab-view.ts';
-import { Peers } from '../peers.ts';
-import { lanOf, Places } from '../places.ts';
-import type { LinkSeen, SetSignal } from '../seen.ts';
-import { SessionReducer, type Session } from '../session-reducer.ts';
+import { getFrrNodes } from '../ask/frr-nodes.ts';
+import { findConnectedPairs } from '../lab-view.ts';
+import { PeerResolver } from '../peers.ts';
+import { stripVlanTags, LanLocator } from '../places.ts';
+import type { LinkObservation, SetSignal } from '../seen.ts';
+import { SessionReducer, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { ADJACENCY_STATES, type AdjacencyState, type IsisParams } from './isis.ts';
 
-export interface IsisAdjacency extends Session {
+export interface IsisAdjacency extends RoutingSession {
   /** the neighbour's system id, or its host name once an LSP has told it */
   readonly system: string;
   readonly interface: string;
@@ -19,8 +19,8 @@ export interface IsisAdjacency extends Session {
 
 /** Adjacencies as each daemon tells them, and interfaces, in; the signals of isis.ts out. */
 export class IsisReducer extends SessionReducer<IsisAdjacency> {
-  readonly #peers: Peers;
-  readonly #places: Places;
+  readonly #peers: PeerResolver;
+  readonly #locator: LanLocator;
 
   constructor(
     id: string,
@@ -29,19 +29,19 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
     set: SetSignal,
     reportUnknown?: ReportUnknown,
   ) {
-    const nodes = frrNodes(params.nodes, topology);
-    const peers = new Peers(topology);
-    const places = new Places(topology);
+    const nodes = getFrrNodes(params.nodes, topology);
+    const peers = new PeerResolver(topology);
+    const locator = new LanLocator(topology);
     super(
       id,
       {
         nodes,
-        pairs: joinedPairs(nodes, topology),
+        pairs: findConnectedPairs(nodes, topology),
         states: ADJACENCY_STATES,
         signals: { count: 'neighbors', all: 'up' },
         isConfigured: false,
-        peersOf(node, { lan, system, interface: name }) {
-          const found = peers.candidates(node, {
+        findPeers(node, { lan, system, interface: name }) {
+          const found = peers.findCandidates(node, {
             address: lan?.mac,
             interface: name,
             hostname: system,
@@ -50,20 +50,20 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
           return found.length === 0 && lan === undefined ? [system] : found;
         },
         sharedId(node, row) {
-          const [place = ''] = places.ofInterface(node, row.interface);
-          return `${lanOf(place)} ${row.lan?.level ?? ''}`;
+          const [location = ''] = locator.locateInterface(node, row.interface);
+          return `${stripVlanTags(location)} ${row.lan?.level ?? ''}`;
         },
       },
       set,
       reportUnknown,
     );
     this.#peers = peers;
-    this.#places = places;
+    this.#locator = locator;
   }
 
-  onLink(seen: LinkSeen): void {
-    this.#places.onLink(seen);
-    this.#peers.onLink(seen);
-    this.#peers.onAddress({ ...seen, address: seen.mac, present: !seen.gone });
+  onLink(link: LinkObservation): void {
+    this.#locator.onLink(link);
+    this.#peers.onLink(link);
+    this.#peers.onAddress({ ...link, address: link.mac, present: !link.gone });
   }
 }

@@ -1,5 +1,5 @@
-import { listenToRouters } from '../ask/routers-run.ts';
-import { frrNodes } from '../ask/frr-nodes.ts';
+import { subscribeToRouters } from '../ask/routers-run.ts';
+import { getFrrNodes } from '../ask/frr-nodes.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { IsisReducer } from './isis-reducer.ts';
@@ -10,10 +10,10 @@ export const startIsis: StartWatch<IsisParams> = (params, context) => {
   const { topology } = context.lab;
   const unknowns = new UnknownReasons(context);
   const reducer = new IsisReducer(context.id, params, topology, context.set, unknowns.report);
-  context.beforeTimeline(() => reducer.forgetFlaps(context.room.now()));
-  const nodes = frrNodes(params.nodes, topology);
+  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
+  const nodes = getFrrNodes(params.nodes, topology);
   return {
-    ...listenToRouters(
+    ...subscribeToRouters(
       {
         nodes,
         dialect: isisd,
@@ -27,6 +27,6 @@ export const startIsis: StartWatch<IsisParams> = (params, context) => {
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
     },
-    explain: () => [...unknowns.all, ...reducer.missing()],
+    explain: () => [...unknowns.all, ...reducer.describeMissing()],
   };
 };

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { frrNodes, refuseFrrNodes } from '../ask/frr-nodes.ts';
-import { joinedPairs } from '../lab-view.ts';
+import { getFrrNodes, validateFrrNodes } from '../ask/frr-nodes.ts';
+import { findConnectedPairs } from '../lab-view.ts';
 import type { ObserverKind } from '../observer.ts';
-import { names, poll } from '../parameters.ts';
-import { LOGGED, pairSignals } from '../session-signals.ts';
-import { shownOfNeighbours } from '../shown.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
+import { toNeighborDiagramSignals } from '../shown.ts';
 import { isisChain } from './isis-chain.ts';
 
 /** In order; 'none': the daemon has no such adjacency. */
@@ -12,8 +12,8 @@ export const ADJACENCY_STATES = ['none', 'initializing', 'up'] as const;
 export type AdjacencyState = (typeof ADJACENCY_STATES)[number];
 
 const schema = z.strictObject({
-  nodes: names.describe('routers to observe (default: all nodes that run FRR)'),
-  poll: poll('daemon'),
+  nodes: nameListParam.describe('routers to observe (default: all nodes that run FRR)'),
+  poll: pollParam('daemon'),
 });
 
 export type IsisParams = Readonly<z.output<typeof schema>>;
@@ -26,7 +26,7 @@ export const isis: ObserverKind<IsisParams> = {
   better: { neighbors: 'higher', up: 'higher', flaps: 'lower', state: { good: ['up'] } },
   signals: (id, params, topology) => [
     {
-      ...LOGGED,
+      ...ROUTING_LOG_SIGNAL,
       path: `${id}.neighbors`,
       valueType: 'count',
       unit: 'adjacencies',
@@ -34,23 +34,23 @@ export const isis: ObserverKind<IsisParams> = {
         'number of adjacencies that are Up at both ends (at one end, if the neighbor is not observed); on a LAN, each level counts separately',
     },
     {
-      ...LOGGED,
+      ...ROUTING_LOG_SIGNAL,
       path: `${id}.up`,
       valueType: 'boolean',
       about: 'all adjacencies are Up, including every adjacency that was Up earlier',
     },
-    ...joinedPairs(frrNodes(params.nodes, topology), topology).flatMap((pair) =>
-      pairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
+    ...findConnectedPairs(getFrrNodes(params.nodes, topology), topology).flatMap((pair) =>
+      sessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
     ),
   ],
   shows: (id, params, topology) =>
-    shownOfNeighbours(
+    toNeighborDiagramSignals(
       `${id}.state`,
-      joinedPairs(frrNodes(params.nodes, topology), topology),
+      findConnectedPairs(getFrrNodes(params.nodes, topology), topology),
       ADJACENCY_STATES,
       { good: 'up', none: ['none'] },
     ),
-  refuse: ({ nodes }, topology) => refuseFrrNodes(nodes, topology),
+  refuse: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
   chain: isisChain,
   load: async () => (await import('./isis-run.ts')).startIsis,
 };

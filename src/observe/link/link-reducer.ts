@@ -1,44 +1,44 @@
 import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
-import { watchedLinks, type LinkParams } from './link.ts';
-import { inOrder, isUp, type LinkSeen, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import { getObservedLinks, type LinkParams } from './link.ts';
+import { withMonotonicTime, isLinkUp, type LinkObservation, type SetSignal } from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 
 /** Link reports in, `<id>.carrier[..]`, `<id>.up[..]` and `<id>.up` out. What was never reported stays unknown. */
 export class LinkReducer {
   readonly #id: string;
   readonly #set: SetSignal;
-  readonly #linkOf = new Map<string, TopologyLink>();
+  readonly #linkByEndpoint = new Map<string, TopologyLink>();
   readonly #carrier = new Map<string, boolean>();
   /** of all ends */
-  #down = 0;
+  #downCount = 0;
 
   constructor(id: string, params: LinkParams, topology: Topology, set: SetSignal) {
     this.#id = id;
-    this.#set = inOrder(set);
-    for (const link of watchedLinks(params, topology)) {
-      for (const end of [link.a, link.b]) this.#linkOf.set(endpointName(end), link);
+    this.#set = withMonotonicTime(set);
+    for (const link of getObservedLinks(params, topology)) {
+      for (const end of [link.a, link.b]) this.#linkByEndpoint.set(endpointName(end), link);
     }
   }
 
-  onLink(seen: LinkSeen): void {
-    const end = `${seen.node}:${seen.interface}`;
-    const link = this.#linkOf.get(end);
+  onLink(report: LinkObservation): void {
+    const end = `${report.node}:${report.interface}`;
+    const link = this.#linkByEndpoint.get(end);
     if (link === undefined) return;
-    const carrier = isUp(seen);
+    const carrier = isLinkUp(report);
     const before = this.#carrier.get(end);
     if (before === carrier) return;
-    if (!carrier) this.#down += 1;
-    else if (before === false) this.#down -= 1;
+    if (!carrier) this.#downCount += 1;
+    else if (before === false) this.#downCount -= 1;
     this.#carrier.set(end, carrier);
-    this.#set(instance(`${this.#id}.carrier`, end), carrier, seen.tNs);
+    this.#set(instancePath(`${this.#id}.carrier`, end), carrier, report.tNs);
     const ends = [link.a, link.b].map((each) => this.#carrier.get(endpointName(each)));
-    this.#setUp(instance(`${this.#id}.up`, link.id), seen.tNs, {
+    this.#setUp(instancePath(`${this.#id}.up`, link.id), report.tNs, {
       isAnyDown: ends.includes(false),
       isAllKnown: !ends.includes(undefined),
     });
-    this.#setUp(`${this.#id}.up`, seen.tNs, {
-      isAnyDown: this.#down > 0,
-      isAllKnown: this.#carrier.size === this.#linkOf.size,
+    this.#setUp(`${this.#id}.up`, report.tNs, {
+      isAnyDown: this.#downCount > 0,
+      isAllKnown: this.#carrier.size === this.#linkByEndpoint.size,
     });
   }
 

@@ -1,10 +1,15 @@
 import { z } from 'zod';
-import { endpointName, linksNamed, type Topology, type TopologyLink } from '../../lab/topology.ts';
-import { refuseLinks } from '../lab-view.ts';
+import {
+  endpointName,
+  findLinksByName,
+  type Topology,
+  type TopologyLink,
+} from '../../lab/topology.ts';
+import { validateLinkNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind } from '../observer.ts';
-import type { ShownSignal } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import type { DiagramSignal } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { linkChain } from './link-chain.ts';
 
 const schema = z.strictObject({
@@ -22,37 +27,41 @@ export const link: ObserverKind<LinkParams> = {
   better: { up: 'higher', carrier: 'higher' },
   signals(id, params, topology) {
     const flag = { valueType: 'boolean', unit: '', resolutionNs: EVENT_RESOLUTION_NS } as const;
-    const links = watchedLinks(params, topology);
+    const links = getObservedLinks(params, topology);
     return [
       {
         ...flag,
         path: `${id}.up`,
         about: 'all observed links are up and have carrier at both ends',
       },
-      ...links.map((l) => ({ ...flag, path: instance(`${id}.up`, l.id), about: `${l.id} is up` })),
+      ...links.map((l) => ({
+        ...flag,
+        path: instancePath(`${id}.up`, l.id),
+        about: `${l.id} is up`,
+      })),
       ...links
         .flatMap((l) => [endpointName(l.a), endpointName(l.b)])
         .map((end) => ({
           ...flag,
-          path: instance(`${id}.carrier`, end),
+          path: instancePath(`${id}.carrier`, end),
           about: `${end} is up and has carrier`,
         })),
     ];
   },
   shows: (id, params, topology) =>
-    watchedLinks(params, topology).map((each): ShownSignal => ({
-      signal: instance(`${id}.up`, each.id),
+    getObservedLinks(params, topology).map((each): DiagramSignal => ({
+      signal: instancePath(`${id}.up`, each.id),
       at: { type: 'link', link: each.id },
       as: { false: { say: 'no carrier', look: 'bad' } },
     })),
   refuse(params, topology) {
     if (topology.links.length === 0) return { message: 'the lab has no links' };
-    return refuseLinks(params.link, topology, ['link']);
+    return validateLinkNames(params.link, topology, ['link']);
   },
   chain: linkChain,
   load: async () => (await import('./link-run.ts')).startLink,
 };
 
-export function watchedLinks(params: LinkParams, topology: Topology): readonly TopologyLink[] {
-  return params.link === undefined ? topology.links : linksNamed(params.link, topology);
+export function getObservedLinks(params: LinkParams, topology: Topology): readonly TopologyLink[] {
+  return params.link === undefined ? topology.links : findLinksByName(params.link, topology);
 }

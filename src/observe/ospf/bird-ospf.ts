@@ -1,9 +1,9 @@
-import { familyOf } from '../../ip-address.ts';
-import { instanceRows, type BirdDialect } from '../ask/bird-dialect.ts';
-import { SECONDS, textTimer, type Change } from '../ask/dialect.ts';
-import { stateNamed } from '../ask/state-names.ts';
+import { getIpFamily } from '../../ip-address.ts';
+import { parseInstanceRows, type BirdDialect } from '../ask/bird-dialect.ts';
+import { NS_PER_SECOND, createTextTimerRule, type NeighborStateChange } from '../ask/dialect.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
-import type { NeighborState } from './ospf.ts';
+import type { OspfNeighborState } from './ospf.ts';
 
 interface BirdNeighbor extends OspfNeighbor {
   readonly instance: string;
@@ -20,7 +20,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** BIRD forgets a neighbour that is Down. */
-const STATES: Readonly<Record<string, NeighborState>> = {
+const STATES: Readonly<Record<string, OspfNeighborState>> = {
   Down: 'none',
   Attempt: 'attempt',
   Init: 'init',
@@ -31,31 +31,31 @@ const STATES: Readonly<Record<string, NeighborState>> = {
   Full: 'full',
 };
 
-function parseNeighbors(answer: string, version: 2 | 3): readonly BirdNeighbor[] {
-  return instanceRows(answer, NEIGHBOR_ROW, 'Router ID').flatMap(
+function parseNeighbors(response: string, version: 2 | 3): readonly BirdNeighbor[] {
+  return parseInstanceRows(response, NEIGHBOR_ROW, 'Router ID').flatMap(
     ([instance = '', routerId = '', state = '', name = '', address = '']) => {
       // OSPFv3 that carries IPv4 (RFC 5838)
-      if (version === 2 && familyOf(address) === 'ipv6') return [];
+      if (version === 2 && getIpFamily(address) === 'ipv6') return [];
       return {
         instance,
         routerId,
         address: version === 2 ? address : '',
         interface: name,
         localAddress: '',
-        state: stateNamed(STATES, state, 'OSPF'),
+        state: parseNeighborState(STATES, state, 'OSPF'),
       };
     },
   );
 }
 
-function reader(): (line: string) => Change<BirdNeighbor> | undefined {
+function createLogParser(): (line: string) => NeighborStateChange<BirdNeighbor> | undefined {
   let previous = '';
   return (line) => {
     const cause = previous;
     previous = line;
     const [, instance, routerId, name, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
     if (instance === undefined) return undefined;
-    const reason = REASONS.find(([words]) => words.test(cause))?.[1];
+    const reason = REASONS.find(([pattern]) => pattern.test(cause))?.[1];
     return {
       key: [instance, routerId, name].join(' '),
       from: STATES[from] ?? 'none',
@@ -66,17 +66,17 @@ function reader(): (line: string) => Change<BirdNeighbor> | undefined {
 }
 
 /** Stub interfaces show timers too, which decide nothing. */
-function interfaceTimer(label: string): RegExp {
+function interfaceTimerPattern(label: string): RegExp {
   return new RegExp(`State: (?!Loopback|Down)\\w+\\n(?:\\t.*\\n)*?\\t${label} timer: (\\d+)`, 'g');
 }
 
 /** An instance with an IPv4 channel counts as OSPFv2. Only the addresses of its neighbours show that it is OSPFv3. */
-function findIpv4OverV3(answerOfV2: string): string | undefined {
-  const hasIpv6Neighbor = /\sfe80:\S*\s*$/m.test(answerOfV2);
+function findIpv4OverV3(v2Response: string): string | undefined {
+  const hasIpv6Neighbor = /\sfe80:\S*\s*$/m.test(v2Response);
   return hasIpv6Neighbor ? 'runs OSPFv3 for IPv4 (RFC 5838), which is not observed' : undefined;
 }
 
-export function birdOspf(version: 2 | 3): BirdDialect<BirdNeighbor> {
+export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor> {
   return {
     protocol: version === 2 ? 'ospf' : 'ospf6',
     owns: ({ type, text }) => type === 'OSPF' && /^ +Channel ipv6/m.test(text) === (version === 3),
@@ -84,12 +84,12 @@ export function birdOspf(version: 2 | 3): BirdDialect<BirdNeighbor> {
       debugs: ['states', 'events'],
       command: 'show ospf neighbors',
       up: 'full',
-      parse: (answer) => parseNeighbors(answer, version),
+      parse: (response) => parseNeighbors(response, version),
       keyOf: (row) => `${row.instance} ${row.routerId} ${row.interface}`,
       nameOf: (row) => `neighbor ${row.routerId} on ${row.interface}`,
-      reader,
+      createLogParser,
     },
-    hiddenIn: (answerOf) => (version === 3 ? findIpv4OverV3(answerOf('ospf')) : undefined),
+    hiddenIn: (getResponse) => (version === 3 ? findIpv4OverV3(getResponse('ospf')) : undefined),
     countdown: /(?<!Down)\/\w+\s+([\d.]+)\t/g,
     tick: {
       awaited: /: Scheduling routing table| changed state from /,
@@ -105,11 +105,11 @@ export function birdOspf(version: 2 | 3): BirdDialect<BirdNeighbor> {
     ],
     timers: {
       'show ospf interface': [
-        textTimer('hello', interfaceTimer('Hello'), SECONDS),
-        textTimer('dead', interfaceTimer('Dead'), SECONDS),
-        textTimer('retransmit', interfaceTimer('Retransmit'), SECONDS),
+        createTextTimerRule('hello', interfaceTimerPattern('Hello'), NS_PER_SECOND),
+        createTextTimerRule('dead', interfaceTimerPattern('Dead'), NS_PER_SECOND),
+        createTextTimerRule('retransmit', interfaceTimerPattern('Retransmit'), NS_PER_SECOND),
       ],
-      'show ospf': [textTimer('SPF tick', /scheduler tick: (\d+)/g, SECONDS)],
+      'show ospf': [createTextTimerRule('SPF tick', /scheduler tick: (\d+)/g, NS_PER_SECOND)],
     },
   };
 }

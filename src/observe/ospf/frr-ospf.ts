@@ -1,7 +1,13 @@
-import { hasUptime, jsonTimer, MS, SECONDS, type Change } from '../ask/dialect.ts';
+import {
+  hasMinUptime,
+  createJsonTimerRule,
+  NS_PER_MILLISECOND,
+  NS_PER_SECOND,
+  type NeighborStateChange,
+} from '../ask/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../ask/frr-dialect.ts';
 import {
-  FRR_STATES,
+  FRR_OSPF_STATES,
   parseOspf6Neighbors,
   parseOspfNeighbors,
   type OspfNeighbor,
@@ -23,14 +29,14 @@ const NEIGHBOR6_LINE = /^Neighbor state change (\S+) .*\[(\w+)\]->\[(\w+)\] \((\
 /** ospf6d drops the neighbours of the interface without a line for each */
 const INTERFACE6_DOWN_LINE = /^Interface Event \S+: \[InterfaceDown\]/;
 
-function changeOf(match: RegExpExecArray | null): Change<OspfNeighbor> | undefined {
+function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighbor> | undefined {
   if (match === null) return undefined;
   const [, key = '', from = '', to = '', event = ''] = match;
   return {
     key,
-    from: FRR_STATES[from] ?? 'none',
+    from: FRR_OSPF_STATES[from] ?? 'none',
     // tables leave out neighbours that are Down
-    to: to === 'Down' ? 'none' : (FRR_STATES[to] ?? 'none'),
+    to: to === 'Down' ? 'none' : (FRR_OSPF_STATES[to] ?? 'none'),
     reason: REASONS[event] ?? event,
   };
 }
@@ -44,7 +50,8 @@ function sendsHellos({
   return (networkType ?? type) !== 'LOOPBACK' && timerPassiveIface !== true;
 }
 
-const nameOf = (row: OspfNeighbor): string => `neighbor ${row.routerId} on ${row.interface}`;
+const formatNeighbor = (row: OspfNeighbor): string =>
+  `neighbor ${row.routerId} on ${row.interface}`;
 
 export const ospfd: FrrDialect<OspfNeighbor> = {
   daemon: 'ospfd',
@@ -56,9 +63,9 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     up: 'full',
     parse: parseOspfNeighbors,
     keyOf: (row) => `${row.interface}:${row.localAddress}:${row.routerId}`,
-    nameOf,
-    reader: () => (line) => changeOf(NEIGHBOR_LINE.exec(line)),
-    isUnbroken: hasUptime,
+    nameOf: formatNeighbor,
+    createLogParser: () => (line) => toChange(NEIGHBOR_LINE.exec(line)),
+    hasStayedUp: hasMinUptime,
   },
   // `debug ospf event` would tell the start of SPF, with several lines for each vertex and each hello
   stepDebugs: ['debug ospf lsa install', 'debug ospf zebra redistribute'],
@@ -71,22 +78,22 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     {
       stage: 'computed',
       line: /^Zebra: Route (add|delete) ([\d./]+)/,
-      what: ([, act, prefix = '']) =>
-        `SPF found ${act === 'add' ? 'a new' : 'no'} path to ${prefix}`,
+      what: ([, action, prefix = '']) =>
+        `SPF found ${action === 'add' ? 'a new' : 'no'} path to ${prefix}`,
     },
   ],
   timers: {
     'show ip ospf vrf all interface json': [
-      jsonTimer('hello', 'timerMsecs', MS, sendsHellos),
-      jsonTimer('dead', 'timerDeadSecs', SECONDS, sendsHellos),
-      jsonTimer('retransmit', 'timerRetransmitSecs', SECONDS, sendsHellos),
+      createJsonTimerRule('hello', 'timerMsecs', NS_PER_MILLISECOND, sendsHellos),
+      createJsonTimerRule('dead', 'timerDeadSecs', NS_PER_SECOND, sendsHellos),
+      createJsonTimerRule('retransmit', 'timerRetransmitSecs', NS_PER_SECOND, sendsHellos),
     ],
     'show ip ospf vrf all json': [
-      jsonTimer('SPF delay', 'spfScheduleDelayMsecs', MS),
-      jsonTimer('SPF hold', 'holdtimeMinMsecs', MS),
-      jsonTimer('SPF maximum hold', 'holdtimeMaxMsecs', MS),
-      jsonTimer('LSA interval', 'lsaMinIntervalMsecs', MS),
-      jsonTimer('LSA arrival', 'lsaMinArrivalMsecs', MS),
+      createJsonTimerRule('SPF delay', 'spfScheduleDelayMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('SPF hold', 'holdtimeMinMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('SPF maximum hold', 'holdtimeMaxMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('LSA interval', 'lsaMinIntervalMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('LSA arrival', 'lsaMinArrivalMsecs', NS_PER_MILLISECOND),
     ],
   },
 };
@@ -101,13 +108,13 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
     up: 'full',
     parse: parseOspf6Neighbors,
     keyOf: (row) => `${row.routerId}%${row.interface}`,
-    nameOf,
-    reader: () => (line) =>
+    nameOf: formatNeighbor,
+    createLogParser: () => (line) =>
       INTERFACE6_DOWN_LINE.test(line)
         ? { from: 'full', to: 'none', reason: 'interface down' }
-        : changeOf(NEIGHBOR6_LINE.exec(line)),
-    isUnbroken: hasUptime,
-    uptimeErrorNs: SECONDS,
+        : toChange(NEIGHBOR6_LINE.exec(line)),
+    hasStayedUp: hasMinUptime,
+    uptimeErrorNs: NS_PER_SECOND,
   },
   stepDebugs: ['debug ospf6 spf time'],
   steps: [
@@ -116,20 +123,26 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
       stage: 'computed',
       line: /^SPF processing: .*runtime: (\d+) sec (\d+) usec/,
       what: () => 'SPF ran',
-      tookNs: ([, seconds, microseconds]) => Number(seconds) * SECONDS + Number(microseconds) * 1e3,
+      tookNs: ([, seconds, microseconds]) =>
+        Number(seconds) * NS_PER_SECOND + Number(microseconds) * 1e3,
     },
   ],
   timers: {
     'show ipv6 ospf6 vrf all interface json': [
-      jsonTimer('hello', 'timerIntervalsConfigHello', SECONDS, sendsHellos),
-      jsonTimer('dead', 'timerIntervalsConfigDead', SECONDS, sendsHellos),
-      jsonTimer('retransmit', 'timerIntervalsConfigRetransmit', SECONDS, sendsHellos),
+      createJsonTimerRule('hello', 'timerIntervalsConfigHello', NS_PER_SECOND, sendsHellos),
+      createJsonTimerRule('dead', 'timerIntervalsConfigDead', NS_PER_SECOND, sendsHellos),
+      createJsonTimerRule(
+        'retransmit',
+        'timerIntervalsConfigRetransmit',
+        NS_PER_SECOND,
+        sendsHellos,
+      ),
     ],
     'show ipv6 ospf6 vrf all json': [
-      jsonTimer('SPF delay', 'spfScheduleDelayMsecs', MS),
-      jsonTimer('SPF hold', 'holdTimeMinMsecs', MS),
-      jsonTimer('SPF maximum hold', 'holdTimeMaxMsecs', MS),
-      jsonTimer('LSA arrival', 'lsaMinimumArrivalMsecs', MS),
+      createJsonTimerRule('SPF delay', 'spfScheduleDelayMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('SPF hold', 'holdTimeMinMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('SPF maximum hold', 'holdTimeMaxMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('LSA arrival', 'lsaMinimumArrivalMsecs', NS_PER_MILLISECOND),
     ],
   },
 };

@@ -8,8 +8,8 @@ export function ospfChain(
   const protocol = version === 3 ? 'OSPFv3' : 'OSPF';
   return [
     ...log.losses('ospf', (summary) => {
-      const [, named, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
-      return named === protocol ? `${protocol} hellos from router ID ${router}` : undefined;
+      const [, frameProtocol, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
+      return frameProtocol === protocol ? `${protocol} hellos from router ID ${router}` : undefined;
     }),
     ...neighborChain(log, `${protocol} adjacency`, 'full'),
   ];

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { jsonDocuments, jsonOf } from '../ask/json.ts';
-import { stateNamed } from '../ask/state-names.ts';
-import type { NeighborState } from './ospf.ts';
+import { parseJsonDocuments, parseDaemonJson } from '../ask/json.ts';
+import { parseNeighborState } from '../ask/state-names.ts';
+import type { OspfNeighborState } from './ospf.ts';
 
 /** One line of a daemon's neighbour table. */
 export interface OspfNeighbor {
@@ -11,12 +11,12 @@ export interface OspfNeighbor {
   readonly interface: string;
   /** our own address on that interface; '' as well */
   readonly localAddress: string;
-  readonly state: NeighborState;
+  readonly state: OspfNeighborState;
   /** since it last moved up a state, where the daemon tells that */
   readonly uptimeNs?: number;
 }
 
-export const FRR_STATES: Readonly<Record<string, NeighborState>> = {
+export const FRR_OSPF_STATES: Readonly<Record<string, OspfNeighborState>> = {
   Down: 'down',
   Attempt: 'attempt',
   Init: 'init',
@@ -33,7 +33,7 @@ export const FRR_STATES: Readonly<Record<string, NeighborState>> = {
 const PSEUDO_STATES = ['Deleted', 'DependUpon'];
 
 /** Up to FRR 8 a line has `state` and `address`. Later releases have only `nbrState` and `ifaceAddress`. */
-const line = z.object({
+const rowSchema = z.object({
   nbrState: z.string().optional(),
   state: z.string().default(''),
   ifaceAddress: z.string().optional(),
@@ -42,61 +42,64 @@ const line = z.object({
   upTimeInMsec: z.number().optional(),
 });
 /** by VRF and router id */
-const vrfs = z.record(z.string(), z.object({ neighbors: z.record(z.string(), z.array(line)) }));
+const vrfsSchema = z.record(
+  z.string(),
+  z.object({ neighbors: z.record(z.string(), z.array(rowSchema)) }),
+);
 
 /** The answer to `show ip ospf vrf all neighbor json`. Undefined when it is no such answer. */
 export function parseOspfNeighbors(text: string): readonly OspfNeighbor[] | undefined {
-  const answer = vrfs.safeParse(jsonOf(text)).data;
-  if (answer === undefined) return undefined;
-  return Object.values(answer)
+  const response = vrfsSchema.safeParse(parseDaemonJson(text)).data;
+  if (response === undefined) return undefined;
+  return Object.values(response)
     .flatMap(({ neighbors }) => Object.entries(neighbors))
-    .flatMap(([routerId, lines]) => lines.flatMap((each) => neighborOf(routerId, each)));
+    .flatMap(([routerId, lines]) => lines.flatMap((each) => toNeighbors(routerId, each)));
 }
 
-const line6 = z.object({
+const row6Schema = z.object({
   neighborId: z.string(),
   state: z.string(),
   interfaceName: z.string(),
   duration: z.string().default(''),
 });
-const vrfs6 = z.array(z.object({ neighbors: z.array(line6) }));
+const vrfs6Schema = z.array(z.object({ neighbors: z.array(row6Schema) }));
 
 /** The answer to `show ipv6 ospf6 vrf all neighbor json`: one object for each VRF, and nothing without OSPFv3. */
 export function parseOspf6Neighbors(text: string): readonly OspfNeighbor[] | undefined {
   if (/^% OSPFv3 is not (?:running|enabled)/.test(text)) return [];
-  return vrfs6.safeParse(jsonDocuments(text)).data?.flatMap(({ neighbors }) =>
+  return vrfs6Schema.safeParse(parseJsonDocuments(text)).data?.flatMap(({ neighbors }) =>
     neighbors.map(({ neighborId, state, interfaceName, duration }) => ({
       routerId: neighborId,
       address: '',
       interface: interfaceName,
       localAddress: '',
-      state: stateNamed(FRR_STATES, state, 'OSPFv3'),
-      ...uptimeOf(duration),
+      state: parseNeighborState(FRR_OSPF_STATES, state, 'OSPFv3'),
+      ...parseUptime(duration),
     })),
   );
 }
 
-function neighborOf(routerId: string, row: z.infer<typeof line>): readonly OspfNeighbor[] {
+function toNeighbors(routerId: string, row: z.infer<typeof rowSchema>): readonly OspfNeighbor[] {
   // 'Full/DR'
   const name = (row.nbrState ?? row.state).replace(/\/.*/, '');
   if (PSEUDO_STATES.includes(name)) return [];
   // 'eth1:10.0.12.1'
-  const { ifaceName: shown, upTimeInMsec: uptimeMs } = row;
-  const colon = shown.lastIndexOf(':');
+  const { ifaceName: label, upTimeInMsec: uptimeMs } = row;
+  const colon = label.lastIndexOf(':');
   return [
     {
       routerId,
       address: row.ifaceAddress ?? row.address,
-      interface: colon < 0 ? shown : shown.slice(0, colon),
-      localAddress: colon < 0 ? '' : shown.slice(colon + 1),
-      state: stateNamed(FRR_STATES, name, 'OSPF'),
+      interface: colon < 0 ? label : label.slice(0, colon),
+      localAddress: colon < 0 ? '' : label.slice(colon + 1),
+      state: parseNeighborState(FRR_OSPF_STATES, name, 'OSPF'),
       ...(uptimeMs !== undefined && { uptimeNs: uptimeMs * 1e6 }),
     },
   ];
 }
 
 /** Of '01:02:03', or '4d01:02:03'. */
-function uptimeOf(duration: string): Pick<OspfNeighbor, 'uptimeNs'> {
+function parseUptime(duration: string): Pick<OspfNeighbor, 'uptimeNs'> {
   const [, days = 0, hours, minutes, seconds] =
     /^(?:(\d+)d)?(\d+):(\d+):(\d+)$/.exec(duration) ?? [];
   if (seconds === undefined) return {};

@@ -1,5 +1,5 @@
-import { listenToRouters } from '../ask/routers-run.ts';
-import { routerNodes } from '../ask/router-nodes.ts';
+import { subscribeToRouters } from '../ask/routers-run.ts';
+import { getRouterNodes } from '../ask/router-nodes.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { ospf6d, ospfd } from './frr-ospf.ts';
@@ -10,10 +10,10 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
   const unknowns = new UnknownReasons(context);
   const reducer = new OspfReducer(context.id, params, topology, context.set);
-  const nodes = routerNodes(params.nodes, topology);
+  const nodes = getRouterNodes(params.nodes, topology);
   const dialect = params.version === 2 ? ospfd : ospf6d;
   return Promise.resolve({
-    ...listenToRouters(
+    ...subscribeToRouters(
       {
         nodes,
         dialect,
@@ -31,6 +31,6 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
     onFrame(frame) {
       reducer.onFrame(frame);
     },
-    explain: () => [...unknowns.all, ...reducer.missing()],
+    explain: () => [...unknowns.all, ...reducer.describeMissing()],
   });
 };

@@ -1,15 +1,15 @@
 import { z } from 'zod';
-import { routerNodes, refuseRouterNodes } from '../ask/router-nodes.ts';
-import { joinedPairs } from '../lab-view.ts';
+import { getRouterNodes, validateRouterNodes } from '../ask/router-nodes.ts';
+import { findConnectedPairs } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names, poll } from '../parameters.ts';
-import { LOGGED } from '../session-signals.ts';
-import { shownOfNeighbours } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { ROUTING_LOG_SIGNAL } from '../session-signals.ts';
+import { toNeighborDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
 
 /** Neighbour states of RFC 2328 10.1, in order; 'none': the daemon knows no such neighbour. */
-export const NEIGHBOR_STATES = [
+export const OSPF_NEIGHBOR_STATES = [
   'none',
   'down',
   'attempt',
@@ -20,15 +20,15 @@ export const NEIGHBOR_STATES = [
   'loading',
   'full',
 ] as const;
-export type NeighborState = (typeof NEIGHBOR_STATES)[number];
+export type OspfNeighborState = (typeof OSPF_NEIGHBOR_STATES)[number];
 
 const schema = z.strictObject({
-  nodes: names.describe('routers to observe (default: all nodes that run FRR or BIRD)'),
+  nodes: nameListParam.describe('routers to observe (default: all nodes that run FRR or BIRD)'),
   version: z
     .union([z.literal(2), z.literal(3)], 'expected 2 or 3')
     .default(2)
     .describe('OSPF version: 2 (default), or 3 for IPv6'),
-  poll: poll('daemon'),
+  poll: pollParam('daemon'),
 });
 
 export type OspfParams = Readonly<z.output<typeof schema>>;
@@ -43,7 +43,7 @@ export const ospf: ObserverKind<OspfParams> = {
   signals(id, params, topology) {
     const all: SignalSpec[] = [
       {
-        ...LOGGED,
+        ...ROUTING_LOG_SIGNAL,
         path: `${id}.neighbors`,
         valueType: 'count',
         unit: 'adjacencies',
@@ -51,18 +51,24 @@ export const ospf: ObserverKind<OspfParams> = {
           'number of adjacencies that are Full at both ends (at one end, if the neighbor is not observed)',
       },
       {
-        ...LOGGED,
+        ...ROUTING_LOG_SIGNAL,
         path: `${id}.full`,
         valueType: 'boolean',
         about: 'all adjacencies that are announced in hellos, or that were Full earlier, are Full',
       },
     ];
-    for (const [from, to] of joinedPairs(routerNodes(params.nodes, topology), topology)) {
-      const path = instance(`${id}.state`, from, to);
+    for (const [from, to] of findConnectedPairs(getRouterNodes(params.nodes, topology), topology)) {
+      const path = instancePath(`${id}.state`, from, to);
       const about = `state of neighbor ${to} on ${from}`;
-      all.push({ ...LOGGED, path, valueType: 'state', states: NEIGHBOR_STATES, about });
       all.push({
-        path: instance(`${id}.hello-gap`, from, to),
+        ...ROUTING_LOG_SIGNAL,
+        path,
+        valueType: 'state',
+        states: OSPF_NEIGHBOR_STATES,
+        about,
+      });
+      all.push({
+        path: instancePath(`${id}.hello-gap`, from, to),
         about: `time between the last two hellos from ${to} that reached ${from}; it keeps growing while no hello arrives`,
         valueType: 'duration',
         unit: 'ms',
@@ -72,13 +78,13 @@ export const ospf: ObserverKind<OspfParams> = {
     return all;
   },
   shows: (id, params, topology) =>
-    shownOfNeighbours(
+    toNeighborDiagramSignals(
       `${id}.state`,
-      joinedPairs(routerNodes(params.nodes, topology), topology),
-      NEIGHBOR_STATES,
+      findConnectedPairs(getRouterNodes(params.nodes, topology), topology),
+      OSPF_NEIGHBOR_STATES,
       { good: 'full', none: ['none', 'down'] },
     ),
-  refuse: ({ nodes }, topology) => refuseRouterNodes(nodes, topology),
+  refuse: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   chain: ospfChain,
   load: async () => (await import('./ospf-run.ts')).startOspf,
 };

@@ -1,34 +1,36 @@
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { pathInRoot } from '../../host/path-in-root.ts';
-import { processesIn, standsStill } from '../../host/processes.ts';
-import { readTextFileIfAny } from '../../host/text-file.ts';
+import { resolveInRoot } from '../../host/path-in-root.ts';
+import { processesInNetns, isSuspended } from '../../host/processes.ts';
+import { readTextFileIfExists } from '../../host/text-file.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { DaemonSession } from '../ask/daemon-session.ts';
-import type { MemberSeen } from './quorum-reducer.ts';
+import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
 /** One process that tells every change, its output line by line. */
-const MONITOR = ['stdbuf', '-oL', 'corosync-quorumtool', '-m'];
-const CONFIGURATION = '/etc/corosync/corosync.conf';
+const MONITOR_COMMAND = ['stdbuf', '-oL', 'corosync-quorumtool', '-m'];
+const CONFIG_PATH = '/etc/corosync/corosync.conf';
 
 /**
  * A member of a corosync cluster. It has no leader: a membership is called after the member that stands for it, and by a
  * number that grows; those who believe to have a majority follow it.
  */
-export function openCorosync(node: StartedNode): DaemonSession<MemberSeen> {
+export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   const reader = new QuorumtoolReader();
   let monitor: ChildProcess | undefined;
-  let marks: readonly string[] = [];
-  const daemon = (): number | null => {
+  let clusterKeys: readonly string[] = [];
+  const findDaemonPid = (): number | null => {
     const service = node.services.find(({ name }) => name === 'corosync');
     if (service !== undefined) return service.pid;
     // a container of somebody else's has started it itself
-    return processesIn(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null;
+    return (
+      processesInNetns(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null
+    );
   };
   const start = (): void => {
-    reader.forget();
-    marks = marksIn(configurationOf(node));
-    const child = node.spawn(MONITOR, { stdio: ['ignore', 'pipe', 'ignore'] });
+    reader.reset();
+    clusterKeys = parseCorosyncClusterKeys(readConfig(node));
+    const child = node.spawn(MONITOR_COMMAND, { stdio: ['ignore', 'pipe', 'ignore'] });
     monitor = child;
     const end = (): void => {
       if (monitor === child) monitor = undefined;
@@ -45,41 +47,41 @@ export function openCorosync(node: StartedNode): DaemonSession<MemberSeen> {
     monitor = undefined;
   };
   return {
-    ask() {
-      const pid = daemon();
+    query() {
+      const pid = findDaemonPid();
       if (pid === null) {
         stop();
         return Promise.resolve('down');
       }
       // its monitor tells changes: the last one would stand for as long as it stands still
-      if (standsStill(pid)) return Promise.resolve(null);
+      if (isSuspended(pid)) return Promise.resolve(null);
       if (monitor === undefined) start();
-      return Promise.resolve(reader.seen && { ...reader.seen, marks });
+      return Promise.resolve(reader.status && { ...reader.status, marks: clusterKeys });
     },
     drop: stop,
     close: stop,
   };
 }
 
-function configurationOf({ initPid }: StartedNode): string {
+function readConfig({ initPid }: StartedNode): string {
   if (initPid === null) return '';
   try {
-    const path = pathInRoot(`/proc/${String(initPid)}/root`, CONFIGURATION);
-    return readTextFileIfAny(path) ?? '';
+    const path = resolveInRoot(`/proc/${String(initPid)}/root`, CONFIG_PATH);
+    return readTextFileIfExists(path) ?? '';
   } catch {
     return '';
   }
 }
 
 /** Whom corosync.conf(5) lists as members; where it lists none, whoever has the cluster's name is one. */
-export function marksIn(configuration: string): readonly string[] {
-  const valuesOf = (key: RegExp): readonly string[] =>
+export function parseCorosyncClusterKeys(configuration: string): readonly string[] {
+  const findValues = (key: RegExp): readonly string[] =>
     configuration.split('\n').flatMap((line) => {
       const [, name = '', value = ''] = /^\s*(\w+)\s*:\s*(\S+)/.exec(line) ?? [];
       return key.test(name) ? [value] : [];
     });
-  const members = valuesOf(/^ring\d+_addr$/);
-  return members.length > 0 ? members : valuesOf(/^cluster_name$/);
+  const members = findValues(/^ring\d+_addr$/);
+  return members.length > 0 ? members : findValues(/^cluster_name$/);
 }
 
 /** What corosync-quorumtool(8) prints at each change: a block that the rows of its members end. */
@@ -87,15 +89,15 @@ export class QuorumtoolReader {
   #values = new Map<string, string>();
   /** so far; null: before their heading */
   #members: string[] | null = null;
-  #seen: MemberSeen | null = null;
+  #status: QuorumMemberStatus | null = null;
 
-  get seen(): MemberSeen | null {
-    return this.#seen;
+  get status(): QuorumMemberStatus | null {
+    return this.#status;
   }
 
-  forget(): void {
+  reset(): void {
     this.#startBlock();
-    this.#seen = null;
+    this.#status = null;
   }
 
   read(line: string): void {
@@ -106,10 +108,11 @@ export class QuorumtoolReader {
     const [, member] = /^\s*(\d+)\s+\d+\s/.exec(line) ?? [];
     if (line.startsWith('Membership information')) this.#members = [];
     else if (member !== undefined && member !== '0') this.#members?.push(member);
-    if (this.#members !== null && this.#members.length >= this.#nodes) this.#end(this.#members);
+    if (this.#members !== null && this.#members.length >= this.#nodeCount)
+      this.#endBlock(this.#members);
   }
 
-  get #nodes(): number {
+  get #nodeCount(): number {
     return Number(this.#values.get('Nodes') ?? 0);
   }
 
@@ -118,14 +121,14 @@ export class QuorumtoolReader {
     this.#members = null;
   }
 
-  #end(members: readonly string[]): void {
+  #endBlock(members: readonly string[]): void {
     const id = this.#values.get('Node ID');
     const ring = this.#values.get('Ring ID') ?? '';
     // 'Ring ID: a.1f': the lowest member and a number, both hexadecimal, where a node's own id is decimal
     const [, first, sequence] = /^([\da-f]+)\.([\da-f]+)$/.exec(ring) ?? [];
     const quorate = this.#values.get('Quorate');
     this.#startBlock();
-    this.#seen =
+    this.#status =
       id === undefined || first === undefined || sequence === undefined || quorate === undefined
         ? null
         : {

@@ -1,34 +1,34 @@
 import { z } from 'zod';
 import type { StartedNode } from '../../lab/lab.ts';
-import { ownAddress } from '../ask/listening-run.ts';
-import { JsonSession, type OwnPort } from '../ask/json-session-run.ts';
+import { toLocalAddress } from '../ask/listening-run.ts';
+import { JsonHttpSession, type LocalListenAddress } from '../ask/json-session-run.ts';
 import type { DaemonSession } from '../ask/daemon-session.ts';
 import { runsProgram } from '../ask/unwatched-run.ts';
-import { Unsupported } from '../unknown-reasons.ts';
-import type { MemberSeen } from './quorum-reducer.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
+import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
 /** StatusResponse of etcd's rpc.proto as its gateway writes it: 64-bit numbers are text, zeros are left out. */
-const status = z.object({
+const statusSchema = z.object({
   header: z.object({ member_id: z.string(), cluster_id: z.string().optional() }),
   leader: z.string().default('0'),
   raftTerm: z.string().default('0'),
 });
 
 /** A member of an etcd cluster, asked for its status, which it gives without a leader too. */
-export function openEtcd(node: StartedNode): DaemonSession<MemberSeen> {
-  const own = clientPort(node.topology.env['ETCD_LISTEN_CLIENT_URLS']);
-  const session = new JsonSession(node, own);
+export function openEtcd(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+  const listenAddress = getClientAddress(node.topology.env['ETCD_LISTEN_CLIENT_URLS']);
+  const session = new JsonHttpSession(node, listenAddress);
   let hasListened = false;
   return {
-    async ask() {
-      const answer = await session.post('/v3/maintenance/status', {});
-      hasListened ||= answer !== 'down';
+    async query() {
+      const response = await session.post('/v3/maintenance/status', {});
+      hasListened ||= response !== 'down';
       if (!hasListened && runsProgram(node, /^etcd$/)) {
-        throw new Unsupported(
-          `runs etcd, but not on port ${own.port}. Set ETCD_LISTEN_CLIENT_URLS to its client URL`,
+        throw new UnsupportedStateError(
+          `runs etcd, but not on port ${listenAddress.port}. Set ETCD_LISTEN_CLIENT_URLS to its client URL`,
         );
       }
-      return answer === null || answer === 'down' ? answer : memberOf(answer.body);
+      return response === null || response === 'down' ? response : parseEtcdStatus(response.body);
     },
     drop: () => {
       session.drop();
@@ -39,10 +39,10 @@ export function openEtcd(node: StartedNode): DaemonSession<MemberSeen> {
   };
 }
 
-export function memberOf(body: unknown): MemberSeen | null {
-  const read = status.safeParse(body);
-  if (!read.success) return null;
-  const { header, leader, raftTerm } = read.data;
+export function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
+  const parsed = statusSchema.safeParse(body);
+  if (!parsed.success) return null;
+  const { header, leader, raftTerm } = parsed.data;
   return {
     id: header.member_id,
     leader: leader === '0' ? null : leader,
@@ -52,8 +52,8 @@ export function memberOf(body: unknown): MemberSeen | null {
 }
 
 /** Where etcd listens for clients, as its environment says it (the first URL), or as our image does. */
-function clientPort(urls = 'http://0.0.0.0:2379'): OwnPort {
+function getClientAddress(urls = 'http://0.0.0.0:2379'): LocalListenAddress {
   const { hostname, port } = new URL(urls.split(',')[0] ?? '');
   const host = hostname.replace(/^\[|\]$/g, '');
-  return { address: ownAddress(host), port: Number(port || 2379) };
+  return { address: toLocalAddress(host), port: Number(port || 2379) };
 }

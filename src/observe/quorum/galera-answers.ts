@@ -1,7 +1,7 @@
-import type { MemberSeen } from './quorum-reducer.ts';
+import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
 /** Status variables wsrep_*: a member in the primary component takes writes, and nobody leads it. */
-export function galeraMemberOf(status: ReadonlyMap<string, string>): MemberSeen | null {
+export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMemberStatus | null {
   const id = status.get('wsrep_gcomm_uuid');
   const component = status.get('wsrep_cluster_status');
   if (id === undefined || component === undefined) return null;
@@ -12,8 +12,8 @@ export function galeraMemberOf(status: ReadonlyMap<string, string>): MemberSeen 
   const addresses = status.get('wsrep_incoming_addresses') ?? '';
   const members = addresses.split(',');
   // the list and the rest are not renewed at the same moment
-  const isWhole = members.length === Number(status.get('wsrep_cluster_size'));
-  const self = isWhole ? members[Number(status.get('wsrep_local_index'))] : undefined;
+  const isListComplete = members.length === Number(status.get('wsrep_cluster_size'));
+  const self = isListComplete ? members[Number(status.get('wsrep_local_index'))] : undefined;
   return {
     id,
     leader: isServing ? cluster : null,

@@ -1,9 +1,9 @@
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import { isSeen, type Answer } from '../ask/daemon-session.ts';
+import { hasResponseData, type DaemonResponse } from '../ask/daemon-session.ts';
 import type { MemberRole } from './quorum.ts';
-import { differentClusters, type Membership } from '../ask/one-cluster.ts';
-import { inOrder, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import { describeClusterMismatch, type ClusterMembership } from '../ask/one-cluster.ts';
+import { withMonotonicTime, type SetSignal } from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 
 /** A membership, as one of its members knows it. */
 export interface MemberView {
@@ -16,7 +16,7 @@ export interface MemberView {
 }
 
 /** What a member says of itself and its cluster. */
-export interface MemberSeen {
+export interface QuorumMemberStatus {
   /** what its cluster calls it */
   readonly id: string;
   /** what its cluster calls the leader that it follows, itself perhaps; null: it knows none */
@@ -34,9 +34,9 @@ export interface QuorumContext {
   /** the node that has an address, for leaders that are no members */
   readonly nodeAt?: (address: string) => string | undefined;
   /** false: the cluster has majorities, and no leaders */
-  readonly isLed?: boolean;
+  readonly hasLeader?: boolean;
   /** marks of a member that are known before it says anything */
-  readonly marksOf?: (node: string) => readonly string[];
+  readonly getClusterKeys?: (node: string) => readonly string[];
 }
 
 /** Answers of members in, the signals of quorum.ts out. */
@@ -44,14 +44,14 @@ export class QuorumReducer {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #context: QuorumContext;
-  readonly #answers: Map<string, Answer<MemberSeen>>;
+  readonly #responses: Map<string, DaemonResponse<QuorumMemberStatus>>;
   /** node names by what the cluster calls them */
   readonly #names = new Map<string, string>();
-  readonly #isLed: boolean;
+  readonly #hasLeader: boolean;
   /** by its own last word: one that is down belongs where it did */
-  readonly #memberships = new Map<string, Membership>();
-  #several: string | undefined;
-  #unwatched: string | undefined;
+  readonly #memberships = new Map<string, ClusterMembership>();
+  #groupingProblem: string | undefined;
+  #unobservedReason: string | undefined;
   #term = 0;
   /** the last leader that a majority followed, with its term */
   #elected: string | undefined;
@@ -59,23 +59,32 @@ export class QuorumReducer {
 
   constructor(id: string, members: readonly string[], set: SetSignal, context: QuorumContext = {}) {
     this.#context = context;
-    this.#isLed = context.isLed ?? true;
+    this.#hasLeader = context.hasLeader ?? true;
     this.#id = id;
-    this.#set = inOrder(set);
-    this.#answers = new Map(members.map((node) => [node, null]));
+    this.#set = withMonotonicTime(set);
+    this.#responses = new Map(members.map((node) => [node, null]));
   }
 
   /** @param sinceNs of no answer: since when there is none */
-  onAnswer(node: string, answer: Answer<MemberSeen>, tNs: number, sinceNs: number = tNs): void {
-    this.#answers.set(node, answer);
-    if (isSeen(answer)) this.#learn(node, answer);
-    const role = answer === null ? null : roleOf(answer);
-    this.#set(instance(`${this.#id}.role`, node), role, tNs, sinceNs);
+  onAnswer(
+    node: string,
+    response: DaemonResponse<QuorumMemberStatus>,
+    tNs: number,
+    sinceNs: number = tNs,
+  ): void {
+    this.#responses.set(node, response);
+    if (hasResponseData(response)) this.#recordMember(node, response);
+    const role = response === null ? null : getRole(response);
+    this.#set(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
   }
 
-  #learn(node: string, { id, leader, leaderAddress, marks = [] }: MemberSeen): void {
-    const { nodeAt, marksOf } = this.#context;
-    this.#memberships.set(node, { node, marks: [...(marksOf?.(node) ?? []), ...marks], self: id });
+  #recordMember(node: string, { id, leader, leaderAddress, marks = [] }: QuorumMemberStatus): void {
+    const { nodeAt, getClusterKeys } = this.#context;
+    this.#memberships.set(node, {
+      node,
+      marks: [...(getClusterKeys?.(node) ?? []), ...marks],
+      self: id,
+    });
     this.#names.set(id, node);
     const found = leaderAddress === undefined ? undefined : nodeAt?.(leaderAddress);
     if (leader !== null && found !== undefined) this.#names.set(leader, found);
@@ -83,13 +92,13 @@ export class QuorumReducer {
 
   /** Another node runs the same daemon and is not observed. */
   onUnwatched(reason: string, tNs: number): void {
-    this.#unwatched = reason;
+    this.#unobservedReason = reason;
     this.onRound(tNs);
   }
 
   /** What keeps signals of the whole from being known: the members that are watched are of several clusters. */
   get several(): string | undefined {
-    return this.#several;
+    return this.#groupingProblem;
   }
 
   /**
@@ -98,70 +107,71 @@ export class QuorumReducer {
    * @param sinceNs when they were asked: what they leave open is not known from then on
    */
   onRound(tNs: number, sinceNs: number = tNs): void {
-    const tell = (name: string, value: SignalValue): void => {
+    const publish = (name: string, value: SignalValue): void => {
       this.#set(`${this.#id}.${name}`, value, tNs, value === null ? sinceNs : tNs);
     };
-    this.#several = this.#unwatched ?? differentClusters([...this.#memberships.values()]);
-    if (this.#several !== undefined) {
-      const led = this.#isLed ? ['leaders', 'leader', 'changes'] : [];
-      for (const name of ['quorate', 'majorities', 'term', ...led]) tell(name, null);
+    this.#groupingProblem =
+      this.#unobservedReason ?? describeClusterMismatch([...this.#memberships.values()]);
+    if (this.#groupingProblem !== undefined) {
+      const leaderSignals = this.#hasLeader ? ['leaders', 'leader', 'changes'] : [];
+      for (const name of ['quorate', 'majorities', 'term', ...leaderSignals]) publish(name, null);
       return;
     }
-    this.#tellCounts(tell);
-    this.#tellTerm(tell);
-    if (this.#isLed) this.#tellLeader(tell);
+    this.#publishCounts(publish);
+    this.#publishTerm(publish);
+    if (this.#hasLeader) this.#publishLeader(publish);
   }
 
   /** Nobody knows what a silent member believes. */
-  #tellCounts(tell: Tell): void {
-    const answers = [...this.#answers.values()];
-    const isKnown = !answers.includes(null);
-    const seen = answers.filter(isSeen);
-    const following = seen.filter(({ leader }) => leader !== null);
+  #publishCounts(publish: PublishQuorumSignal): void {
+    const responses = [...this.#responses.values()];
+    const isKnown = !responses.includes(null);
+    const statuses = responses.filter(hasResponseData);
+    const following = statuses.filter(({ leader }) => leader !== null);
     const majorities = countGroups(following);
-    const areWatching = following.some(({ leaderAddress }) => leaderAddress !== undefined);
-    const leaders = areWatching
+    const areSentinels = following.some(({ leaderAddress }) => leaderAddress !== undefined);
+    const leaders = areSentinels
       ? new Set(following.map(({ leader }) => leader)).size
-      : seen.filter(({ id, leader }) => id === leader).length;
-    const counts = { quorate: following.length, majorities, ...(this.#isLed && { leaders }) };
+      : statuses.filter(({ id, leader }) => id === leader).length;
+    const counts = { quorate: following.length, majorities, ...(this.#hasLeader && { leaders }) };
     for (const [name, count] of Object.entries(counts)) {
-      tell(name, isKnown ? count : null);
+      publish(name, isKnown ? count : null);
     }
   }
 
   /** One that is silent may have got further. */
-  #tellTerm(tell: Tell): void {
-    const answers = [...this.#answers.values()];
-    const terms = answers.filter(isSeen).map(({ term }) => term);
+  #publishTerm(publish: PublishQuorumSignal): void {
+    const responses = [...this.#responses.values()];
+    const terms = responses.filter(hasResponseData).map(({ term }) => term);
     this.#term = Math.max(this.#term, ...terms);
-    tell('term', answers.includes(null) || this.#term === 0 ? null : this.#term);
+    publish('term', responses.includes(null) || this.#term === 0 ? null : this.#term);
   }
 
   /** What a majority says is so, whatever the others may say. */
-  #tellLeader(tell: Tell): void {
-    const answers = [...this.#answers.values()];
-    const needed = Math.floor(answers.length / 2) + 1;
-    const silent = answers.filter((answer) => answer === null).length;
+  #publishLeader(publish: PublishQuorumSignal): void {
+    const responses = [...this.#responses.values()];
+    const needed = Math.floor(responses.length / 2) + 1;
+    const unknownCount = responses.filter((response) => response === null).length;
     const votes = new Map<string, { count: number; term: number }>();
-    for (const { leader, term } of answers.filter(isSeen)) {
+    for (const { leader, term } of responses.filter(hasResponseData)) {
       if (leader === null) continue;
       const before = votes.get(leader) ?? { count: 0, term: 0 };
       votes.set(leader, { count: before.count + 1, term: Math.max(before.term, term) });
     }
     const found = [...votes].find(([, { count }]) => count >= needed);
     if (found === undefined) {
-      const most = Math.max(0, ...[...votes.values()].map(({ count }) => count));
-      const isOpen = most + silent >= needed;
-      tell('leader', isOpen ? null : 'none');
-      if (isOpen) tell('changes', null);
+      const maxVotes = Math.max(0, ...[...votes.values()].map(({ count }) => count));
+      const isUndecided = maxVotes + unknownCount >= needed;
+      publish('leader', isUndecided ? null : 'none');
+      if (isUndecided) publish('changes', null);
       return;
     }
     const [leader, { term }] = found;
-    tell('leader', this.#names.get(leader) ?? null);
+    publish('leader', this.#names.get(leader) ?? null);
     const elected = `${leader} ${String(term)}`;
     if (this.#elected !== undefined && this.#elected !== elected) this.#changes += 1;
     this.#elected = elected;
-    tell('changes', this.#changes);
+    publish('changes', this.#changes);
   }
 }
 
@@ -169,27 +179,27 @@ export class QuorumReducer {
  * Who is called in by a later membership than his own is on the way into it, and no group of his own. Who is left out by it
  * and goes on believing in his own is one.
  */
-function countGroups(believers: readonly MemberSeen[]): number {
-  const groups = believers.map((member) => {
+function countGroups(members: readonly QuorumMemberStatus[]): number {
+  const groups = members.map((member) => {
     const self = member.view?.self ?? member.id;
-    const later = believers.filter(
+    const later = members.filter(
       ({ term, view }) => term > member.term && view?.members.includes(self) === true,
     );
-    return groupOf(
+    return getGroupKey(
       later.reduce((latest, each) => (each.term > latest.term ? each : latest), member),
     );
   });
   return new Set(groups).size;
 }
 
-function groupOf({ leader, term, view }: MemberSeen): string {
+function getGroupKey({ leader, term, view }: QuorumMemberStatus): string {
   return view?.name ?? `${leader ?? ''} ${String(term)}`;
 }
 
-type Tell = (name: string, value: SignalValue) => void;
+type PublishQuorumSignal = (name: string, value: SignalValue) => void;
 
-function roleOf(answer: MemberSeen | 'down'): MemberRole {
-  if (answer === 'down') return 'down';
-  if (answer.leader === null) return 'no-leader';
-  return answer.leader === answer.id ? 'leader' : 'follower';
+function getRole(response: QuorumMemberStatus | 'down'): MemberRole {
+  if (response === 'down') return 'down';
+  if (response.leader === null) return 'no-leader';
+  return response.leader === response.id ? 'leader' : 'follower';
 }

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { refuseNodes } from '../lab-view.ts';
+import { validateNodeNames } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { severalClusters, type Membership } from '../ask/one-cluster.ts';
-import { names, poll } from '../parameters.ts';
-import { shownOfNodes } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { validateSingleCluster, type ClusterMembership } from '../ask/one-cluster.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { toNodeDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { quorumChain } from './quorum-chain.ts';
 
 /** What a member is by its own word; 'down': it does not run. */
@@ -13,14 +13,14 @@ export const MEMBER_ROLES = ['leader', 'follower', 'no-leader', 'down'] as const
 export type MemberRole = (typeof MEMBER_ROLES)[number];
 
 /** Images whose daemons can be asked. */
-const ASKED_IMAGES = ['etcd', 'redis', 'corosync', 'mariadb'] as const;
-export type AskedImage = (typeof ASKED_IMAGES)[number];
+const QUORUM_IMAGES = ['etcd', 'redis', 'corosync', 'mariadb'] as const;
+export type QuorumImage = (typeof QUORUM_IMAGES)[number];
 
 const schema = z.strictObject({
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'cluster members (default: all nodes that run etcd, corosync, Redis Sentinel or Galera)',
   ),
-  poll: poll('member'),
+  poll: pollParam('member'),
 });
 
 export type QuorumParams = Readonly<z.output<typeof schema>>;
@@ -42,9 +42,9 @@ export const quorum: ObserverKind<QuorumParams> = {
   },
   signals(id, params, topology) {
     const polled = { resolutionNs: params.poll, unit: '' } as const;
-    const members = memberNodes(params, topology);
+    const members = getMemberNodes(params, topology);
     return [
-      ...(hasLeader(members, topology) ? ledSignals(id, members, topology, polled) : []),
+      ...(hasLeader(members, topology) ? leaderSignals(id, members, topology, polled) : []),
       {
         ...polled,
         path: `${id}.quorate`,
@@ -70,7 +70,7 @@ export const quorum: ObserverKind<QuorumParams> = {
       },
       ...members.map((node): SignalSpec => ({
         ...polled,
-        path: instance(`${id}.role`, node),
+        path: instancePath(`${id}.role`, node),
         valueType: 'state',
         states: MEMBER_ROLES,
         about: `the role that ${node} reports; 'no-leader' if it has no leader or no quorum`,
@@ -78,9 +78,9 @@ export const quorum: ObserverKind<QuorumParams> = {
     ];
   },
   shows: (id, params, topology) =>
-    shownOfNodes(
+    toNodeDiagramSignals(
       `${id}.role`,
-      memberNodes(params, topology),
+      getMemberNodes(params, topology),
       {
         leader: { say: 'leader', look: 'lead' },
         'no-leader': { say: 'no quorum', look: 'bad' },
@@ -89,19 +89,19 @@ export const quorum: ObserverKind<QuorumParams> = {
       id,
     ),
   refuse(params, topology) {
-    const refusal = refuseNodes(params.nodes, topology, ['nodes'], (node) =>
-      askedImage(node) === undefined
-        ? `'${node.name}' does not run any of ${ASKED_IMAGES.join(', ')} (its image is '${node.image}')`
+    const refusal = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
+      getQuorumImage(node) === undefined
+        ? `'${node.name}' does not run any of ${QUORUM_IMAGES.join(', ')} (its image is '${node.image}')`
         : undefined,
     );
     if (refusal !== undefined) return refusal;
-    const members = memberNodes(params, topology);
+    const members = getMemberNodes(params, topology);
     if (members.length === 0) {
-      return { message: `no node in the lab runs ${ASKED_IMAGES.join(' or ')}` };
+      return { message: `no node in the lab runs ${QUORUM_IMAGES.join(' or ')}` };
     }
-    return severalClusters(
+    return validateSingleCluster(
       topology.nodes.filter(({ name }) => members.includes(name)),
-      membershipOf,
+      getConfiguredMembership,
     );
   },
   chain: quorumChain,
@@ -109,17 +109,20 @@ export const quorum: ObserverKind<QuorumParams> = {
 };
 
 /** Whom its environment names as members of its cluster, or as the master that its sentinel watches. */
-export function membershipOf({ name, env }: TopologyNode): Omit<Membership, 'node'> {
+export function getConfiguredMembership({
+  name,
+  env,
+}: TopologyNode): Omit<ClusterMembership, 'node'> {
   const { ETCD_INITIAL_CLUSTER: urls = '', GALERA_MEMBERS: addresses = '' } = env;
-  const watched = env['SENTINEL_WATCHES'] ?? '';
-  const marks = [urls, addresses, watched.replace(/:\d+$/, '')]
+  const monitoredMaster = env['SENTINEL_WATCHES'] ?? '';
+  const marks = [urls, addresses, monitoredMaster.replace(/:\d+$/, '')]
     .flatMap((list) => list.split(','))
     .map((entry) => entry.trim())
     .filter((entry) => entry !== '');
   return { marks, self: urls === '' ? env['GALERA_ADDRESS'] : (env['ETCD_NAME'] ?? name) };
 }
 
-function ledSignals(
+function leaderSignals(
   id: string,
   members: readonly string[],
   topology: Topology,
@@ -138,7 +141,7 @@ function ledSignals(
       ...polled,
       path: `${id}.leader`,
       valueType: 'state',
-      states: [...new Set([...members, ...watchedServers(topology)]), 'none'],
+      states: [...new Set([...members, ...getRedisServers(topology)]), 'none'],
       about: "the leader that a majority of all members follows, or 'none'",
     },
     {
@@ -158,20 +161,22 @@ export function hasLeader(members: readonly string[], { nodes }: Topology): bool
   return members.some((member) => !galera.some(({ name }) => name === member));
 }
 
-export function memberNodes(params: QuorumParams, topology: Topology): readonly string[] {
+export function getMemberNodes(params: QuorumParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
-  return topology.nodes.filter((node) => askedImage(node) !== undefined).map((node) => node.name);
+  return topology.nodes
+    .filter((node) => getQuorumImage(node) !== undefined)
+    .map((node) => node.name);
 }
 
 /** Sentinels name a leader that need not be one of them. */
-function watchedServers({ nodes }: Topology): readonly string[] {
+function getRedisServers({ nodes }: Topology): readonly string[] {
   return nodes.filter(({ mappedImage }) => mappedImage === 'redis').map(({ name }) => name);
 }
 
-export function askedImage({ mappedImage, env }: TopologyNode): AskedImage | undefined {
+export function getQuorumImage({ mappedImage, env }: TopologyNode): QuorumImage | undefined {
   if (mappedImage === 'redis' && env['SENTINEL_WATCHES'] === undefined) return undefined;
   // a server without a cluster; an arbitrator cannot be asked
   if (env['GALERA_ARBITRATOR'] === 'on') return undefined;
   if (mappedImage === 'mariadb' && env['GALERA_MEMBERS'] === undefined) return undefined;
-  return ASKED_IMAGES.find((name) => name === mappedImage);
+  return QUORUM_IMAGES.find((name) => name === mappedImage);
 }

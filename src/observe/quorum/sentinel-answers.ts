@@ -1,7 +1,7 @@
-import type { MemberSeen } from './quorum-reducer.ts';
+import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
 /** What a sentinel says of the master that it watches, and of itself. */
-export interface SentinelAnswers {
+export interface SentinelReplies {
   /** of the master: host and port */
   readonly address: readonly [string, string];
   /** which configuration of masters and replicas it knows: each failover makes a new one */
@@ -14,12 +14,14 @@ export interface SentinelAnswers {
   readonly isQuorate: boolean;
 }
 
-export function sentinelOf(
+export function toSentinelStatus(
   node: string,
-  { address, epoch, others, id, isQuorate }: SentinelAnswers,
-): MemberSeen {
+  { address, epoch, others, id, isQuorate }: SentinelReplies,
+): QuorumMemberStatus {
   const master = address.join(':');
-  const reached = others.filter((other) => !fieldOf(other, 'flags').split(',').includes('s_down'));
+  const reachable = others.filter(
+    (other) => !readSentinelField(other, 'flags').split(',').includes('s_down'),
+  );
   return {
     id: `sentinel of ${node}`,
     leader: isQuorate ? master : null,
@@ -28,14 +30,17 @@ export function sentinelOf(
     // one that has not heard of a failover yet is on its way to those who have, if they hear it
     view: {
       name: `${master} ${epoch}`,
-      members: [...(id === null ? [] : [id]), ...reached.map((other) => fieldOf(other, 'runid'))],
+      members: [
+        ...(id === null ? [] : [id]),
+        ...reachable.map((other) => readSentinelField(other, 'runid')),
+      ],
       ...(id !== null && { self: id }),
     },
   };
 }
 
 /** Of names and values in turn. */
-export function fieldOf(answer: readonly string[], name: string): string {
-  const at = answer.findIndex((each, index) => index % 2 === 0 && each === name);
-  return at === -1 ? '' : (answer[at + 1] ?? '');
+export function readSentinelField(reply: readonly string[], name: string): string {
+  const position = reply.findIndex((each, index) => index % 2 === 0 && each === name);
+  return position === -1 ? '' : (reply[position + 1] ?? '');
 }

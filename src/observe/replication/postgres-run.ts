@@ -2,23 +2,23 @@ import { dirname, extname } from 'node:path';
 import pg from 'pg';
 import { isListening } from '../../host/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import { KeptSession } from '../ask/kept-session-run.ts';
-import { listeningSocket } from '../ask/listening-run.ts';
-import type { Answer, DaemonSession } from '../ask/daemon-session.ts';
-import type { ServerSeen } from './server-seen.ts';
+import { ReconnectingSession } from '../ask/kept-session-run.ts';
+import { findListeningSocket } from '../ask/listening-run.ts';
+import type { DaemonResponse, DaemonSession } from '../ask/daemon-session.ts';
+import type { ReplicationStatus } from './server-seen.ts';
 
 /** In one of its unix_socket_directories, called after its port. */
 const SOCKET = /\/\.s\.PGSQL\.\d+$/;
 const PORT = 5432;
 
 /** Nobody listens, or nobody is served: starting, shutting down (errcodes-appendix: 57P0x). */
-const DOWN = ['ENOENT', 'ECONNREFUSED', 'ECONNRESET', '57P01', '57P02', '57P03'];
+const DOWN_ERROR_CODES = ['ENOENT', 'ECONNREFUSED', 'ECONNRESET', '57P01', '57P02', '57P03'];
 
 /**
  * The timeline of a replica is in three places: its receiver knows it while there is one, the control file has how far it
  * has replayed, and the last restart point.
  */
-const QUESTION = `
+const STATUS_QUERY = `
   select s.replica, (select system_identifier::text from pg_control_system()) as database,
     case when s.replica
       then greatest((select received_tli from pg_stat_wal_receiver), r.min_recovery_end_timeline, c.timeline_id)
@@ -30,7 +30,7 @@ const QUESTION = `
     end, '0/0')::float8 as position
   from (select pg_is_in_recovery() as replica) s, pg_control_checkpoint() c, pg_control_recovery() r`;
 
-interface Row {
+interface PostgresStatusRow {
   readonly replica: boolean;
   readonly database: string;
   readonly timeline: number;
@@ -38,11 +38,11 @@ interface Row {
 }
 
 /** A PostgreSQL server, asked through its own socket: no process for each question, and no way around a partition. */
-export function openPostgres(node: StartedNode): DaemonSession<ServerSeen> {
-  return new PostgresSession(node);
+export function openPostgres(node: StartedNode): DaemonSession<ReplicationStatus> {
+  return new PostgresStatusSession(node);
 }
 
-class PostgresSession extends KeptSession<ServerSeen> {
+class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   #client: pg.Client | null = null;
   /** of the primary's timeline; what is written there never changes */
   #history: { readonly timeline: number; readonly branches: ReadonlyMap<string, number> } = {
@@ -54,12 +54,12 @@ class PostgresSession extends KeptSession<ServerSeen> {
     return this.#client !== null;
   }
 
-  protected async tryToAsk(): Promise<Answer<ServerSeen>> {
+  protected async queryOnce(): Promise<DaemonResponse<ReplicationStatus>> {
     try {
       const client = (this.#client ??= await this.#connect());
       // it may serve others, and nobody here
       if (client === null) return isListening(this.node.initPid, PORT) ? null : 'down';
-      const { rows } = await client.query<Row>(QUESTION);
+      const { rows } = await client.query<PostgresStatusRow>(STATUS_QUERY);
       const [row] = rows;
       if (row === undefined) return null;
       const { database, timeline, position } = row;
@@ -72,7 +72,9 @@ class PostgresSession extends KeptSession<ServerSeen> {
       };
     } catch (error) {
       this.disconnect();
-      return DOWN.includes((error as { readonly code?: string }).code ?? '') ? 'down' : null;
+      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '')
+        ? 'down'
+        : null;
     }
   }
 
@@ -85,7 +87,7 @@ class PostgresSession extends KeptSession<ServerSeen> {
 
   /** null: there is no socket */
   async #connect(): Promise<pg.Client | null> {
-    const socket = listeningSocket(this.node, SOCKET);
+    const socket = findListeningSocket(this.node, SOCKET);
     if (socket === null) return null;
     const client = new pg.Client({
       ...{ host: dirname(socket), port: Number(extname(socket).slice(1)) },
@@ -107,13 +109,13 @@ class PostgresSession extends KeptSession<ServerSeen> {
       'select pg_read_file($1) as text',
       [file],
     );
-    this.#history = { timeline, branches: branchesOf(rows[0]?.text ?? '') };
+    this.#history = { timeline, branches: parseTimelineHistory(rows[0]?.text ?? '') };
     return this.#history.branches;
   }
 }
 
 /** A timeline history file: the earlier timelines, each with the position at which it was left ('1\t0/3000148\t...'). */
-export function branchesOf(text: string): ReadonlyMap<string, number> {
+export function parseTimelineHistory(text: string): ReadonlyMap<string, number> {
   const lines = text.matchAll(/^(\d+)\t([\dA-F]+)\/([\dA-F]+)/gim);
   return new Map(
     [...lines].map(([, timeline = '', high = '', low = '']) => [

@@ -1,7 +1,7 @@
-import type { ServerSeen } from './server-seen.ts';
+import type { ReplicationStatus } from './server-seen.ts';
 
 /** INFO of Redis: 'name:value' lines under headings. */
-export function infoOf(text: string): ReadonlyMap<string, string> {
+export function parseRedisInfo(text: string): ReadonlyMap<string, string> {
   const lines = text.split(/\r?\n/).filter((line) => line.includes(':'));
   return new Map(
     lines.map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1)]),
@@ -9,19 +9,19 @@ export function infoOf(text: string): ReadonlyMap<string, string> {
 }
 
 /** Section 'replication'. A promoted replica begins a history of its own, and knows where it left the one before. */
-export function serverOf(info: ReadonlyMap<string, string>): ServerSeen | null {
+export function toRedisServerStatus(info: ReadonlyMap<string, string>): ReplicationStatus | null {
   const history = info.get('master_replid');
   const isPrimary = info.get('role') === 'master';
   const position = Number(info.get(isPrimary ? 'master_repl_offset' : 'slave_repl_offset'));
   if (history === undefined || !Number.isFinite(position)) return null;
-  const left = Number(info.get('second_repl_offset') ?? -1);
+  const branchOffset = Number(info.get('second_repl_offset') ?? -1);
   const before = info.get('master_replid2') ?? '';
   return {
     role: isPrimary ? 'primary' : 'replica',
     history,
     position,
     // the first byte that is not of the history before
-    branches: left > 0 ? new Map([[before, left - 1]]) : new Map(),
+    branches: branchOffset > 0 ? new Map([[before, branchOffset - 1]]) : new Map(),
   };
 }
 
@@ -29,7 +29,7 @@ export function serverOf(info: ReadonlyMap<string, string>): ServerSeen | null {
  * Whether data were written since the last look. Neither count is enough: a save begins the changes anew, and a command that
  * writes may find nothing to do. Keys that expire do so everywhere.
  */
-export class WriteCount {
+export class RedisWriteDetector {
   #count = 0;
   #before: { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
 
@@ -38,10 +38,11 @@ export class WriteCount {
    * @param writing names of the commands that write
    * @returns another number where something was written, or nobody knows
    */
-  read(info: ReadonlyMap<string, string>, writing: ReadonlySet<string>): number {
+  read(info: ReadonlyMap<string, string>, writeCommands: ReadonlySet<string>): number {
     const calls = [...info].reduce((sum, [name, value]) => {
-      const isWriting = name.startsWith('cmdstat_') && writing.has(name.slice('cmdstat_'.length));
-      return isWriting ? sum + Number(/^calls=(\d+)/.exec(value)?.[1]) : sum;
+      const isWriteCommand =
+        name.startsWith('cmdstat_') && writeCommands.has(name.slice('cmdstat_'.length));
+      return isWriteCommand ? sum + Number(/^calls=(\d+)/.exec(value)?.[1]) : sum;
     }, 0);
     const counters = ['rdb_changes_since_last_save', 'rdb_saves', 'rdb_last_save_time'];
     const changes = counters.map((name) => info.get(name)).join(' ');

@@ -1,44 +1,44 @@
 import type { StartedNode } from '../../lab/lab.ts';
 import type { DaemonSession } from '../ask/daemon-session.ts';
-import { redisPathIn } from '../ask/listening-run.ts';
-import { findUnwatched, runsProgram } from '../ask/unwatched-run.ts';
+import { findRedisAddress } from '../ask/listening-run.ts';
+import { reportUnobservedDaemons, runsProgram } from '../ask/unwatched-run.ts';
 import type { StartWatch } from '../watch.ts';
 import { openPostgres } from './postgres-run.ts';
 import { openRedis } from './redis-run.ts';
 import { ReplicationReducer } from './replication-reducer.ts';
 import {
-  replicatingImage,
-  serverNodes,
+  getReplicatingImage,
+  getServerNodes,
   type ReplicatingImage,
   type ReplicationParams,
 } from './replication.ts';
 import { startPolling } from '../ask/polling-run.ts';
-import type { ServerSeen } from './server-seen.ts';
+import type { ReplicationStatus } from './server-seen.ts';
 
 const SESSIONS: Readonly<
-  Record<ReplicatingImage, (node: StartedNode) => DaemonSession<ServerSeen>>
+  Record<ReplicatingImage, (node: StartedNode) => DaemonSession<ReplicationStatus>>
 > = { postgres: openPostgres, redis: openRedis };
 
 const RUNS_SERVER: Readonly<Record<ReplicatingImage, (node: StartedNode) => boolean>> = {
   postgres: (node) => runsProgram(node, /^(?:postgres|postmaster)$/),
-  redis: (node) => redisPathIn(node, 'server') !== null,
+  redis: (node) => findRedisAddress(node, 'server') !== null,
 };
 
 export const startReplication: StartWatch<ReplicationParams> = (params, context) => {
-  const nodes = serverNodes(params, context.lab.topology);
+  const nodes = getServerNodes(params, context.lab.topology);
   const areNamed = params.nodes !== undefined;
   const reducer = new ReplicationReducer(context.id, nodes, context.set, areNamed);
   if (!areNamed) {
-    const images = nodes.map((name) => replicatingImage(context.lab.node(name).topology)!);
+    const images = nodes.map((name) => getReplicatingImage(context.lab.node(name).topology)!);
     const daemons = new Map(images.map((image) => [image, RUNS_SERVER[image]]));
-    findUnwatched(nodes, daemons, reducer.onUnwatched.bind(reducer), context);
+    reportUnobservedDaemons(nodes, daemons, reducer.onUnwatched.bind(reducer), context);
   }
   return Promise.resolve(
     startPolling(
       {
         nodes,
         pollNs: params.poll,
-        open: (node) => SESSIONS[replicatingImage(node.topology)!](node),
+        open: (node) => SESSIONS[getReplicatingImage(node.topology)!](node),
         reducer,
       },
       context,

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { refuseNodes } from '../lab-view.ts';
+import { validateNodeNames } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { severalClusters } from '../ask/one-cluster.ts';
-import { names, poll } from '../parameters.ts';
-import { shownOfNodes } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { validateSingleCluster } from '../ask/one-cluster.ts';
+import { nameListParam, pollParam } from '../parameters.ts';
+import { toNodeDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { replicationChain } from './replication-chain.ts';
 
 /** What a server is by its own word; 'down': it does not run, or serves nobody. */
@@ -17,10 +17,10 @@ const REPLICATING_IMAGES = ['postgres', 'redis'] as const;
 export type ReplicatingImage = (typeof REPLICATING_IMAGES)[number];
 
 const schema = z.strictObject({
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'servers of one database (default: all nodes that run PostgreSQL or Redis)',
   ),
-  poll: poll('server'),
+  poll: pollParam('server'),
 });
 
 export type ReplicationParams = Readonly<z.output<typeof schema>>;
@@ -45,7 +45,7 @@ export const replication: ObserverKind<ReplicationParams> = {
   },
   signals(id, params, topology) {
     const polled = { resolutionNs: params.poll, unit: '' } as const;
-    const servers = serverNodes(params, topology);
+    const servers = getServerNodes(params, topology);
     return [
       {
         ...polled,
@@ -76,12 +76,12 @@ export const replication: ObserverKind<ReplicationParams> = {
         about:
           'number of servers with writes that the primary does not have and will never receive',
       },
-      ...servers.flatMap((node) => ofServer(id, node, polled)),
+      ...servers.flatMap((node) => serverSignals(id, node, polled)),
       ...servers
-        .filter((node) => isNumbered(node, topology))
+        .filter((node) => hasNumberedTimelines(node, topology))
         .map((node): SignalSpec => ({
           ...polled,
-          path: instance(`${id}.timeline`, node),
+          path: instancePath(`${id}.timeline`, node),
           valueType: 'count',
           unit: 'timelines',
           about: `the timeline that ${node} writes or follows; each promotion starts a new timeline`,
@@ -89,9 +89,9 @@ export const replication: ObserverKind<ReplicationParams> = {
     ];
   },
   shows: (id, params, topology) =>
-    shownOfNodes(
+    toNodeDiagramSignals(
       `${id}.role`,
-      serverNodes(params, topology),
+      getServerNodes(params, topology),
       {
         primary: { say: 'primary', look: 'lead' },
         down: { say: 'no response', look: 'bad' },
@@ -100,21 +100,21 @@ export const replication: ObserverKind<ReplicationParams> = {
     ),
   refuse(params, topology) {
     const images = REPLICATING_IMAGES.join(', ');
-    const refusal = refuseNodes(params.nodes, topology, ['nodes'], (node) =>
-      replicatingImage(node) === undefined
+    const refusal = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
+      getReplicatingImage(node) === undefined
         ? `'${node.name}' does not run any of ${images} (its image is '${node.image}')`
         : undefined,
     );
     if (refusal !== undefined) return refusal;
-    const servers = serverNodes(params, topology);
+    const servers = getServerNodes(params, topology);
     if (servers.length === 0) return { message: `no node in the lab runs any of ${images}` };
-    return severalClusters(topology.nodes.filter(({ name }) => servers.includes(name)));
+    return validateSingleCluster(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
   chain: replicationChain,
   load: async () => (await import('./replication-run.ts')).startReplication,
 };
 
-function ofServer(
+function serverSignals(
   id: string,
   node: string,
   polled: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
@@ -122,28 +122,28 @@ function ofServer(
   return [
     {
       ...polled,
-      path: instance(`${id}.role`, node),
+      path: instancePath(`${id}.role`, node),
       valueType: 'state',
       states: SERVER_ROLES,
       about: `the role that ${node} reports`,
     },
     {
       ...polled,
-      path: instance(`${id}.lag`, node),
+      path: instancePath(`${id}.lag`, node),
       valueType: 'duration',
       unit: 'ms',
       about: `replication lag of ${node}: the age of the oldest data on the primary that it does not have yet`,
     },
     {
       ...polled,
-      path: instance(`${id}.behind`, node),
+      path: instancePath(`${id}.behind`, node),
       valueType: 'count',
       unit: 'bytes',
       about: `amount of data that the primary has written and ${node} does not have yet`,
     },
     {
       ...polled,
-      path: instance(`${id}.parted`, node),
+      path: instancePath(`${id}.parted`, node),
       valueType: 'count',
       unit: 'bytes',
       about: `amount of data that ${node} has written since its history diverged from the primary`,
@@ -151,19 +151,19 @@ function ofServer(
   ];
 }
 
-export function serverNodes(params: ReplicationParams, topology: Topology): readonly string[] {
+export function getServerNodes(params: ReplicationParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
   return topology.nodes
-    .filter((node) => replicatingImage(node) !== undefined)
+    .filter((node) => getReplicatingImage(node) !== undefined)
     .map((node) => node.name);
 }
 
 /** PostgreSQL counts its timelines; histories of Redis have names that say nothing. */
-function isNumbered(name: string, { nodes }: Topology): boolean {
+function hasNumberedTimelines(name: string, { nodes }: Topology): boolean {
   return nodes.find((node) => node.name === name)?.mappedImage !== 'redis';
 }
 
-export function replicatingImage(node: TopologyNode): ReplicatingImage | undefined {
+export function getReplicatingImage(node: TopologyNode): ReplicatingImage | undefined {
   const { mappedImage, env } = node;
   // a sentinel alone
   if (env['REDIS_SERVER'] === 'off') return undefined;

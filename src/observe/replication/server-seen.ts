@@ -1,7 +1,7 @@
 import type { ServerRole } from './replication.ts';
 
 /** What a server says of itself. Positions are bytes of its log since the beginning of the database. */
-export interface ServerSeen {
+export interface ReplicationStatus {
   readonly role: Exclude<ServerRole, 'down'>;
   /** made once and copied with it, where there is such an id: histories of two databases have the same numbers */
   readonly database?: string;

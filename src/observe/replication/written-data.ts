@@ -1,6 +1,6 @@
-import type { ServerSeen } from './server-seen.ts';
+import type { ReplicationStatus } from './server-seen.ts';
 
-interface Stretch {
+interface LogPositionRange {
   readonly from: number;
   readonly to: number;
 }
@@ -10,25 +10,25 @@ interface Stretch {
  * (`ServerSeen.writes`): Redis sends heartbeats and published messages the same way as what is written.
  */
 export class WrittenData {
-  #before: ServerSeen | undefined;
+  #before: ReplicationStatus | undefined;
   /** in which nothing was written; in order, apart from each other */
-  #empty: Stretch[] = [];
+  #empty: LogPositionRange[] = [];
 
-  see(seen: ServerSeen): void {
+  record(status: ReplicationStatus): void {
     const before = this.#before;
-    this.#before = seen;
+    this.#before = status;
     if (before === undefined) return;
-    const goesOn = seen.history === before.history || seen.branches.has(before.history);
-    if (!goesOn || seen.position < before.position) {
+    const isContinuation = status.history === before.history || status.branches.has(before.history);
+    if (!isContinuation || status.position < before.position) {
       this.#empty = [];
       return;
     }
-    if (seen.writes === undefined || seen.writes !== before.writes) return;
-    if (seen.position === before.position) return;
+    if (status.writes === undefined || status.writes !== before.writes) return;
+    if (status.position === before.position) return;
     const last = this.#empty.at(-1);
     const from = last?.to === before.position ? last.from : before.position;
     if (last?.to === before.position) this.#empty.pop();
-    this.#empty.push({ from, to: seen.position });
+    this.#empty.push({ from, to: status.position });
   }
 
   /** Bytes; those of a look that found something written count in full. */

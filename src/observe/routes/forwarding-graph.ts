@@ -1,7 +1,7 @@
-import type { Fate } from './routes.ts';
+import type { RoutingOutcome } from './routes.ts';
 
 /** What some of a node's packets meet on their ways, as bits; 0: all are delivered. */
-export const MEETS = { DROP: 1, LOOP: 2, UNKNOWN: 4 } as const;
+export const PATH_PROBLEM = { DROP: 1, LOOP: 2, UNKNOWN: 4 } as const;
 
 /** What one node does with packets for a prefix. */
 export interface Forwarding {
@@ -15,33 +15,33 @@ export interface Forwarding {
   readonly unsupported?: string;
 }
 
-export const NO_ROUTE: Forwarding = { next: [], meets: MEETS.DROP, via: 'none' };
+export const NO_ROUTE_FORWARDING: Forwarding = { next: [], meets: PATH_PROBLEM.DROP, via: 'none' };
 
-interface Vertex {
+interface ForwardingVertex {
   readonly node: string;
   forwarding: Forwarding;
-  previous: readonly Vertex[];
-  meets: number;
+  previous: readonly ForwardingVertex[];
+  problems: number;
 }
 
 /** Where all nodes send packets for one prefix. A change costs what lies upstream of it, not the whole lab. */
 export class ForwardingGraph {
-  readonly #vertices = new Map<string, Vertex>();
+  readonly #vertices = new Map<string, ForwardingVertex>();
 
   /** @returns the nodes whose fate may be another one now */
   set(forwardings: readonly (readonly [node: string, Forwarding])[]): readonly string[] {
-    const upstream = new Set<Vertex>();
+    const upstream = new Set<ForwardingVertex>();
     for (const [node, forwarding] of forwardings) {
       const changed = this.#vertex(node);
-      for (const next of this.#after(changed)) {
+      for (const next of this.#successors(changed)) {
         next.previous = next.previous.filter((vertex) => vertex !== changed);
       }
       changed.forwarding = forwarding;
-      for (const next of this.#after(changed)) next.previous = [...next.previous, changed];
+      for (const next of this.#successors(changed)) next.previous = [...next.previous, changed];
       upstream.add(changed);
     }
     for (const { previous } of upstream) for (const vertex of previous) upstream.add(vertex);
-    this.#settle(upstream);
+    this.#propagate(upstream);
     return [...upstream].map((vertex) => vertex.node);
   }
 
@@ -49,56 +49,65 @@ export class ForwardingGraph {
     return this.#vertex(node).forwarding.via;
   }
 
-  fate(node: string): Fate | null {
-    const { forwarding, meets } = this.#vertex(node);
-    if (forwarding === NO_ROUTE) return 'no-route';
-    if (meets & MEETS.UNKNOWN) return null;
-    if (meets & MEETS.LOOP) return 'loop';
-    return meets & MEETS.DROP ? 'black-hole' : 'delivered';
+  getOutcome(node: string): RoutingOutcome | null {
+    const { forwarding, problems: meets } = this.#vertex(node);
+    if (forwarding === NO_ROUTE_FORWARDING) return 'no-route';
+    if (meets & PATH_PROBLEM.UNKNOWN) return null;
+    if (meets & PATH_PROBLEM.LOOP) return 'loop';
+    return meets & PATH_PROBLEM.DROP ? 'black-hole' : 'delivered';
   }
 
   /** The constructs that make the fate of these nodes unknown. */
   unsupported(nodes: readonly string[]): readonly string[] {
     const downstream = new Set(nodes.map((node) => this.#vertex(node)));
     for (const vertex of downstream) {
-      for (const next of this.#after(vertex)) if (next.meets & MEETS.UNKNOWN) downstream.add(next);
+      for (const next of this.#successors(vertex))
+        if (next.problems & PATH_PROBLEM.UNKNOWN) downstream.add(next);
     }
     return [...downstream].flatMap(({ forwarding }) => forwarding.unsupported ?? []);
   }
 
-  #settle(upstream: ReadonlySet<Vertex>): void {
+  #propagate(upstream: ReadonlySet<ForwardingVertex>): void {
     // what cannot be sorted topologically leads into a circle
-    const open = new Map<Vertex, number>();
+    const pendingSuccessors = new Map<ForwardingVertex, number>();
     for (const vertex of upstream) {
-      open.set(vertex, this.#after(vertex).filter((next) => upstream.has(next)).length);
+      pendingSuccessors.set(
+        vertex,
+        this.#successors(vertex).filter((next) => upstream.has(next)).length,
+      );
     }
-    const sorted = new Set([...upstream].filter((vertex) => open.get(vertex) === 0));
+    const sorted = new Set([...upstream].filter((vertex) => pendingSuccessors.get(vertex) === 0));
     for (const { previous } of sorted) {
       for (const vertex of previous) {
-        open.set(vertex, (open.get(vertex) ?? 0) - 1);
-        if (open.get(vertex) === 0) sorted.add(vertex);
+        pendingSuccessors.set(vertex, (pendingSuccessors.get(vertex) ?? 0) - 1);
+        if (pendingSuccessors.get(vertex) === 0) sorted.add(vertex);
       }
     }
     for (const vertex of upstream) {
-      vertex.meets = vertex.forwarding.meets | (sorted.has(vertex) ? 0 : MEETS.LOOP);
+      vertex.problems = vertex.forwarding.meets | (sorted.has(vertex) ? 0 : PATH_PROBLEM.LOOP);
     }
     const waiting = new Set([...sorted, ...upstream]);
     for (const vertex of waiting) {
       waiting.delete(vertex);
-      const before = vertex.meets;
-      for (const next of this.#after(vertex)) vertex.meets |= next.meets;
-      if (vertex.meets !== before) for (const each of vertex.previous) waiting.add(each);
+      const before = vertex.problems;
+      for (const next of this.#successors(vertex)) vertex.problems |= next.problems;
+      if (vertex.problems !== before) for (const each of vertex.previous) waiting.add(each);
     }
   }
 
-  #after({ forwarding }: Vertex): readonly Vertex[] {
+  #successors({ forwarding }: ForwardingVertex): readonly ForwardingVertex[] {
     return forwarding.next.map((node) => this.#vertex(node));
   }
 
-  #vertex(node: string): Vertex {
+  #vertex(node: string): ForwardingVertex {
     let vertex = this.#vertices.get(node);
     if (vertex === undefined) {
-      vertex = { node, forwarding: NO_ROUTE, previous: [], meets: NO_ROUTE.meets };
+      vertex = {
+        node,
+        forwarding: NO_ROUTE_FORWARDING,
+        previous: [],
+        problems: NO_ROUTE_FORWARDING.meets,
+      };
       this.#vertices.set(node, vertex);
     }
     return vertex;

@@ -1,17 +1,17 @@
 import type { IpFamily } from '../../ip-address.ts';
-import { networkOf } from '../../ip-prefix.ts';
-import type { Device } from '../../node-network.ts';
-import { TABLE, type NextHop } from '../../route.ts';
-import { MEETS, NO_ROUTE, type Forwarding } from './forwarding-graph.ts';
-import type { LabNetwork, NodeState, Port } from './lab-network.ts';
+import { toNetworkPrefix } from '../../ip-prefix.ts';
+import type { NetworkDevice } from '../../node-network.ts';
+import { ROUTE_TABLE, type NextHop } from '../../route.ts';
+import { PATH_PROBLEM, NO_ROUTE_FORWARDING, type Forwarding } from './forwarding-graph.ts';
+import type { LabNetwork, NodeKernelState, DevicePort } from './lab-network.ts';
 import { findNextNodes } from './next-nodes.ts';
-import { destinationOf, type Destination, type Match } from './route-tables.ts';
+import { toTraceDestination, type TraceDestination, type RouteMatch } from './route-tables.ts';
 
 const LOCAL: Forwarding = { next: [], meets: 0, via: 'local' };
-const DISCARDED: Forwarding = { next: [], meets: MEETS.DROP, via: 'none' };
+const DISCARDED: Forwarding = { next: [], meets: PATH_PROBLEM.DROP, via: 'none' };
 
 /** How a packet entered a node. Each entry is a vertex of the forwarding graph. */
-interface Entry {
+interface PacketIngress {
   /** The table of the VRF, or the main table. */
   readonly table: number;
   /** false: the packet arrived on an interface that has IP forwarding turned off */
@@ -24,23 +24,23 @@ interface ResolvedHop {
   visited: ReadonlySet<string>;
 }
 
-export function vertexOf(node: string, { table, mayForward }: Entry): string {
-  return table === TABLE.MAIN && mayForward ? node : `${node} ${table} ${mayForward}`;
+export function toVertexKey(node: string, { table, mayForward }: PacketIngress): string {
+  return table === ROUTE_TABLE.MAIN && mayForward ? node : `${node} ${table} ${mayForward}`;
 }
 
-export function nodeOf(vertex: string): string {
+export function getVertexNode(vertex: string): string {
   const end = vertex.indexOf(' ');
   return end < 0 ? vertex : vertex.slice(0, end);
 }
 
 /** What one node does with packets, given its routes and the state of the lab. */
 export class ForwardingTable {
-  readonly #node: NodeState;
+  readonly #node: NodeKernelState;
   readonly #lab: LabNetwork;
   /** Thousands of routes share a few next hops. */
   readonly #hops = new Map<string, ResolvedHop>();
 
-  constructor(node: NodeState, lab: LabNetwork) {
+  constructor(node: NodeKernelState, lab: LabNetwork) {
     this.#node = node;
     this.#lab = lab;
   }
@@ -58,85 +58,90 @@ export class ForwardingTable {
   }
 
   /** The node's vertices in the forwarding graph of a destination. */
-  vertices(destination: Destination): readonly (readonly [string, Forwarding])[] {
+  vertices(destination: TraceDestination): readonly (readonly [string, Forwarding])[] {
     const node = this.#node;
     const vrfs = node.devices.flatMap(({ type }) => (type.kind === 'vrf' ? [type.table] : []));
     const forwardsAll = node.devices.every((device) =>
       forwards({ node, device }, destination.family),
     );
-    return [TABLE.MAIN, ...vrfs].flatMap((table) =>
+    return [ROUTE_TABLE.MAIN, ...vrfs].flatMap((table) =>
       (forwardsAll ? [true] : [true, false]).map((mayForward) => {
-        const entry = { table, mayForward };
-        return [vertexOf(node.name, entry), this.#filtered(entry, destination)] as const;
+        const ingress = { table, mayForward };
+        return [
+          toVertexKey(node.name, ingress),
+          this.#routeWithFilters(ingress, destination),
+        ] as const;
       }),
     );
   }
 
-  #filtered(entry: Entry, destination: Destination): Forwarding {
+  #routeWithFilters(ingress: PacketIngress, destination: TraceDestination): Forwarding {
     const { isReadable, network } = this.#node;
     if (!isReadable) return this.#unknown('a node that cannot be read');
-    const forwarding = this.#route(entry, destination);
+    const forwarding = this.#route(ingress, destination);
     const filter = network?.settings.filters[destination.family];
     return filter === undefined ? forwarding : { ...this.#unknown(filter), via: forwarding.via };
   }
 
-  #route(entry: Entry, destination: Destination, isLeaked = false): Forwarding {
+  #route(ingress: PacketIngress, destination: TraceDestination, isLeaked = false): Forwarding {
     const { routes, network } = this.#node;
-    const match = routes.lookUp(network?.rules ?? [], entry.table, destination);
-    if (match === undefined) return isLeaked ? DISCARDED : NO_ROUTE;
+    const match = routes.lookUp(network?.rules ?? [], ingress.table, destination);
+    if (match === undefined) return isLeaked ? DISCARDED : NO_ROUTE_FORWARDING;
     const { action, hops, unsupported = 'an unknown kind of route' } = match.route;
     if (action === 'other') return this.#unknown(unsupported);
     if (action === 'broadcast' || action === 'anycast')
       return this.#unknown(`a route of type ${action}`);
     if (action === 'local') {
       // The kernel takes the packet, but only sockets that accept packets from all VRFs get it.
-      const isForeign = match.table === TABLE.LOCAL && entry.table !== TABLE.MAIN;
+      const isForeign = match.table === ROUTE_TABLE.LOCAL && ingress.table !== ROUTE_TABLE.MAIN;
       return isForeign
         ? this.#unknown('an address of the default VRF that is used from another VRF')
         : LOCAL;
     }
     if (action !== 'forward') return DISCARDED;
-    const ways = hops.map((hop): Forwarding => {
+    const paths = hops.map((hop): Forwarding => {
       const device = this.#node.device(hop.ifindex);
       if (device === undefined) return DISCARDED;
       const { type } = device;
       if (type.kind !== 'vrf' || hop.gateway !== null)
-        return this.#overHop(entry, device, hop, match, destination);
-      if (!entry.mayForward || !device.isUp) return DISCARDED;
+        return this.#forwardViaHop(ingress, device, hop, match, destination);
+      if (!ingress.mayForward || !device.isUp) return DISCARDED;
       if (isLeaked) return this.#unknown('a chain of routes between VRFs');
-      return this.#route({ ...entry, table: type.table }, destination, true);
+      return this.#route({ ...ingress, table: type.table }, destination, true);
     });
-    const all = together(ways);
+    const all = mergeEcmpPaths(paths);
     const fallback =
-      entry.mayForward && ways.some(isDead) ? this.#fallback(match, destination) : undefined;
+      ingress.mayForward && paths.some(dropsPackets)
+        ? this.#fallback(match, destination)
+        : undefined;
     return fallback === undefined ? all : { ...this.#unknown(fallback), via: all.via };
   }
 
-  #overHop(
-    entry: Entry,
-    device: Device,
+  #forwardViaHop(
+    ingress: PacketIngress,
+    device: NetworkDevice,
     { gateway }: NextHop,
-    match: Match,
-    destination: Destination,
+    match: RouteMatch,
+    destination: TraceDestination,
   ): Forwarding {
     const { kind } = device.type;
     const neighbor = gateway ?? destination.host;
     if (neighbor !== undefined) {
-      if (!entry.mayForward) return DISCARDED;
+      if (!ingress.mayForward) return DISCARDED;
       // IPv6 turns a route over the loopback interface into a reject route.
       if (kind === 'loopback' && destination.family === 'ipv6') return DISCARDED;
       return this.#toNeighbor(device.index, neighbor, destination.family);
     }
     // A network counts as reached at a node that is attached to it.
     if (!device.isUp) return DISCARDED;
-    if (!device.addresses.some((address) => networkOf(address) === match.prefix)) {
+    if (!device.addresses.some((address) => toNetworkPrefix(address) === match.prefix)) {
       return this.#unknown(`a route without a gateway for ${match.prefix}`);
     }
-    return entry.mayForward || kind === 'loopback' || kind === 'dummy' ? LOCAL : DISCARDED;
+    return ingress.mayForward || kind === 'loopback' || kind === 'dummy' ? LOCAL : DISCARDED;
   }
 
   /** Names a mechanism by which the kernel stops using a gateway that does not answer, without changing the route. */
-  #fallback(match: Match, destination: Destination): string | undefined {
+  #fallback(match: RouteMatch, destination: TraceDestination): string | undefined {
     const { network, routes } = this.#node;
     const { hops, hasBackup = false } = match.route;
     if (destination.family === 'ipv4') {
@@ -156,7 +161,7 @@ export class ForwardingTable {
     const key = `${ifindex} ${address} ${family}`;
     let hop = this.#hops.get(key);
     if (hop === undefined) {
-      const neighbor = destinationOf(networkOf(address));
+      const neighbor = toTraceDestination(toNetworkPrefix(address));
       const resolve: ResolvedHop['resolve'] = () => this.#resolve(ifindex, neighbor, family);
       hop = { resolve, ...resolve() };
       this.#hops.set(key, hop);
@@ -166,7 +171,7 @@ export class ForwardingTable {
 
   #resolve(
     ifindex: number,
-    neighbor: Destination,
+    neighbor: TraceDestination,
     family: IpFamily,
   ): ReturnType<ResolvedHop['resolve']> {
     const node = this.#node;
@@ -180,17 +185,21 @@ export class ForwardingTable {
     );
     const nodes = ends.length > 0 ? [...new Set(ends.map((end) => end.node.name))] : holders;
     if (unsupported !== undefined) {
-      const via = ends.length > 0 ? viaOf(nodes) : null;
-      return { forwarding: { next: [], meets: MEETS.UNKNOWN, via, unsupported }, visited };
+      const via = ends.length > 0 ? summarizeVia(nodes) : null;
+      return { forwarding: { next: [], meets: PATH_PROBLEM.UNKNOWN, via, unsupported }, visited };
     }
     const next = ends.map((end) =>
-      vertexOf(end.node.name, {
-        table: end.node.tableOf(end.device),
+      toVertexKey(end.node.name, {
+        table: end.node.getIngressTable(end.device),
         mayForward: forwards(end, family),
       }),
     );
     return {
-      forwarding: { next: [...new Set(next)], meets: loses ? MEETS.DROP : 0, via: viaOf(nodes) },
+      forwarding: {
+        next: [...new Set(next)],
+        meets: loses ? PATH_PROBLEM.DROP : 0,
+        via: summarizeVia(nodes),
+      },
       visited,
     };
   }
@@ -198,35 +207,35 @@ export class ForwardingTable {
   #unknown(construct: string): Forwarding {
     return {
       next: [],
-      meets: MEETS.UNKNOWN,
+      meets: PATH_PROBLEM.UNKNOWN,
       via: null,
       unsupported: `${construct} (${this.#node.name})`,
     };
   }
 }
 
-function forwards({ node, device }: Port, family: IpFamily): boolean {
+function forwards({ node, device }: DevicePort, family: IpFamily): boolean {
   return device.ip.forwards[family] || node.network?.settings.all.forwards[family] === true;
 }
 
-function isDead({ meets }: Forwarding): boolean {
-  return (meets & MEETS.DROP) !== 0;
+function dropsPackets({ meets }: Forwarding): boolean {
+  return (meets & PATH_PROBLEM.DROP) !== 0;
 }
 
 /** Each of several equal-cost paths gets some of the packets. */
-function together(ways: readonly Forwarding[]): Forwarding {
-  if (ways.length === 1 && ways[0] !== undefined) return ways[0];
-  const unsupported = ways.find((way) => way.unsupported !== undefined)?.unsupported;
-  const vias = [...new Set(ways.map(({ via }) => via))];
+function mergeEcmpPaths(paths: readonly Forwarding[]): Forwarding {
+  if (paths.length === 1 && paths[0] !== undefined) return paths[0];
+  const unsupported = paths.find((path) => path.unsupported !== undefined)?.unsupported;
+  const vias = [...new Set(paths.map(({ via }) => via))];
   return {
-    next: [...new Set(ways.flatMap(({ next }) => next))],
-    meets: ways.reduce((all, { meets }) => all | meets, 0),
-    via: vias.includes(null) ? null : viaOf(vias),
+    next: [...new Set(paths.flatMap(({ next }) => next))],
+    meets: paths.reduce((all, { meets }) => all | meets, 0),
+    via: vias.includes(null) ? null : summarizeVia(vias),
     ...(unsupported !== undefined && { unsupported }),
   };
 }
 
-function viaOf(nodes: readonly (string | null)[]): string | null {
+function summarizeVia(nodes: readonly (string | null)[]): string | null {
   const [first = 'none'] = nodes;
   return nodes.length > 1 ? 'several' : first;
 }

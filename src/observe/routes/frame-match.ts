@@ -1,4 +1,4 @@
-import { familyOf, type IpFamily } from '../../ip-address.ts';
+import { getIpFamily, type IpFamily } from '../../ip-address.ts';
 import type { FrameClass } from '../../want/want.ts';
 
 /** The frames that a trace follows: packets to a next hop, or the ARP or NDP exchange that finds its MAC address. */
@@ -12,27 +12,27 @@ export interface TracedFrame {
   readonly tags: readonly number[];
 }
 
-export type Share = 'all' | 'some' | 'none';
+export type FrameMatchExtent = 'all' | 'some' | 'none';
 
 /** Protocols between routers and switches. Their loss shows in the tables, and does not stop other packets. */
-const CONTROL: ReadonlySet<string> = new Set(
+const CONTROL_PROTOCOLS: ReadonlySet<string> = new Set(
   'bpdu lacp vrrp ospf ospf-hello isis bfd bgp garp igmp mld corosync dhcp'.split(' '),
 );
 
 /** How many of the traced frames belong to a fault's frame class. A class that is not understood matches `some`. */
-export function shareOf(match: FrameClass, frame: TracedFrame): Share {
+export function matchTracedFrames(match: FrameClass, frame: TracedFrame): FrameMatchExtent {
   const { protocol, sourceMacs, ...others } = match;
   if (sourceMacs?.includes(frame.source) === false) return 'none';
   const addresses = [match.flow?.source, match.flow?.destination].filter(
     (each) => each !== undefined,
   );
-  if (addresses.some((address) => familyOf(address) !== frame.family)) return 'none';
-  const share = protocol === undefined ? 'all' : protocolShare(protocol, frame);
-  return share === 'all' && Object.keys(others).length > 0 ? 'some' : share;
+  if (addresses.some((address) => getIpFamily(address) !== frame.family)) return 'none';
+  const extent = protocol === undefined ? 'all' : matchProtocol(protocol, frame);
+  return extent === 'all' && Object.keys(others).length > 0 ? 'some' : extent;
 }
 
-function protocolShare(protocol: string, { kind, family }: TracedFrame): Share {
-  if (CONTROL.has(protocol)) return 'none';
+function matchProtocol(protocol: string, { kind, family }: TracedFrame): FrameMatchExtent {
+  if (CONTROL_PROTOCOLS.has(protocol)) return 'none';
   const isArp = kind !== 'data' && family === 'ipv4';
   const isNdp = kind !== 'data' && family === 'ipv6';
   const matches: Readonly<Record<string, boolean>> = {

@@ -1,17 +1,24 @@
 import { endpointName } from '../../lab/topology.ts';
-import type { Bond, Device } from '../../node-network.ts';
+import type { Bond, NetworkDevice } from '../../node-network.ts';
 import { enterVlan, leaveVlan } from './bridge-vlans.ts';
-import { shareOf, type TracedFrame } from './frame-match.ts';
-import type { LabNetwork, NodeState, Port, Wire } from './lab-network.ts';
-import { entryName, macKey } from './neighbor-tables.ts';
-import { copied, LOST, mayDrop, shared, untraceable, type Passage } from './passage.ts';
+import { matchTracedFrames, type TracedFrame } from './frame-match.ts';
+import type { LabNetwork, NodeKernelState, DevicePort, DirectedLink } from './lab-network.ts';
+import { toDependencyKey, macKey } from './neighbor-tables.ts';
+import {
+  mergeFloodedPaths,
+  NOT_DELIVERED,
+  mayDrop,
+  mergeBalancedPaths,
+  untraceable,
+  type FrameDelivery,
+} from './passage.ts';
 
 export interface TraceOptions {
   readonly lab: LabNetwork;
   /** Collects the nodes and table entries that the result depends on. */
   readonly visited: Set<string>;
   /** Called for each interface that hands the frame to its IP stack. */
-  readonly arrive: (port: Port) => Passage;
+  readonly arrive: (port: DevicePort) => FrameDelivery;
   /** Follows the cabling and VLANs alone, as if all links were up and no port was blocked. */
   readonly ignoresState?: boolean;
   /** Takes into account that a bridge sends a frame only to the port in its MAC table. */
@@ -19,7 +26,11 @@ export interface TraceOptions {
 }
 
 /** Follows a frame through VLANs, bonds, macvlans, bridges and links, to the interfaces that take it. */
-export function traceFrame(from: Port, frame: TracedFrame, options: TraceOptions): Passage {
+export function traceFrame(
+  from: DevicePort,
+  frame: TracedFrame,
+  options: TraceOptions,
+): FrameDelivery {
   const trace = new FrameTrace(options);
   const passage = trace.send(from, frame);
   return trace.loopAt === undefined
@@ -37,11 +48,11 @@ class FrameTrace {
     this.#options = options;
   }
 
-  send(port: Port, frame: TracedFrame): Passage {
-    return this.#through(port, frame, () => this.#transmit(port, frame));
+  send(port: DevicePort, frame: TracedFrame): FrameDelivery {
+    return this.#checkInterface(port, frame, () => this.#transmit(port, frame));
   }
 
-  #transmit(port: Port, frame: TracedFrame): Passage {
+  #transmit(port: DevicePort, frame: TracedFrame): FrameDelivery {
     const { node, device } = port;
     const { type } = device;
     switch (type.kind) {
@@ -50,39 +61,43 @@ class FrameTrace {
       case 'vlan':
         return this.#sendTo(node, type.lower, { ...frame, tags: [type.tag, ...frame.tags] });
       case 'macvlan': {
-        const siblings = macvlansOn(node, type.lower).filter(
+        const siblings = getMacvlans(node, type.lower).filter(
           (each) =>
             each !== device && type.isBridged && 'isBridged' in each.type && each.type.isBridged,
         );
         const local = siblings
-          .filter((each) => isFor(each, frame))
+          .filter((each) => isAddressedTo(each, frame))
           .map((each) => this.#receive({ node, device: each }, frame));
-        return copied([...local, this.#sendTo(node, type.lower, frame)]);
+        return mergeFloodedPaths([...local, this.#sendTo(node, type.lower, frame)]);
       }
       case 'bond':
         return this.#overBond(port, type, frame);
       case 'bridge':
         return this.#bridge(port, device, frame);
       case 'dummy':
-        return LOST;
+        return NOT_DELIVERED;
       case 'loopback':
       case 'vrf':
       case 'other':
-        return untraceable(`a next hop on ${nameOf(port)}`);
+        return untraceable(`a next hop on ${formatDevicePort(port)}`);
       default:
         return type satisfies never;
     }
   }
 
   /** The checks that apply in both directions of an interface. */
-  #through(port: Port, frame: TracedFrame, proceed: () => Passage): Passage {
+  #checkInterface(
+    port: DevicePort,
+    frame: TracedFrame,
+    proceed: () => FrameDelivery,
+  ): FrameDelivery {
     const { node, device } = port;
     this.#options.visited.add(node.name);
     if (this.#options.ignoresState === true) return proceed();
-    if (!device.isUp) return LOST;
+    if (!device.isUp) return NOT_DELIVERED;
     const { filters = {}, trafficControl = {} } = node.network?.settings ?? {};
     const unsupported = device.unsupported ?? trafficControl[device.index];
-    if (unsupported !== undefined) return untraceable(`${unsupported} (${nameOf(port)})`);
+    if (unsupported !== undefined) return untraceable(`${unsupported} (${formatDevicePort(port)})`);
     if (filters.link !== undefined) return untraceable(`${filters.link} (${node.name})`);
     // With br_netfilter, IP filters also see bridged packets.
     const isArp = frame.kind !== 'data' && frame.family === 'ipv4';
@@ -90,53 +105,55 @@ class FrameTrace {
     return mayDrop(proceed(), filter && `${filter} (${node.name})`);
   }
 
-  #sendTo(node: NodeState, index: number, frame: TracedFrame): Passage {
+  #sendTo(node: NodeKernelState, index: number, frame: TracedFrame): FrameDelivery {
     const device = node.device(index);
-    return device === undefined ? LOST : this.send({ node, device }, frame);
+    return device === undefined ? NOT_DELIVERED : this.send({ node, device }, frame);
   }
 
-  #overBond(port: Port, { sharing }: Bond, frame: TracedFrame): Passage {
+  #overBond(port: DevicePort, { sharing }: Bond, frame: TracedFrame): FrameDelivery {
     const { node, device } = port;
     const { ignoresState = false } = this.#options;
-    const paths = membersOf(node, device)
+    const paths = getMembers(node, device)
       .filter(({ bondMember }) => ignoresState || bondMember?.sends === true)
       .map((member) => this.send({ node, device: member }, frame));
-    if (sharing === 'copy' || ignoresState) return copied(paths);
-    const all = shared(paths);
+    if (sharing === 'copy' || ignoresState) return mergeFloodedPaths(paths);
+    const all = mergeBalancedPaths(paths);
     if (sharing === 'spread' || !all.loses) return all;
     return mayDrop(
       all,
-      `a bond that hashes by MAC address and has a failed member (${nameOf(port)})`,
+      `a bond that hashes by MAC address and has a failed member (${formatDevicePort(port)})`,
     );
   }
 
-  #overVeth(port: Port, peer: number | undefined, frame: TracedFrame): Passage {
+  #overVeth(port: DevicePort, peer: number | undefined, frame: TracedFrame): FrameDelivery {
     const { lab, ignoresState = false } = this.#options;
     const wire = lab.wireFrom(port);
     if (wire === undefined) {
       const device = peer === undefined ? undefined : port.node.device(peer);
       if (device === undefined)
-        return untraceable(`an interface that is not a link of the lab (${nameOf(port)})`);
+        return untraceable(
+          `an interface that is not a link of the lab (${formatDevicePort(port)})`,
+        );
       return this.#receive({ node: port.node, device }, frame);
     }
     const obstacle = ignoresState ? undefined : lab.obstacle(wire);
-    if (obstacle === undefined) return this.#toFarEnd(wire, frame);
+    if (obstacle === undefined) return this.#toRemoteEnd(wire, frame);
     const copies = obstacle.copiedTo
       .flatMap((to) => lab.wire(to) ?? [])
-      .map((to) => this.#toFarEnd(to, frame));
-    if (obstacle.lost.some((match) => shareOf(match, frame) === 'all')) {
-      return mayDrop(copied(copies), `two faults that join and cut link ${wire.link}`);
+      .map((to) => this.#toRemoteEnd(to, frame));
+    if (obstacle.lost.some((match) => matchTracedFrames(match, frame) === 'all')) {
+      return mayDrop(mergeFloodedPaths(copies), `two faults that join and cut link ${wire.link}`);
     }
     const isAffected = [...obstacle.lost, ...obstacle.mayBeLost].some(
-      (match) => shareOf(match, frame) !== 'none',
+      (match) => matchTracedFrames(match, frame) !== 'none',
     );
     const fault = isAffected
       ? `a fault on link ${wire.link} that stops only some kinds of packets`
       : undefined;
-    return mayDrop(copied([this.#toFarEnd(wire, frame), ...copies]), fault);
+    return mayDrop(mergeFloodedPaths([this.#toRemoteEnd(wire, frame), ...copies]), fault);
   }
 
-  #toFarEnd({ to }: Wire, frame: TracedFrame): Passage {
+  #toRemoteEnd({ to }: DirectedLink, frame: TracedFrame): FrameDelivery {
     const node = this.#options.lab.nodes.get(to.node);
     this.#options.visited.add(to.node);
     if (node?.isReadable !== true) return untraceable(`a node that cannot be read (${to.node})`);
@@ -145,16 +162,16 @@ class FrameTrace {
     // A stopped node has no interface that is up.
     const isStopped = !node.devices.some(({ isUp, type }) => isUp && type.kind !== 'loopback');
     return isStopped
-      ? LOST
+      ? NOT_DELIVERED
       : untraceable(`an interface that was renamed or moved (${endpointName(to)})`);
   }
 
-  #receive(port: Port, frame: TracedFrame): Passage {
-    return this.#through(port, frame, () => this.#passUp(port, frame));
+  #receive(port: DevicePort, frame: TracedFrame): FrameDelivery {
+    return this.#checkInterface(port, frame, () => this.#passUp(port, frame));
   }
 
   /** The kernel's order: VLAN interfaces first, then the bond, bridge or macvlans, then the IP stack. */
-  #passUp(port: Port, frame: TracedFrame): Passage {
+  #passUp(port: DevicePort, frame: TracedFrame): FrameDelivery {
     const { node, device } = port;
     const [outer, ...tags] = frame.tags;
     const vlan = node.devices.find(
@@ -164,91 +181,96 @@ class FrameTrace {
     const master = node.device(device.master);
     if (master !== undefined && device.bondMember !== undefined) {
       const receives = device.bondMember.receives || this.#options.ignoresState === true;
-      return receives ? this.#receive({ node, device: master }, frame) : LOST;
+      return receives ? this.#receive({ node, device: master }, frame) : NOT_DELIVERED;
     }
     if (master !== undefined && device.bridgePort !== undefined) {
       const bridge = { node, device: master };
       return this.#forwards(device)
-        ? this.#through(bridge, frame, () => this.#bridge(bridge, device, frame))
-        : LOST;
+        ? this.#checkInterface(bridge, frame, () => this.#bridge(bridge, device, frame))
+        : NOT_DELIVERED;
     }
-    const macvlans = macvlansOn(node, device.index).filter((each) => isFor(each, frame));
-    return copied([
+    const macvlans = getMacvlans(node, device.index).filter((each) => isAddressedTo(each, frame));
+    return mergeFloodedPaths([
       ...macvlans.map((each) => this.#receive({ node, device: each }, frame)),
-      outer === undefined && isFor(device, frame) ? this.#options.arrive(port) : LOST,
+      outer === undefined && isAddressedTo(device, frame)
+        ? this.#options.arrive(port)
+        : NOT_DELIVERED,
     ]);
   }
 
-  #forwards({ bridgePort }: Device): boolean {
+  #forwards({ bridgePort }: NetworkDevice): boolean {
     return this.#options.ignoresState === true || bridgePort?.forwards === true;
   }
 
   /** Floods a frame that enters a bridge from a port, or from the bridge's own interface. */
-  #bridge(bridge: Port, entry: Device, frame: TracedFrame): Passage {
+  #bridge(bridge: DevicePort, entry: NetworkDevice, frame: TracedFrame): FrameDelivery {
     const { node, device } = bridge;
     const filtersVlans = 'filtersVlans' in device.type && device.type.filtersVlans;
     const inside = filtersVlans ? enterVlan(entry, frame.tags) : { vlan: 0, tags: frame.tags };
-    if (inside === undefined || this.loopAt !== undefined) return LOST;
-    const key = `${nameOf(bridge)} ${inside.vlan} ${inside.tags.join('.')}`;
+    if (inside === undefined || this.loopAt !== undefined) return NOT_DELIVERED;
+    const key = `${formatDevicePort(bridge)} ${inside.vlan} ${inside.tags.join('.')}`;
     const { ignoresState = false } = this.#options;
     if (this.#bridges.has(key)) {
-      if (!ignoresState) this.loopAt = nameOf(bridge);
-      return LOST;
+      if (!ignoresState) this.loopAt = formatDevicePort(bridge);
+      return NOT_DELIVERED;
     }
     this.#bridges.add(key);
-    const ports = membersOf(node, device).filter(
+    const ports = getMembers(node, device).filter(
       (port) => this.#forwards(port) && mayLeave(entry, port),
     );
     const paths = [...ports, ...(entry === device ? [] : [device])].map((exit) => {
       const tags = filtersVlans ? leaveVlan(exit, inside) : inside.tags;
-      if (tags === undefined) return LOST;
+      if (tags === undefined) return NOT_DELIVERED;
       const leaving = { ...frame, tags };
       if (exit === device) return this.#passUp(bridge, leaving);
       return mayDrop(
         this.send({ node, device: exit }, leaving),
-        this.#misdirection(bridge, inside.vlan, exit, frame),
+        this.#findMacTableProblem(bridge, inside.vlan, exit, frame),
       );
     });
     // Redundant links look like loops when port states are ignored. Each bridge is then visited only once.
     if (!ignoresState) this.#bridges.delete(key);
-    return copied(paths);
+    return mergeFloodedPaths(paths);
   }
 
   /** Names the reason why a bridge may not send a frame to this port. */
-  #misdirection(
-    bridge: Port,
+  #findMacTableProblem(
+    bridge: DevicePort,
     vlan: number,
-    exit: Device,
+    exit: NetworkDevice,
     { destination }: TracedFrame,
   ): string | undefined {
     if (this.#options.usesMacTables !== true || destination === undefined) return undefined;
     const { neighbors } = bridge.node;
-    if (!neighbors.isKnown) return `a MAC table that cannot be read (${nameOf(bridge)})`;
+    if (!neighbors.isKnown) return `a MAC table that cannot be read (${formatDevicePort(bridge)})`;
     const key = macKey(bridge.device.index, vlan, destination);
-    this.#options.visited.add(entryName(bridge.node.name, key));
+    this.#options.visited.add(toDependencyKey(bridge.node.name, key));
     const entry = neighbors.get(key);
     if (entry === undefined || entry.index === exit.index) return undefined;
-    return `a MAC table entry that points away from ${destination} (${nameOf(bridge)})`;
+    return `a MAC table entry that points away from ${destination} (${formatDevicePort(bridge)})`;
   }
 }
 
-export function nameOf({ node, device }: Port): string {
+export function formatDevicePort({ node, device }: DevicePort): string {
   return `${node.name}:${device.name}`;
 }
 
-function isFor({ mac }: Device, { destination }: TracedFrame): boolean {
+function isAddressedTo({ mac }: NetworkDevice, { destination }: TracedFrame): boolean {
   return destination === undefined || destination === mac;
 }
 
-function membersOf({ devices }: NodeState, { index }: Device): readonly Device[] {
+function getMembers(
+  { devices }: NodeKernelState,
+  { index }: NetworkDevice,
+): readonly NetworkDevice[] {
   return devices.filter(({ master }) => master === index);
 }
 
-function macvlansOn({ devices }: NodeState, lower: number): readonly Device[] {
+function getMacvlans({ devices }: NodeKernelState, lower: number): readonly NetworkDevice[] {
   return devices.filter(({ type }) => type.kind === 'macvlan' && type.lower === lower);
 }
 
-function mayLeave(entry: Device, exit: Device): boolean {
+function mayLeave(entry: NetworkDevice, exit: NetworkDevice): boolean {
   if (entry.bridgePort?.isIsolated === true && exit.bridgePort?.isIsolated === true) return false;
   return exit !== entry || entry.bridgePort?.hairpin === true;
 }

@@ -5,8 +5,8 @@ import {
   type TopologyNode,
   type TopologyEndpoint,
 } from '../../lab/topology.ts';
-import type { Device, NodeNetwork } from '../../node-network.ts';
-import { TABLE } from '../../route.ts';
+import type { NetworkDevice, NodeNetwork } from '../../node-network.ts';
+import { ROUTE_TABLE } from '../../route.ts';
 import { directionKey } from '../../want/direction-state.ts';
 import type { Obstacle } from '../../want/obstacle.ts';
 import type { WireDirection } from '../../want/want.ts';
@@ -14,19 +14,19 @@ import { NeighborTables } from './neighbor-tables.ts';
 import { RouteTables } from './route-tables.ts';
 
 /** One direction of a link. */
-export interface Wire extends WireDirection {
+export interface DirectedLink extends WireDirection {
   readonly from: TopologyEndpoint;
   readonly to: TopologyEndpoint;
 }
 
 /** An interface of a node. */
-export interface Port {
-  readonly node: NodeState;
-  readonly device: Device;
+export interface DevicePort {
+  readonly node: NodeKernelState;
+  readonly device: NetworkDevice;
 }
 
 /** The last known kernel state of a node. */
-export class NodeState {
+export class NodeKernelState {
   readonly name: string;
   /** The lab file makes it a switch. */
   readonly isSwitch: boolean;
@@ -40,31 +40,31 @@ export class NodeState {
     this.isSwitch = isBridge(node);
   }
 
-  get devices(): readonly Device[] {
+  get devices(): readonly NetworkDevice[] {
     return this.network?.devices ?? [];
   }
 
-  device(index: number): Device | undefined {
+  device(index: number): NetworkDevice | undefined {
     return this.devices.find((device) => device.index === index);
   }
 
   /** The routing table for packets that arrive on an interface: the table of its VRF, or the main table. */
-  tableOf({ master }: Device): number {
+  getIngressTable({ master }: NetworkDevice): number {
     const type = this.device(master)?.type;
-    return type?.kind === 'vrf' ? type.table : TABLE.MAIN;
+    return type?.kind === 'vrf' ? type.table : ROUTE_TABLE.MAIN;
   }
 }
 
 /** The nodes, links and active link faults of a lab. */
 export class LabNetwork {
-  readonly nodes: ReadonlyMap<string, NodeState>;
-  readonly #wires = new Map<string, Wire>();
-  readonly #wiresByEndpoint = new Map<string, Wire>();
+  readonly nodes: ReadonlyMap<string, NodeKernelState>;
+  readonly #wires = new Map<string, DirectedLink>();
+  readonly #wiresByEndpoint = new Map<string, DirectedLink>();
   #obstacles: ReadonlyMap<string, Obstacle> = new Map();
 
   constructor({ nodes, links }: Topology) {
-    this.nodes = new Map(nodes.map((node) => [node.name, new NodeState(node)]));
-    const wires = links.flatMap(({ id, a, b }): Wire[] => [
+    this.nodes = new Map(nodes.map((node) => [node.name, new NodeKernelState(node)]));
+    const wires = links.flatMap(({ id, a, b }): DirectedLink[] => [
       { link: id, direction: 'a>b', from: a, to: b },
       { link: id, direction: 'b>a', from: b, to: a },
     ]);
@@ -74,11 +74,11 @@ export class LabNetwork {
     }
   }
 
-  wire(direction: WireDirection): Wire | undefined {
+  wire(direction: WireDirection): DirectedLink | undefined {
     return this.#wires.get(directionKey(direction));
   }
 
-  wireFrom({ node, device }: Port): Wire | undefined {
+  wireFrom({ node, device }: DevicePort): DirectedLink | undefined {
     return this.#wiresByEndpoint.get(`${node.name}:${device.name}`);
   }
 
@@ -99,7 +99,7 @@ export class LabNetwork {
   }
 
   /** Whether none of a node's links has carrier, because it is off or unplugged. */
-  isIsolated(node: NodeState): boolean {
+  isIsolated(node: NodeKernelState): boolean {
     return !node.devices.some(
       (device) => device.isUp && this.wireFrom({ node, device }) !== undefined,
     );

@@ -18,7 +18,7 @@ export function macKey(bridge: number, vlan: number, mac: string): string {
 }
 
 /** Names one entry of a node's tables, as something that a result depends on. */
-export function entryName(node: string, key: string): string {
+export function toDependencyKey(node: string, key: string): string {
   return `${node} ${key}`;
 }
 

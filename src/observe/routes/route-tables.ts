@@ -1,10 +1,10 @@
-import { familyOf, type IpFamily } from '../../ip-address.ts';
-import { coveringPrefixes, hostOf, isHostPrefix } from '../../ip-prefix.ts';
+import { getIpFamily, type IpFamily } from '../../ip-address.ts';
+import { coveringPrefixes, toHostAddress, isHostPrefix } from '../../ip-prefix.ts';
 import type { RoutingRule } from '../../node-network.ts';
-import { TABLE, type Route } from '../../route.ts';
+import { ROUTE_TABLE, type Route } from '../../route.ts';
 
 /** An address or prefix that packets are followed to. */
-export interface Destination {
+export interface TraceDestination {
   readonly prefix: string;
   readonly family: IpFamily;
   /** Set if the prefix is a single address. */
@@ -13,12 +13,12 @@ export interface Destination {
   readonly covering: readonly string[];
 }
 
-export function destinationOf(prefix: string): Destination {
-  const host = isHostPrefix(prefix) ? hostOf(prefix) : undefined;
-  return { prefix, family: familyOf(prefix), host, covering: coveringPrefixes(prefix) };
+export function toTraceDestination(prefix: string): TraceDestination {
+  const host = isHostPrefix(prefix) ? toHostAddress(prefix) : undefined;
+  return { prefix, family: getIpFamily(prefix), host, covering: coveringPrefixes(prefix) };
 }
 
-export interface Match {
+export interface RouteMatch {
   readonly table: number;
   readonly prefix: string;
   readonly route: Route;
@@ -49,35 +49,38 @@ export class RouteTables {
   lookUp(
     rules: readonly RoutingRule[],
     vrfTable: number,
-    destination: Destination,
-  ): Match | undefined {
+    destination: TraceDestination,
+  ): RouteMatch | undefined {
     const { family, covering } = destination;
     for (const rule of rules) {
       if (rule.family !== family || !(rule.prefix.endsWith('/0') || covering.includes(rule.prefix)))
         continue;
       const { prefix, action, unsupported } = rule;
       if (unsupported !== undefined)
-        return { table: TABLE.RULES, prefix, route: other(unsupported) };
+        return { table: ROUTE_TABLE.RULES, prefix, route: createUnsupportedRoute(unsupported) };
       if (action === 'discard')
-        return { table: TABLE.RULES, prefix, route: { action: 'deny', hops: [] } };
-      if (action === 'vrf' && vrfTable === TABLE.MAIN) continue;
+        return { table: ROUTE_TABLE.RULES, prefix, route: { action: 'deny', hops: [] } };
+      if (action === 'vrf' && vrfTable === ROUTE_TABLE.MAIN) continue;
       const match = this.#longestMatch(action === 'vrf' ? vrfTable : action, covering);
       if (match === undefined || match.route.action === 'throw') continue;
       const isSuppressed = Number(match.prefix.split('/')[1]) <= rule.suppressLength;
       if (isSuppressed && match.route.action !== 'discard') continue;
-      if (match.table !== TABLE.LOCAL || !this.#mayBeOverridden(match, rules, destination))
+      if (match.table !== ROUTE_TABLE.LOCAL || !this.#mayBeOverridden(match, rules, destination))
         return match;
-      return { ...match, route: other(`a route inside the local prefix ${match.prefix}`) };
+      return {
+        ...match,
+        route: createUnsupportedRoute(`a route inside the local prefix ${match.prefix}`),
+      };
     }
     return undefined;
   }
 
   /** Whether the table of a match also has a less specific route for the destination. */
-  hasShorterMatch({ table, prefix }: Match, { covering }: Destination): boolean {
+  hasShorterMatch({ table, prefix }: RouteMatch, { covering }: TraceDestination): boolean {
     return this.#longestMatch(table, covering.slice(covering.indexOf(prefix) + 1)) !== undefined;
   }
 
-  #longestMatch(table: number, covering: readonly string[]): Match | undefined {
+  #longestMatch(table: number, covering: readonly string[]): RouteMatch | undefined {
     const routes = this.#tables.get(table);
     if (routes === undefined) return undefined;
     for (const prefix of covering) {
@@ -92,18 +95,19 @@ export class RouteTables {
    * the three default rules in place, netlink does not show whether the tables are still merged.
    */
   #mayBeOverridden(
-    { prefix }: Match,
+    { prefix }: RouteMatch,
     rules: readonly RoutingRule[],
-    { family, covering }: Destination,
+    { family, covering }: TraceDestination,
   ): boolean {
     if (family !== 'ipv4' || rules.filter((rule) => rule.family === family).length !== 3)
       return false;
     return (
-      this.#longestMatch(TABLE.MAIN, covering.slice(0, covering.indexOf(prefix))) !== undefined
+      this.#longestMatch(ROUTE_TABLE.MAIN, covering.slice(0, covering.indexOf(prefix))) !==
+      undefined
     );
   }
 }
 
-function other(unsupported: string): Route {
+function createUnsupportedRoute(unsupported: string): Route {
   return { action: 'other', hops: [], unsupported };
 }

@@ -7,7 +7,7 @@ const NEXT_HOPS: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 export function routesChain(log: ChainLog): readonly ChainEvent[] {
-  const trouble = (name: string, noun: string): readonly ChainEvent[] =>
+  const problemEvents = (name: string, noun: string): readonly ChainEvent[] =>
     log.changes(name, ({ from, to }) => {
       if (to === 0) return `the last ${noun} disappeared`;
       return from === 0 ? `a ${noun} appeared` : undefined;
@@ -18,7 +18,7 @@ export function routesChain(log: ChainLog): readonly ChainEvent[] {
       ({ keys: [node, prefix], to }) =>
         `${node} now has ${NEXT_HOPS.get(to) ?? `the next hop ${to}`} for ${prefix}`,
     ),
-    ...trouble('black-holes', 'routing black hole'),
-    ...trouble('loops', 'routing loop'),
+    ...problemEvents('black-holes', 'routing black hole'),
+    ...problemEvents('loops', 'routing loop'),
   ];
 }

@@ -1,31 +1,31 @@
-import { familyOf } from '../../ip-address.ts';
+import { getIpFamily } from '../../ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { RoutesChanged } from '../../record/routing-events.ts';
-import { TABLE, type RouteChange, type RoutesSeen } from '../../route.ts';
+import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../route.ts';
 import type { Obstacle } from '../../want/obstacle.ts';
-import { inOrder, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import { withMonotonicTime, type SetSignal } from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
-import { FollowedPrefixes, type Followed, type Traced } from './followed-prefixes.ts';
+import { TrackedPrefixes, type TrackedPrefix, type TracedPrefix } from './followed-prefixes.ts';
 import type { ForwardingGraph } from './forwarding-graph.ts';
-import { ForwardingTable, nodeOf, vertexOf } from './forwarding-table.ts';
-import { LabNetwork, type NodeState } from './lab-network.ts';
-import { entryName, type NeighborEntry } from './neighbor-tables.ts';
-import { describeChanges, isForOwnAddress, isLogged } from './route-log.ts';
-import { senders, type Fate, type RoutesParams } from './routes.ts';
+import { ForwardingTable, getVertexNode, toVertexKey } from './forwarding-table.ts';
+import { LabNetwork, type NodeKernelState } from './lab-network.ts';
+import { toDependencyKey, type NeighborEntry } from './neighbor-tables.ts';
+import { describeRouteChanges, isForOwnAddress, isLoggedRoute } from './route-log.ts';
+import { getSourceNodes, type RoutingOutcome, type RoutesParams } from './routes.ts';
 
-type Trouble = Exclude<Fate, 'delivered'> | 'unknown' | 'isolated';
+type RoutingProblem = Exclude<RoutingOutcome, 'delivered'> | 'unknown' | 'isolated';
 
-type ByTrouble<T> = Readonly<Record<Trouble, Set<T>>>;
+type SetsByProblem<T> = Readonly<Record<RoutingProblem, Set<T>>>;
 
-const TROUBLE_WORDS: Readonly<Record<Trouble, string>> = {
+const PROBLEM_DESCRIPTIONS: Readonly<Record<RoutingProblem, string>> = {
   'no-route': 'have no route',
   isolated: 'have no outgoing link that is up',
   'black-hole': 'are dropped along the path',
   loop: 'are caught in a routing loop',
   unknown: 'cannot be traced',
 };
-const TROUBLES = Object.keys(TROUBLE_WORDS) as Trouble[];
+const PROBLEMS = Object.keys(PROBLEM_DESCRIPTIONS) as RoutingProblem[];
 const WORST_FIRST = [null, 'loop', 'black-hole', 'no-route'] as const;
 
 /** Turns routes, interfaces, neighbour tables and link faults into the signals of routes.ts. */
@@ -38,14 +38,14 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   readonly #areNamed: boolean;
   readonly #tables: ReadonlyMap<string, ForwardingTable>;
   /** nodes whose first table is still to come */
-  readonly #awaited: Set<string>;
-  readonly #prefixes: FollowedPrefixes;
+  readonly #pendingNodes: Set<string>;
+  readonly #prefixes: TrackedPrefixes;
   /** the senders that do not reach a prefix, and how many of them count in `unreachable` */
-  readonly #tallies = new Map<Followed, { nodes: ByTrouble<string>; pairs: number }>();
-  readonly #troubled = byTrouble<Followed>();
-  readonly #incomplete = new Set<Followed>();
+  readonly #tallies = new Map<TrackedPrefix, { nodes: SetsByProblem<string>; pairs: number }>();
+  readonly #prefixesByProblem = createSetsByProblem<TrackedPrefix>();
+  readonly #incomplete = new Set<TrackedPrefix>();
   /** the nodes that have had an address of a family: others send no such packets */
-  readonly #speakers = { ipv4: new Set<string>(), ipv6: new Set<string>() };
+  readonly #nodesByFamily = { ipv4: new Set<string>(), ipv6: new Set<string>() };
   readonly #noticed = new Set<string>();
   #notify: ((message: string, tNs: number) => void) | undefined;
   /** Whether any node has had the VRF that the scenario names. */
@@ -55,43 +55,43 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 
   constructor(id: string, params: RoutesParams, topology: Topology, set: SetSignal) {
     this.#id = id;
-    this.#set = inOrder(set);
+    this.#set = withMonotonicTime(set);
     this.#lab = new LabNetwork(topology);
     this.#vrf = params.vrf;
     this.#isVrfFound = params.vrf === undefined;
-    this.#senders = new Set(senders(params, topology));
+    this.#senders = new Set(getSourceNodes(params, topology));
     this.#areNamed = params.prefixes !== undefined;
     const nodes = [...this.#lab.nodes.values()];
     this.#tables = new Map(nodes.map((node) => [node.name, new ForwardingTable(node, this.#lab)]));
-    this.#awaited = new Set(this.#lab.nodes.keys());
-    this.#prefixes = new FollowedPrefixes(params.prefixes);
+    this.#pendingNodes = new Set(this.#lab.nodes.keys());
+    this.#prefixes = new TrackedPrefixes(params.prefixes);
     for (const node of params.nodes ?? []) {
-      for (const speakers of Object.values(this.#speakers)) speakers.add(node);
+      for (const nodesWithFamily of Object.values(this.#nodesByFamily)) nodesWithFamily.add(node);
     }
   }
 
   onEntry(node: string, entry: NeighborEntry, tNs: number): void {
     const { neighbors } = this.#node(node);
     if (neighbors.apply(entry) && neighbors.isKnown)
-      this.#pathsChanged([entryName(node, entry.key)], tNs);
+      this.#onPathsChanged([toDependencyKey(node, entry.key)], tNs);
   }
 
   onKnown(node: string, tNs: number): void {
     this.#node(node).neighbors.isKnown = true;
-    this.#pathsChanged([node], tNs);
+    this.#onPathsChanged([node], tNs);
   }
 
   onLost(node: string, tNs: number): void {
     this.#node(node).neighbors.isKnown = false;
-    this.#pathsChanged([node], tNs);
+    this.#onPathsChanged([node], tNs);
   }
 
   onObstacles(obstacles: readonly Obstacle[], tNs: number): void {
-    this.#pathsChanged(this.#lab.setObstacles(obstacles), tNs);
+    this.#onPathsChanged(this.#lab.setObstacles(obstacles), tNs);
   }
 
   /** Returns the event for the log, if any followed route has changed. */
-  onRoutes({ node: name, state, changes, network, tNs }: RoutesSeen): RoutesChanged | undefined {
+  onRoutes({ node: name, state, changes, network, tNs }: RoutesReport): RoutesChanged | undefined {
     const node = this.#lab.nodes.get(name);
     if (node === undefined) return undefined;
     const isReconfigured = network !== undefined || node.isReadable !== (state === 'read');
@@ -99,17 +99,17 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     node.isReadable = state === 'read';
     node.network = network ?? node.network;
     if (isReconfigured) this.#noteDevices(node);
-    const touched = new Set<Traced>();
+    const touched = new Set<TracedPrefix>();
     const logged = changes.flatMap((change) => this.#applyRoute(node, change, touched));
     this.#changes += logged.length;
-    this.#awaited.delete(name);
+    this.#pendingNodes.delete(name);
     if (this.#senders.has(name)) {
       const size = node.isReadable ? node.routes.routesIn(this.#sendersTable(node)).size : null;
-      this.#set(instance(`${this.#id}.size`, name), size, tNs);
+      this.#set(instancePath(`${this.#id}.size`, name), size, tNs);
     }
-    if (this.#awaited.size === 0) {
+    if (this.#pendingNodes.size === 0) {
       // A node answers ARP for the addresses in its local routes.
-      const mayMoveHops = isReconfigured || changes.some(([table]) => table !== TABLE.MAIN);
+      const mayMoveHops = isReconfigured || changes.some(([table]) => table !== ROUTE_TABLE.MAIN);
       const moved = mayMoveHops ? this.#resolveAgain([name]) : [];
       const nodes = wasVrfFound === this.#isVrfFound ? [name, ...moved] : [...this.#tables.keys()];
       const isAll = isReconfigured || moved.length > 0;
@@ -120,14 +120,14 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       type: 'routes-changed',
       observer: this.#id,
       node: name,
-      routes: describeChanges(node, logged),
+      routes: describeRouteChanges(node, logged),
     };
   }
 
   /** From now on, names each construct that makes a fate unknown, once. Constructs that were gone by now are not named. */
   startNotices(tNs: number, notify: (message: string, tNs: number) => void): void {
     this.#notify = notify;
-    for (const followed of this.#troubled.unknown) this.#notice(followed, tNs);
+    for (const tracked of this.#prefixesByProblem.unknown) this.#notice(tracked, tNs);
     if (this.#areNamed || this.#vrf !== undefined) return;
     const devices = [...this.#senders].flatMap((node) => this.#node(node).devices);
     const vrfs = new Set(devices.filter(({ type }) => type.kind === 'vrf').map(({ name }) => name));
@@ -142,67 +142,69 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   /** For the first few prefixes that are not reached: which senders fail, and why. */
   explain(): readonly string[] {
     if (!this.#isVrfFound) return [`no node has a VRF named ${this.#vrf ?? ''}`];
-    if (this.#prefixes.followed.size === 0)
+    if (this.#prefixes.tracked.size === 0)
       return ['no node has a route via a gateway, except for default routes'];
-    const open = new Set([...this.#troubled.unknown, ...this.#incomplete]);
-    return [...open].slice(0, 3).flatMap((followed) =>
-      TROUBLES.flatMap((trouble) => {
-        const [first, ...others] = this.#tallies.get(followed)?.nodes[trouble] ?? [];
+    const unreached = new Set([...this.#prefixesByProblem.unknown, ...this.#incomplete]);
+    return [...unreached].slice(0, 3).flatMap((tracked) =>
+      PROBLEMS.flatMap((problem) => {
+        const [first, ...others] = this.#tallies.get(tracked)?.nodes[problem] ?? [];
         if (first === undefined) return [];
-        const who = others.length === 0 ? first : `${first} and ${others.length} more`;
+        const sources = others.length === 0 ? first : `${first} and ${others.length} more`;
         const cause =
-          trouble === 'unknown' ? ` because of ${this.#unsupported(followed).join(', ')}` : '';
-        return `packets from ${who} to ${followed.own.prefix} ${TROUBLE_WORDS[trouble]}${cause}`;
+          problem === 'unknown' ? ` because of ${this.#unsupported(tracked).join(', ')}` : '';
+        return `packets from ${sources} to ${tracked.own.prefix} ${PROBLEM_DESCRIPTIONS[problem]}${cause}`;
       }),
     );
   }
 
-  #node(name: string): NodeState {
+  #node(name: string): NodeKernelState {
     return this.#lab.nodes.get(name)!;
   }
 
   /** The table in which a node's followed packets start. */
-  #sendersTable({ devices }: NodeState): number {
+  #sendersTable({ devices }: NodeKernelState): number {
     const type =
       this.#vrf === undefined ? undefined : devices.find(({ name }) => name === this.#vrf)?.type;
-    return type?.kind === 'vrf' ? type.table : TABLE.MAIN;
+    return type?.kind === 'vrf' ? type.table : ROUTE_TABLE.MAIN;
   }
 
-  #startOf(node: string): string {
-    return vertexOf(node, { table: this.#sendersTable(this.#node(node)), mayForward: true });
+  #getStartVertex(node: string): string {
+    return toVertexKey(node, { table: this.#sendersTable(this.#node(node)), mayForward: true });
   }
 
-  #noteDevices(node: NodeState): void {
+  #noteDevices(node: NodeKernelState): void {
     for (const address of node.devices.flatMap(({ addresses }) => addresses)) {
-      if (!/^(127\.|::1\/|fe80:)/.test(address)) this.#speakers[familyOf(address)].add(node.name);
+      if (!/^(127\.|::1\/|fe80:)/.test(address))
+        this.#nodesByFamily[getIpFamily(address)].add(node.name);
     }
-    this.#isVrfFound ||= this.#sendersTable(node) !== TABLE.MAIN;
+    this.#isVrfFound ||= this.#sendersTable(node) !== ROUTE_TABLE.MAIN;
   }
 
   /** Returns the change as it belongs in the log, if it does. */
   #applyRoute(
-    node: NodeState,
+    node: NodeKernelState,
     [table, prefix, route]: RouteChange,
-    touched: Set<Traced>,
+    touched: Set<TracedPrefix>,
   ): readonly RouteChange[] {
     const before = node.routes.set(table, prefix, route);
-    const steering = route === null || isForOwnAddress(route) ? null : route;
+    const forwardingRoute = route === null || isForOwnAddress(route) ? null : route;
     this.#prefixes.onRoute(
       `${node.name} ${table}`,
       prefix,
-      steering,
+      forwardingRoute,
       table === this.#sendersTable(node),
     );
     const matched = this.#prefixes.matchedBy(prefix);
     for (const traced of matched) touched.add(traced);
     if (this.#areNamed && matched.length === 0) return [];
-    const [was, is] = [
-      isLogged(table, before) ? before : null,
-      isLogged(table, route) ? route : null,
+    const [oldRoute, newRoute] = [
+      isLoggedRoute(table, before) ? before : null,
+      isLoggedRoute(table, route) ? route : null,
     ];
     const isSame =
-      was?.action === is?.action && JSON.stringify(was?.hops) === JSON.stringify(is?.hops);
-    return isSame ? [] : [[table, prefix, is]];
+      oldRoute?.action === newRoute?.action &&
+      JSON.stringify(oldRoute?.hops) === JSON.stringify(newRoute?.hops);
+    return isSame ? [] : [[table, prefix, newRoute]];
   }
 
   /** Returns the nodes that have a next hop that now leads elsewhere. */
@@ -212,85 +214,89 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       .map(([node]) => node);
   }
 
-  #pathsChanged(changed: readonly string[], tNs: number): void {
+  #onPathsChanged(changed: readonly string[], tNs: number): void {
     const moved = this.#resolveAgain(changed);
     if (moved.length > 0) this.#trace(this.#prefixes.traced, moved, tNs);
   }
 
   /** Updates what these nodes do with packets for the touched prefixes, and what all nodes do for new prefixes. */
-  #trace(touched: Iterable<Traced>, nodes: readonly string[], tNs: number): void {
+  #trace(touched: Iterable<TracedPrefix>, nodes: readonly string[], tNs: number): void {
     const untraced = this.#prefixes.takeUntraced();
-    const moved = new Map<Followed, Set<string>>();
+    const moved = new Map<TrackedPrefix, Set<string>>();
     for (const traced of new Set([...untraced, ...touched])) {
       const changed = untraced.has(traced) ? [...this.#tables.keys()] : nodes;
       const upstream = traced.graph.set(
         changed.flatMap((node) => this.#tables.get(node)!.vertices(traced)),
       );
-      for (const whole of traced.wholes) {
-        const own = moved.get(whole) ?? new Set();
-        for (const vertex of upstream) own.add(nodeOf(vertex));
-        moved.set(whole, own);
+      for (const parent of traced.wholes) {
+        const own = moved.get(parent) ?? new Set();
+        for (const vertex of upstream) own.add(getVertexNode(vertex));
+        moved.set(parent, own);
       }
     }
-    for (const [followed, upstream] of moved) this.#judge(followed, upstream, tNs);
-    this.#tellWhole(tNs);
+    for (const [tracked, upstream] of moved) this.#evaluate(tracked, upstream, tNs);
+    this.#publishTotals(tNs);
   }
 
-  #judge(followed: Followed, nodes: Iterable<string>, tNs: number): void {
-    const { own, written } = followed;
-    const tally = this.#tallies.get(followed) ?? { nodes: byTrouble<string>(), pairs: 0 };
-    this.#tallies.set(followed, tally);
-    const troubled = tally.nodes;
-    const graphs = graphsOf(followed);
-    const speakers = this.#speakers[own.family];
+  #evaluate(tracked: TrackedPrefix, nodes: Iterable<string>, tNs: number): void {
+    const { own, written } = tracked;
+    const tally = this.#tallies.get(tracked) ?? { nodes: createSetsByProblem<string>(), pairs: 0 };
+    this.#tallies.set(tracked, tally);
+    const nodesByProblem = tally.nodes;
+    const graphs = getGraphs(tracked);
+    const nodesWithFamily = this.#nodesByFamily[own.family];
     for (const node of nodes) {
       if (!this.#senders.has(node)) continue;
-      const start = this.#startOf(node);
-      const fates = this.#isVrfFound ? graphs.map((graph) => graph.fate(start)) : [null];
-      const [fate = 'delivered'] = WORST_FIRST.filter((each) => fates.includes(each));
+      const start = this.#getStartVertex(node);
+      const outcomes = this.#isVrfFound ? graphs.map((graph) => graph.getOutcome(start)) : [null];
+      const [outcome = 'delivered'] = WORST_FIRST.filter((each) => outcomes.includes(each));
       // where nobody has that family, a prefix that was asked for is still not reached
-      const counts = speakers.has(node) || speakers.size === 0 || fate !== 'no-route';
-      const isIsolated = fate === 'no-route' && this.#lab.isIsolated(this.#node(node));
-      const met = isIsolated ? 'isolated' : (fate ?? 'unknown');
-      for (const trouble of TROUBLES) toggle(troubled[trouble], node, counts && met === trouble);
+      const counts =
+        nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
+      const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#node(node));
+      const encountered = isIsolated ? 'isolated' : (outcome ?? 'unknown');
+      for (const problem of PROBLEMS)
+        toggle(nodesByProblem[problem], node, counts && encountered === problem);
       if (written === undefined) continue;
       this.#set(
-        instance(`${this.#id}.via`, node, written),
+        instancePath(`${this.#id}.via`, node, written),
         this.#isVrfFound ? own.graph.via(start) : null,
         tNs,
       );
-      this.#set(instance(`${this.#id}.fate`, node, written), fate, tNs);
+      this.#set(instancePath(`${this.#id}.fate`, node, written), outcome, tNs);
     }
     // a prefix that all routers have given up is no black hole, though default routes still lead towards it
     const isWithdrawn = written === undefined && own.routers.size === 0;
-    const lost = isWithdrawn ? 0 : troubled['no-route'].size + troubled['black-hole'].size;
-    const pairs = lost + troubled.loop.size;
+    const lost = isWithdrawn
+      ? 0
+      : nodesByProblem['no-route'].size + nodesByProblem['black-hole'].size;
+    const pairs = lost + nodesByProblem.loop.size;
     this.#unreachable += pairs - tally.pairs;
     tally.pairs = pairs;
-    const met = TROUBLES.filter((trouble) => troubled[trouble].size > 0);
-    for (const trouble of TROUBLES) {
-      const counts = trouble !== 'black-hole' || !isWithdrawn;
-      toggle(this.#troubled[trouble], followed, counts && met.includes(trouble));
+    const encountered = PROBLEMS.filter((problem) => nodesByProblem[problem].size > 0);
+    for (const problem of PROBLEMS) {
+      const counts = problem !== 'black-hole' || !isWithdrawn;
+      toggle(this.#prefixesByProblem[problem], tracked, counts && encountered.includes(problem));
     }
-    toggle(this.#incomplete, followed, met.some((trouble) => trouble !== 'unknown')); // prettier-ignore
-    if (troubled.unknown.size > 0) this.#notice(followed, tNs);
+    toggle(this.#incomplete, tracked, encountered.some((problem) => problem !== 'unknown')); // prettier-ignore
+    if (nodesByProblem.unknown.size > 0) this.#notice(tracked, tNs);
   }
 
   /** The constructs that make the fate of a prefix unknown. */
-  #unsupported(followed: Followed): readonly string[] {
+  #unsupported(tracked: TrackedPrefix): readonly string[] {
     if (!this.#isVrfFound) return [`the missing VRF ${this.#vrf ?? ''}`];
-    const starts = [...(this.#tallies.get(followed)?.nodes.unknown ?? [])].map((node) =>
-      this.#startOf(node),
+    const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) =>
+      this.#getStartVertex(node),
     );
-    return [...new Set(graphsOf(followed).flatMap((graph) => graph.unsupported(starts)))];
+    return [...new Set(getGraphs(tracked).flatMap((graph) => graph.unsupported(starts)))];
   }
 
-  #notice(followed: Followed, tNs: number): void {
+  #notice(tracked: TrackedPrefix, tNs: number): void {
     if (this.#notify === undefined) return;
-    for (const construct of this.#unsupported(followed)) {
+    for (const construct of this.#unsupported(tracked)) {
       if (this.#noticed.has(construct)) continue;
       this.#noticed.add(construct);
-      const { prefix } = followed.own;
+      const { prefix } = tracked.own;
       this.#notify(
         `${this.#id} cannot trace packets to ${prefix} because of ${construct}. It is unknown whether they arrive; use a probe to test this path.`,
         tNs,
@@ -298,9 +304,9 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     }
   }
 
-  #tellWhole(tNs: number): void {
-    const { unknown, loop, 'black-hole': holes } = this.#troubled;
-    const isKnown = unknown.size === 0 && this.#prefixes.followed.size > 0;
+  #publishTotals(tNs: number): void {
+    const { unknown, loop, 'black-hole': holes } = this.#prefixesByProblem;
+    const isKnown = unknown.size === 0 && this.#prefixes.tracked.size > 0;
     this.#set(`${this.#id}.complete`, this.#incomplete.size > 0 ? false : isKnown || null, tNs);
     this.#set(`${this.#id}.black-holes`, isKnown ? holes.size : null, tNs);
     this.#set(`${this.#id}.unreachable`, isKnown ? this.#unreachable : null, tNs);
@@ -310,11 +316,11 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 }
 
 /** The graphs of a prefix and of its more specific parts that are still routed. */
-function graphsOf({ own, parts }: Followed): readonly ForwardingGraph[] {
+function getGraphs({ own, parts }: TrackedPrefix): readonly ForwardingGraph[] {
   return [own, ...parts.filter(({ routers }) => routers.size > 0)].map(({ graph }) => graph);
 }
 
-function byTrouble<T>(): ByTrouble<T> {
+function createSetsByProblem<T>(): SetsByProblem<T> {
   return {
     'no-route': new Set(),
     'black-hole': new Set(),

@@ -4,8 +4,8 @@ import {
   subscribeToNeighbors,
   type NeighborMessage,
 } from '../../host/rtnetlink-neighbor.ts';
-import { followRouters } from '../ask/routers-run.ts';
-import { routerNodes } from '../ask/router-nodes.ts';
+import { monitorRouters } from '../ask/routers-run.ts';
+import { getRouterNodes } from '../ask/router-nodes.ts';
 import { watchTables, type KernelTable } from '../tables/tables-run.ts';
 import type { StartWatch } from '../watch.ts';
 import { macKey, neighborKey, type NeighborEntry } from './neighbor-tables.ts';
@@ -16,30 +16,30 @@ const NEIGHBORS: KernelTable<NeighborEntry> = {
   subscribe: subscribeToNeighbors,
   dump: () =>
     listNeighbors()
-      .flatMap(entryOf)
+      .flatMap(toNeighborEntries)
       .filter(({ present }) => present),
-  decode: (event) => decodeNeighbor(event).flatMap(entryOf),
+  decode: (event) => decodeNeighbor(event).flatMap(toNeighborEntries),
   hasChanged: (before, after) => before.mac !== after.mac || before.index !== after.index,
-  mostEventsPerSecond: 2500,
+  maxEventsPerSecond: 2500,
 };
 
 export const startRoutes: StartWatch<RoutesParams> = async (params, context) => {
-  const { id, room, set } = context;
+  const { id, linkNamespace, set } = context;
   const { topology } = context.lab;
   const reducer = new RoutesReducer(id, params, topology, set);
   const nodes = topology.nodes.map(({ name }) => name);
   const neighbors = watchTables(NEIGHBORS, nodes, reducer, context);
   // The daemons' own steps give the phases of a convergence.
-  const routers = followRouters(routerNodes(undefined, topology), context);
+  const routers = monitorRouters(getRouterNodes(undefined, topology), context);
   context.beforeTimeline(async () => {
     // The kernel does not announce changes of some sysctls and of legacy iptables, which start-up scripts make.
-    await room.watchRoutes();
-    await neighbors.known(room.now());
-    reducer.startNotices(room.now(), (message, tNs) => {
+    await linkNamespace.watchRoutes();
+    await neighbors.known(linkNamespace.now());
+    reducer.startNotices(linkNamespace.now(), (message, tNs) => {
       context.emit(tNs, { type: 'notice', message });
     });
   });
-  await room.watchRoutes();
+  await linkNamespace.watchRoutes();
   return {
     onReport(report) {
       neighbors.onReport(report);
@@ -58,7 +58,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
   };
 };
 
-function entryOf(message: NeighborMessage): readonly NeighborEntry[] {
+function toNeighborEntries(message: NeighborMessage): readonly NeighborEntry[] {
   const { address, index, mac, bridge, vlan, isPermanent, present } = message;
   // An interface's own list of MAC addresses is not a MAC table.
   if (address === null && bridge === 0) return [];

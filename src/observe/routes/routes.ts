@@ -1,22 +1,22 @@
 import { z } from 'zod';
-import { hasHostBits, hostOf, networkOf } from '../../ip-prefix.ts';
+import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
-import { isBridge, refuseNodes } from '../lab-view.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
+import { isBridge, validateNodeNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names } from '../parameters.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam } from '../parameters.ts';
+import { instancePath } from '../signal-path.ts';
 import { routesChain } from './routes-chain.ts';
 
 /** What becomes of a node's packets for a prefix. */
-export const FATES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
-export type Fate = (typeof FATES)[number];
+export const ROUTING_OUTCOMES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
+export type RoutingOutcome = (typeof ROUTING_OUTCOMES)[number];
 
-const MOST_PREFIXES = 100;
+const MAX_PREFIXES = 100;
 
 const anyPrefix = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
-const prefix = z
+const prefixSchema = z
   .string()
   .refine(
     (text) => anyPrefix.safeParse(text).success,
@@ -24,16 +24,16 @@ const prefix = z
   );
 
 const schema = z.strictObject({
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'source nodes whose packets are traced (default: all nodes except bridges)',
   ),
   prefixes: z
-    .array(prefix)
+    .array(prefixSchema)
     .min(1)
-    .max(MOST_PREFIXES)
+    .max(MAX_PREFIXES)
     .optional()
     .describe(
-      `up to ${MOST_PREFIXES} prefixes or addresses to trace; each gets \`via\` and \`fate\` signals (default: all prefixes that a node routes via a gateway, except default routes)`,
+      `up to ${MAX_PREFIXES} prefixes or addresses to trace; each gets \`via\` and \`fate\` signals (default: all prefixes that a node routes via a gateway, except default routes)`,
     ),
   vrf: z
     .string()
@@ -69,19 +69,19 @@ export const routes: ObserverKind<RoutesParams> = {
     });
     // The number of discovered prefixes is not known before the run.
     const prefixCount = params.prefixes?.length;
-    const pairCount = prefixCount && prefixCount * senders(params, topology).length;
+    const pairCount = prefixCount && prefixCount * getSourceNodes(params, topology).length;
     const vias = [
       ...new Set(['local', 'none', 'several', ...topology.nodes.map(({ name }) => name)]),
     ];
-    const ofPrefix = (node: string, to: string): readonly SignalSpec[] => [
+    const prefixSignals = (node: string, to: string): readonly SignalSpec[] => [
       {
         ...{ ...exact, valueType: 'state', states: vias },
-        path: instance(`${id}.via`, node, to),
+        path: instancePath(`${id}.via`, node, to),
         about: `the next-hop node of ${node} for ${to}`,
       },
       {
-        ...{ ...exact, valueType: 'state', states: FATES },
-        path: instance(`${id}.fate`, node, to),
+        ...{ ...exact, valueType: 'state', states: ROUTING_OUTCOMES },
+        path: instancePath(`${id}.fate`, node, to),
         about: `what happens to packets from ${node} to ${to}; the worst outcome if it differs between paths or parts of the prefix`,
       },
     ];
@@ -109,20 +109,20 @@ export const routes: ObserverKind<RoutesParams> = {
         'changes',
         'number of routes added, removed or changed, since the start',
       ),
-      ...senders(params, topology).flatMap((node) => [
+      ...getSourceNodes(params, topology).flatMap((node) => [
         count(
-          instance(`${id}.size`, node),
+          instancePath(`${id}.size`, node),
           'prefixes',
           `number of prefixes in the routing table of ${node}`,
         ),
-        ...(params.prefixes ?? []).flatMap((to) => ofPrefix(node, to)),
+        ...(params.prefixes ?? []).flatMap((to) => prefixSignals(node, to)),
       ]),
     ];
   },
   shows: (id, params, topology) =>
-    senders(params, topology).flatMap((node) =>
+    getSourceNodes(params, topology).flatMap((node) =>
       (params.prefixes ?? []).map((to) => ({
-        signal: instance(`${id}.fate`, node, to),
+        signal: instancePath(`${id}.fate`, node, to),
         at: { type: 'node', node },
         as: {
           'no-route': { say: 'no route', look: 'wait' },
@@ -132,22 +132,22 @@ export const routes: ObserverKind<RoutesParams> = {
       })),
     ),
   refuse: ({ nodes, prefixes = [] }, topology) =>
-    refuseNodes(nodes, topology, ['nodes']) ?? refusePrefixes(prefixes),
+    validateNodeNames(nodes, topology, ['nodes']) ?? validatePrefixes(prefixes),
   chain: routesChain,
   load: async () => (await import('./routes-run.ts')).startRoutes,
 };
 
-export function senders({ nodes }: RoutesParams, topology: Topology): readonly string[] {
+export function getSourceNodes({ nodes }: RoutesParams, topology: Topology): readonly string[] {
   const all = topology.nodes.filter((node) => !isBridge(node)).map(({ name }) => name);
   return [...new Set(nodes ?? all)];
 }
 
-function refusePrefixes(prefixes: readonly string[]): Refusal | undefined {
-  const networks = prefixes.map((text) => networkOf(text));
+function validatePrefixes(prefixes: readonly string[]): ParamRejection | undefined {
+  const networks = prefixes.map((text) => toNetworkPrefix(text));
   for (const [i, text] of prefixes.entries()) {
-    const [network, path] = [networkOf(text), ['prefixes', i]];
+    const [network, path] = [toNetworkPrefix(text), ['prefixes', i]];
     if (hasHostBits(text)) {
-      const expected = `${network} or ${hostOf(text)}`;
+      const expected = `${network} or ${toHostAddress(text)}`;
       return { message: `'${text}' has host bits set`, expected, path };
     }
     if (networks.indexOf(network) < i) return { message: `'${text}' is listed twice`, path };

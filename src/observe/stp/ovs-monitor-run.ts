@@ -1,20 +1,20 @@
-import { isOff, type StartedNode } from '../../lab/lab.ts';
-import type { Answer } from '../ask/daemon-session.ts';
-import { listeningSocket } from '../ask/listening-run.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import type { DaemonResponse } from '../ask/daemon-session.ts';
+import { findListeningSocket } from '../ask/listening-run.ts';
 import { OvsRpc } from './ovs-rpc-run.ts';
-import { MONITOR_REQUESTS, OvsTables, type OvsSeen } from './ovs-tables.ts';
+import { MONITOR_REQUESTS, OvsTables, type OvsStpStatus } from './ovs-tables.ts';
 
 const DATABASE_SOCKET = /\/db\.sock$/;
 const SWITCH_SOCKET = /\/ovs-vswitchd[.\d]*\.ctl$/;
 
-interface Session {
+interface OvsConnections {
   readonly database: OvsRpc;
   readonly vswitchd: OvsRpc;
   readonly tables: OvsTables;
 }
 
 /** `sinceNs`: of one that has fallen silent, its last sign of life */
-type Tell = (answer: Answer<OvsSeen>, sinceNs?: number) => void;
+type OvsStatusListener = (response: DaemonResponse<OvsStpStatus>, sinceNs?: number) => void;
 
 /**
  * Follows the database of a node's Open vSwitch, where ovs-vswitchd writes each change of the tree. The database keeps the last
@@ -24,16 +24,16 @@ type Tell = (answer: Answer<OvsSeen>, sinceNs?: number) => void;
 export class OvsMonitor {
   readonly node: StartedNode;
   readonly #now: () => number;
-  readonly #tell: Tell;
-  #session: Session | null = null;
-  #isAsked = false;
+  readonly #onStatus: OvsStatusListener;
+  #session: OvsConnections | null = null;
+  #isPending = false;
   /** when it was last known to be alive; null: it is not */
   #aliveNs: number | null = null;
 
-  constructor(node: StartedNode, now: () => number, tell: Tell) {
+  constructor(node: StartedNode, now: () => number, onStatus: OvsStatusListener) {
     this.node = node;
     this.#now = now;
-    this.#tell = tell;
+    this.#onStatus = onStatus;
   }
 
   get isAlive(): boolean {
@@ -43,17 +43,17 @@ export class OvsMonitor {
   /** Call it at an interval, which is the time that the daemons have to answer. */
   check(): void {
     const session = (this.#session ??= this.#open());
-    if (session === null || this.#isAsked) {
-      this.#tellUnknown(this.#aliveNs ?? undefined);
+    if (session === null || this.#isPending) {
+      this.#reportUnknown(this.#aliveNs ?? undefined);
       return;
     }
-    this.#isAsked = true;
+    this.#isPending = true;
     session.vswitchd.call('ofproto/list', [], (bridges) => {
       // what the switch has written by now comes before this echo
       session.database.call('echo', [], () => {
-        this.#isAsked = false;
+        this.#isPending = false;
         // a switch that has just started has no bridge yet, and has not replaced the status of the one before it
-        if (typeof bridges === 'string' && bridges !== '') this.#tellSeen(session.tables);
+        if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(session.tables);
       });
     });
   }
@@ -62,34 +62,34 @@ export class OvsMonitor {
     this.#session?.database.close();
     this.#session?.vswitchd.close();
     this.#session = null;
-    this.#isAsked = false;
+    this.#isPending = false;
   }
 
-  #open(): Session | null {
-    const databasePath = listeningSocket(this.node, DATABASE_SOCKET);
-    const switchPath = listeningSocket(this.node, SWITCH_SOCKET);
+  #open(): OvsConnections | null {
+    const databasePath = findListeningSocket(this.node, DATABASE_SOCKET);
+    const switchPath = findListeningSocket(this.node, SWITCH_SOCKET);
     if (databasePath === null || switchPath === null) return null;
     const tables = new OvsTables();
     const onClose = (): void => {
       this.close();
-      this.#tellUnknown();
+      this.#reportUnknown();
     };
     const onUpdate = (updates: unknown): void => {
       if (!tables.update(updates)) onClose();
-      else if (this.isAlive) this.#tellSeen(tables);
+      else if (this.isAlive) this.#reportStatus(tables);
     };
     const database = new OvsRpc(databasePath, { onUpdate, onClose });
     database.call('monitor', ['Open_vSwitch', null, MONITOR_REQUESTS], onUpdate);
     return { database, vswitchd: new OvsRpc(switchPath, { onClose }), tables };
   }
 
-  #tellSeen(tables: OvsTables): void {
+  #reportStatus(tables: OvsTables): void {
     this.#aliveNs = this.#now();
-    this.#tell(tables.seen());
+    this.#onStatus(tables.getStatus());
   }
 
-  #tellUnknown(sinceNs?: number): void {
+  #reportUnknown(sinceNs?: number): void {
     this.#aliveNs = null;
-    this.#tell(isOff(this.node) ? 'down' : null, sinceNs);
+    this.#onStatus(isPoweredOff(this.node) ? 'down' : null, sinceNs);
   }
 }

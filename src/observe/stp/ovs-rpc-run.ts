@@ -1,9 +1,9 @@
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
-import { jsonOf } from '../ask/json.ts';
-import { splitObjects } from '../ask/json-objects.ts';
+import { parseDaemonJson } from '../ask/json.ts';
+import { splitJsonObjects } from '../ask/json-objects.ts';
 
-const message = z.object({
+const messageSchema = z.object({
   id: z.unknown(),
   method: z.string().optional(),
   params: z.array(z.unknown()).default([]),
@@ -47,10 +47,10 @@ export class OvsRpc {
   }
 
   #receive(text: string): void {
-    const { objects, rest } = splitObjects(this.#received + text);
+    const { objects, rest } = splitJsonObjects(this.#received + text);
     this.#received = rest;
     for (const object of objects) {
-      const { data } = message.safeParse(jsonOf(object));
+      const { data } = messageSchema.safeParse(parseDaemonJson(object));
       if (data === undefined || this.#socket.destroyed) {
         this.#socket.destroy();
         return;

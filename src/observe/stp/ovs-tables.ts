@@ -7,7 +7,7 @@ export interface OvsPort {
 }
 
 /** The spanning tree as Open vSwitch has it in one node. */
-export interface OvsSeen {
+export interface OvsStpStatus {
   /** by interface */
   readonly ports: ReadonlyMap<string, OvsPort>;
   /** its bridges that run RSTP or STP; identifiers as in BPDUs, null until the switch has told them */
@@ -64,48 +64,51 @@ export class OvsTables {
   update(updates: unknown): boolean {
     const { data } = tableUpdates.safeParse(updates);
     if (data === undefined) return false;
-    apply(data.Bridge, this.#bridges);
-    apply(data.Port, this.#ports);
-    apply(data.Interface, this.#interfaces);
+    applyUpdates(data.Bridge, this.#bridges);
+    applyUpdates(data.Port, this.#ports);
+    applyUpdates(data.Interface, this.#interfaces);
     return true;
   }
 
-  seen(): OvsSeen {
+  getStatus(): OvsStpStatus {
     const bridges = [...this.#bridges.values()];
     const ports = new Map<string, OvsPort>();
     for (const bridge of bridges) {
-      const isTold = !runsTree(bridge) || identifiers(bridge).rootId !== null;
-      for (const port of rows(bridge.ports, this.#ports)) {
-        for (const member of rows(port.interfaces, this.#interfaces)) {
-          const seen = rstpPort(port) ?? stpPort(port) ?? plainPort(member);
-          ports.set(member.name, isTold ? seen : UNKNOWN_PORT);
+      const hasStatus = !isStpEnabled(bridge) || readIdentifiers(bridge).rootId !== null;
+      for (const port of lookUpRows(bridge.ports, this.#ports)) {
+        for (const member of lookUpRows(port.interfaces, this.#interfaces)) {
+          const portStatus = readRstpPort(port) ?? readStpPort(port) ?? readPlainPort(member);
+          ports.set(member.name, hasStatus ? portStatus : UNKNOWN_PORT);
         }
       }
     }
-    return { ports, bridges: bridges.filter(runsTree).map(identifiers) };
+    return { ports, bridges: bridges.filter(isStpEnabled).map(readIdentifiers) };
   }
 }
 
 export const UNKNOWN_PORT: OvsPort = { state: null, role: null };
 export const DISABLED_PORT: OvsPort = { state: 'disabled', role: 'disabled' };
 
-function apply<Row>(updates: RowUpdates<Row>, table: Map<string, Row>): void {
+function applyUpdates<Row>(updates: RowUpdates<Row>, table: Map<string, Row>): void {
   for (const [id, { new: row }] of Object.entries(updates)) {
     if (row === undefined) table.delete(id);
     else table.set(id, row);
   }
 }
 
-function rows<Row>(ids: readonly string[], table: ReadonlyMap<string, Row>): Row[] {
+function lookUpRows<Row>(ids: readonly string[], table: ReadonlyMap<string, Row>): Row[] {
   return ids.map((id) => table.get(id)).filter((row) => row !== undefined);
 }
 
-function runsTree(bridge: BridgeRow): boolean {
+function isStpEnabled(bridge: BridgeRow): boolean {
   return bridge.rstp_enable || bridge.stp_enable;
 }
 
 /** RSTP writes the priority apart from the system id extension: '8.000.aac1ab000001'. */
-function identifiers({ rstp_status: rapid, status }: BridgeRow): OvsSeen['bridges'][number] {
+function readIdentifiers({
+  rstp_status: rapid,
+  status,
+}: BridgeRow): OvsStpStatus['bridges'][number] {
   return {
     bridgeId: rapid.get('rstp_bridge_id')?.replace('.', '') ?? status.get('stp_bridge_id') ?? null,
     rootId:
@@ -122,7 +125,7 @@ const DISCARDING: Readonly<Record<PortRole, PortState>> = {
   disabled: 'disabled',
 };
 
-function rstpPort({ rstp_status: status }: PortRow): OvsPort | undefined {
+function readRstpPort({ rstp_status: status }: PortRow): OvsPort | undefined {
   const state = status.get('rstp_port_state');
   if (state === undefined) return undefined;
   const role = oneOf(PORT_ROLES, status.get('rstp_port_role'));
@@ -130,7 +133,7 @@ function rstpPort({ rstp_status: status }: PortRow): OvsPort | undefined {
   return { state: isDiscarding ? DISCARDING[role] : oneOf(PORT_STATES, state), role };
 }
 
-function stpPort({ status }: PortRow): OvsPort | undefined {
+function readStpPort({ status }: PortRow): OvsPort | undefined {
   const state = status.get('stp_state');
   if (state === undefined) return undefined;
   if (state === 'disabled') return DISABLED_PORT;
@@ -138,7 +141,7 @@ function stpPort({ status }: PortRow): OvsPort | undefined {
 }
 
 /** A port outside of the tree forwards whenever its link is up. */
-function plainPort({ link_state: [link] }: InterfaceRow): OvsPort {
+function readPlainPort({ link_state: [link] }: InterfaceRow): OvsPort {
   if (link === undefined) return UNKNOWN_PORT;
   return link === 'up' ? { state: 'forwarding', role: 'disabled' } : DISABLED_PORT;
 }

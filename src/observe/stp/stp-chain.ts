@@ -3,7 +3,7 @@ import type { ChainEvent, ChainLog } from '../chain.ts';
 export function stpChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...log.losses('bpdu', (summary) => (summary.includes(' root ') ? 'BPDUs' : undefined)),
-    ...log.changes('root', ({ to }) => rootText(String(to))),
+    ...log.changes('root', ({ to }) => describeRoot(String(to))),
     ...log.changes(
       'state',
       ({ keys: [bridge, port], from, to }) =>
@@ -12,7 +12,7 @@ export function stpChain(log: ChainLog): readonly ChainEvent[] {
   ];
 }
 
-function rootText(root: string): string {
+function describeRoot(root: string): string {
   if (root === 'none') return 'no bridge reported an STP root';
   if (root === 'several') return 'the bridges disagreed on the STP root';
   return `the bridges agreed on ${root === 'other' ? 'an unobserved bridge' : root} as the STP root`;

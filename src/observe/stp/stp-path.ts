@@ -7,15 +7,15 @@ export interface RootVector {
   readonly bridgeId: string;
   readonly portId: number;
   /** lab ns: when it was sent or heard, and until when it is good */
-  readonly heardNs: number;
+  readonly seenNs: number;
   readonly untilNs: number;
   readonly helloNs: number;
 }
 
-export interface BridgePort {
+export interface StpPortInfo {
   state: PortState | null;
   /** the last BPDU that was delivered to it */
-  heard: RootVector | null;
+  received: RootVector | null;
 }
 
 const SILENT_HELLOS = 3;
@@ -41,22 +41,25 @@ function compareText(a: string, b: string): number {
  * seem to be, one has been silent and another has taken over: bridges forget by timers of their own, a little
  * earlier than we do, and the one that still hears is it.
  */
-export function pathToRoot(
-  belief: RootVector | null,
-  ports: ReadonlyMap<string, BridgePort>,
+export function inferRootPort(
+  advertised: RootVector | null,
+  ports: ReadonlyMap<string, StpPortInfo>,
 ): string | null {
-  if (belief !== null && belief.rootId === belief.bridgeId) return 'none';
-  const candidates = [...ports].flatMap(([port, { state, heard }]) =>
-    heard !== null && isActive(state) && leadsToRoot(heard, belief) ? [{ port, heard }] : [],
+  if (advertised !== null && advertised.rootId === advertised.bridgeId) return 'none';
+  const candidates = [...ports].flatMap(([port, { state, received }]) =>
+    received !== null && isActive(state) && leadsToRoot(received, advertised)
+      ? [{ port, heard: received }]
+      : [],
   );
-  const newestNs = Math.max(...candidates.map(({ heard }) => heard.heardNs));
+  const newestNs = Math.max(...candidates.map(({ heard: received }) => received.seenNs));
   const [best] = candidates
-    .filter(({ heard }) => newestNs - heard.heardNs < SILENT_HELLOS * heard.helloNs)
+    .filter(({ heard: received }) => newestNs - received.seenNs < SILENT_HELLOS * received.helloNs)
     .sort((a, b) => compareVectors(a.heard, b.heard));
   if (best !== undefined) return best.port;
   // the real port is a bond or a VLAN on top of this interface
   const isHidden = [...ports.values()].some(
-    ({ state, heard }) => state === null && heard !== null && leadsToRoot(heard, belief),
+    ({ state, received }) =>
+      state === null && received !== null && leadsToRoot(received, advertised),
   );
   return isHidden ? null : 'none';
 }
@@ -66,6 +69,9 @@ function isActive(state: PortState | null): boolean {
 }
 
 /** A bridge's own claim is worse than what it hears on its root port, and of the same root. */
-function leadsToRoot(heard: RootVector, belief: RootVector | null): boolean {
-  return belief === null || (heard.rootId === belief.rootId && compareVectors(heard, belief) < 0);
+function leadsToRoot(received: RootVector, advertised: RootVector | null): boolean {
+  return (
+    advertised === null ||
+    (received.rootId === advertised.rootId && compareVectors(received, advertised) < 0)
+  );
 }

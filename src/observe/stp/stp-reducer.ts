@@ -1,21 +1,21 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
-import type { Answer } from '../ask/daemon-session.ts';
-import type { Frame, FrameBody } from '../decode/frame.ts';
-import { wireEnds, type WireEnds } from '../lab-view.ts';
+import type { DaemonResponse } from '../ask/daemon-session.ts';
+import type { ControlFrame, FrameBody } from '../decode/frame.ts';
+import { createLinkEndsLookup, type LinkEndsLookup } from '../lab-view.ts';
 import { REPORT_DELAY_NS } from '../lateness.ts';
-import { Places, type Place } from '../places.ts';
-import { JointSignal } from '../joint-signal.ts';
-import { inOrder, type LinkSeen, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import { LanLocator, type LanLocation } from '../places.ts';
+import { AggregateSignal } from '../joint-signal.ts';
+import { withMonotonicTime, type LinkObservation, type SetSignal } from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import { DISABLED_PORT, UNKNOWN_PORT, type OvsSeen } from './ovs-tables.ts';
-import { pathToRoot, type BridgePort, type RootVector } from './stp-path.ts';
+import { DISABLED_PORT, UNKNOWN_PORT, type OvsStpStatus } from './ovs-tables.ts';
+import { inferRootPort, type StpPortInfo, type RootVector } from './stp-path.ts';
 import {
-  ovsBridges,
+  getOvsBridges,
   PORT_STATES,
-  portsOf,
+  getBridgeLinkPorts,
   rootPortPath,
-  stpBridges,
+  getStpBridges,
   withOvsAsBridges,
   type PortState,
   type StpParams,
@@ -24,25 +24,25 @@ import {
 type Bpdu = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
 
 /** A bridge as a member of one tree. */
-interface Bridge {
-  readonly ports: ReadonlyMap<string, BridgePort>;
+interface StpTreeMember {
+  readonly ports: ReadonlyMap<string, StpPortInfo>;
   /** it has sent or heard a BPDU: something is known of its place in the tree */
   known: boolean;
   /** what its own BPDUs say */
-  belief: RootVector | null;
+  advertised: RootVector | null;
   /** as a root: does it flag a topology change? */
   flagsChange: boolean;
 }
 
 /** A node with Open vSwitch, which says itself what it believes. */
-interface Switch {
-  readonly place: Place;
+interface OvsSwitchState {
+  readonly location: LanLocation;
   /** null: not known */
   rootIds: readonly string[] | null;
 }
 
 const HELLO_JITTER_NS = 100_000_000;
-const WITHOUT_POWER: OvsSeen = { ports: new Map(), bridges: [] };
+const WITHOUT_POWER: OvsStpStatus = { ports: new Map(), bridges: [] };
 
 /**
  * Port states from link reports; roots, root ports and topology changes from BPDUs. What a bridge says is believed
@@ -51,16 +51,16 @@ const WITHOUT_POWER: OvsSeen = { ports: new Map(), bridges: [] };
 export class StpReducer {
   readonly #id: string;
   readonly #set: SetSignal;
-  readonly #whole: Readonly<Record<'forwarding' | 'changing' | 'roots' | 'root', JointSignal>>;
+  readonly #totals: Readonly<Record<'forwarding' | 'changing' | 'roots' | 'root', AggregateSignal>>;
   /** port states by bridge */
   readonly #states: ReadonlyMap<string, Map<string, PortState | null>>;
-  readonly #places: Places;
+  readonly #locator: LanLocator;
   readonly #vlan: string | undefined;
   /** Bridges that no link joins have a tree each, and so has each VLAN whose BPDUs are tagged. */
-  readonly #trees = new Map<Place, Map<string, Bridge>>();
-  readonly #nodeOfMac = new Map<string, string>();
-  readonly #endsOf: WireEnds;
-  readonly #switches = new Map<string, Switch>();
+  readonly #trees = new Map<LanLocation, Map<string, StpTreeMember>>();
+  readonly #nodeByMac = new Map<string, string>();
+  readonly #getLinkEnds: LinkEndsLookup;
+  readonly #switches = new Map<string, OvsSwitchState>();
   /** The states of bridge ports that are bonds or VLANs on top of links, by 'node:interface'. */
   readonly #stacked = new Map<string, PortState>();
   readonly #reportUnknown: ReportUnknown;
@@ -72,7 +72,7 @@ export class StpReducer {
   #rapidChangeUntilNs: number | null = null;
   #changes = 0;
   #tcns = 0;
-  #begun = false;
+  #isInitialized = false;
 
   constructor(
     id: string,
@@ -84,99 +84,111 @@ export class StpReducer {
     this.#reportUnknown = reportUnknown;
     this.#otherMacs = params.bridges === undefined ? new Set() : undefined;
     this.#id = id;
-    this.#set = inOrder(set);
-    const joint = (name: string): JointSignal => new JointSignal(`${id}.${name}`, set);
-    this.#whole = {
-      forwarding: joint('forwarding'),
-      changing: joint('changing'),
-      roots: joint('roots'),
-      root: joint('root'),
+    this.#set = withMonotonicTime(set);
+    const aggregate = (name: string): AggregateSignal => new AggregateSignal(`${id}.${name}`, set);
+    this.#totals = {
+      forwarding: aggregate('forwarding'),
+      changing: aggregate('changing'),
+      roots: aggregate('roots'),
+      root: aggregate('root'),
     };
-    this.#places = new Places(withOvsAsBridges(topology));
+    this.#locator = new LanLocator(withOvsAsBridges(topology));
     this.#vlan = params.vlan;
     this.#states = new Map(
-      stpBridges(params, topology).map((bridge) => [
+      getStpBridges(params, topology).map((bridge) => [
         bridge,
-        new Map(portsOf(bridge, topology).map((port) => [port, null])),
+        new Map(getBridgeLinkPorts(bridge, topology).map((port) => [port, null])),
       ]),
     );
-    this.#endsOf = wireEnds(topology);
-    for (const node of ovsBridges(params, topology)) {
-      const [place = ''] = portsOf(node, topology).flatMap((port) =>
-        this.#places.ofInterface(node, port),
+    this.#getLinkEnds = createLinkEndsLookup(topology);
+    for (const node of getOvsBridges(params, topology)) {
+      const [location = ''] = getBridgeLinkPorts(node, topology).flatMap((port) =>
+        this.#locator.locateInterface(node, port),
       );
-      this.#switches.set(node, { place, rootIds: null });
+      this.#switches.set(node, { location, rootIds: null });
     }
   }
 
-  onLink(seen: LinkSeen): void {
-    const ports = this.#states.get(seen.node);
-    if (ports === undefined) this.#otherMacs?.add(`${seen.node} ${seen.mac.replaceAll(':', '')}`);
-    if (ports === undefined || this.#switches.has(seen.node)) return;
-    this.#places.onLink(seen);
-    this.#nodeOfMac.set(seen.mac.replaceAll(':', ''), seen.node);
-    const before = ports.get(seen.interface);
-    if (before === undefined) return this.#onStackedLink(seen);
-    const state = this.#portState(seen, before);
+  onLink(observed: LinkObservation): void {
+    const ports = this.#states.get(observed.node);
+    if (ports === undefined)
+      this.#otherMacs?.add(`${observed.node} ${observed.mac.replaceAll(':', '')}`);
+    if (ports === undefined || this.#switches.has(observed.node)) return;
+    this.#locator.onLink(observed);
+    this.#nodeByMac.set(observed.mac.replaceAll(':', ''), observed.node);
+    const before = ports.get(observed.interface);
+    if (before === undefined) return this.#onStackedLink(observed);
+    const state = this.#portState(observed, before);
     if (state === null || state === before) return;
-    this.#begin(seen.tNs);
-    ports.set(seen.interface, state);
+    this.#initialize(observed.tNs);
+    ports.set(observed.interface, state);
     for (const tree of this.#trees.values()) {
-      const port = tree.get(seen.node)?.ports.get(seen.interface);
+      const port = tree.get(observed.node)?.ports.get(observed.interface);
       if (port !== undefined) port.state = state;
     }
-    this.#set(instance(`${this.#id}.state`, seen.node, seen.interface), state, seen.tNs);
-    this.#setCounts(seen.tNs);
-    this.#setRootPort(seen.node, seen.tNs);
+    this.#set(
+      instancePath(`${this.#id}.state`, observed.node, observed.interface),
+      state,
+      observed.tNs,
+    );
+    this.#setCounts(observed.tNs);
+    this.#setRootPort(observed.node, observed.tNs);
   }
 
-  #onStackedLink({ node, interface: name, gone, portState, tNs }: LinkSeen): void {
+  #onStackedLink({ node, interface: name, gone, portState, tNs }: LinkObservation): void {
     const key = `${node}:${name}`;
     const state = gone || portState === null ? undefined : PORT_STATES[portState];
-    const isOnLinks = this.#stacked.has(key) || this.#places.wiresOf(node, name).length > 0;
+    const isOnLinks =
+      this.#stacked.has(key) || this.#locator.getUnderlyingPorts(node, name).length > 0;
     if (!isOnLinks || this.#stacked.get(key) === state) return;
     if (state === undefined) this.#stacked.delete(key);
     else this.#stacked.set(key, state);
     this.#setCounts(tNs);
   }
 
-  onOvs(node: string, answer: Answer<OvsSeen>, atNs: number, sinceNs: number = atNs): void {
+  onOvs(
+    node: string,
+    response: DaemonResponse<OvsStpStatus>,
+    atNs: number,
+    sinceNs: number = atNs,
+  ): void {
     const states = this.#states.get(node);
-    const own = this.#switches.get(node);
-    if (states === undefined || own === undefined) return;
-    this.#begin(atNs);
-    const seen = answer === 'down' ? WITHOUT_POWER : answer;
+    const ovsSwitch = this.#switches.get(node);
+    if (states === undefined || ovsSwitch === undefined) return;
+    this.#initialize(atNs);
+    const observed = response === 'down' ? WITHOUT_POWER : response;
     for (const name of states.keys()) {
       const { state, role } =
-        seen === null ? UNKNOWN_PORT : (seen.ports.get(name) ?? DISABLED_PORT);
+        observed === null ? UNKNOWN_PORT : (observed.ports.get(name) ?? DISABLED_PORT);
       states.set(name, state);
-      this.#set(instance(`${this.#id}.state`, node, name), state, atNs, sinceNs);
-      this.#set(instance(`${this.#id}.role`, node, name), role, atNs, sinceNs);
+      this.#set(instancePath(`${this.#id}.state`, node, name), state, atNs, sinceNs);
+      this.#set(instancePath(`${this.#id}.role`, node, name), role, atNs, sinceNs);
     }
-    for (const { bridgeId } of seen?.bridges ?? []) {
-      if (bridgeId !== null) this.#nodeOfMac.set(macOf(bridgeId), node);
+    for (const { bridgeId } of observed?.bridges ?? []) {
+      if (bridgeId !== null) this.#nodeByMac.set(getBridgeMac(bridgeId), node);
     }
-    const rootIds = seen?.bridges.map(({ rootId }) => rootId);
-    own.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
-    const rootPort = seen === null || own.rootIds === null ? null : rootPortOf(seen, states);
+    const rootIds = observed?.bridges.map(({ rootId }) => rootId);
+    ovsSwitch.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
+    const rootPort =
+      observed === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(observed, states);
     this.#set(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
-    if (seen === null)
-      for (const signal of Object.values(this.#whole)) signal.retract(atNs, sinceNs);
+    if (observed === null)
+      for (const signal of Object.values(this.#totals)) signal.retract(atNs, sinceNs);
     this.#setCounts(atNs, sinceNs);
     this.#setRoots(atNs, sinceNs);
   }
 
   /** Frames come in order of time. */
-  onFrame(frame: Frame): void {
+  onFrame(frame: ControlFrame): void {
     if (frame.body.protocol !== 'bpdu') return;
     this.#expire(frame.tNs, frame.tNs);
-    const ends = this.#endsOf(frame);
+    const ends = this.#getLinkEnds(frame);
     if (ends === undefined) return;
     if (this.#vlan !== undefined && this.#vlan !== (frame.vlans.join('.') || '0')) return;
-    this.#begin(frame.tNs);
-    const place = this.#places.ofFrame(frame);
-    if (frame.stage === 'in') this.#sent(ends.from, place, frame.body, frame.tNs);
-    else this.#heard(ends.to, place, frame.body, frame.tNs);
+    this.#initialize(frame.tNs);
+    const location = this.#locator.locateFrame(frame);
+    if (frame.stage === 'in') this.#onBpduSent(ends.from, location, frame.body, frame.tNs);
+    else this.#onBpduReceived(ends.to, location, frame.body, frame.tNs);
   }
 
   /** What was said is forgotten without an event: call it now and then. */
@@ -184,47 +196,47 @@ export class StpReducer {
     this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
   }
 
-  #begin(tNs: number): void {
-    if (this.#begun) return;
-    this.#begun = true;
+  #initialize(tNs: number): void {
+    if (this.#isInitialized) return;
+    this.#isInitialized = true;
     this.#set(`${this.#id}.topology-change`, false, tNs);
     this.#set(`${this.#id}.topology-changes`, 0, tNs);
     this.#set(`${this.#id}.tcns`, 0, tNs);
   }
 
-  #inTree(place: Place, node: string): Bridge | undefined {
+  #getTreeMember(location: LanLocation, node: string): StpTreeMember | undefined {
     const states = this.#states.get(node);
     if (states === undefined) return undefined;
-    const tree = this.#trees.get(place) ?? new Map<string, Bridge>();
-    this.#trees.set(place, tree);
+    const tree = this.#trees.get(location) ?? new Map<string, StpTreeMember>();
+    this.#trees.set(location, tree);
     const known = tree.get(node);
     if (known !== undefined) return known;
-    const ports = new Map([...states].map(([port, state]) => [port, { state, heard: null }]));
-    const bridge: Bridge = { ports, known: false, belief: null, flagsChange: false };
+    const ports = new Map([...states].map(([port, state]) => [port, { state, received: null }]));
+    const bridge: StpTreeMember = { ports, known: false, advertised: null, flagsChange: false };
     tree.set(node, bridge);
     return bridge;
   }
 
-  #portState(seen: LinkSeen, before: PortState | null): PortState | null {
-    if (seen.gone) return 'disabled';
-    if (seen.portState !== null) return PORT_STATES[seen.portState] ?? null;
+  #portState(observed: LinkObservation, before: PortState | null): PortState | null {
+    if (observed.gone) return 'disabled';
+    if (observed.portState !== null) return PORT_STATES[observed.portState] ?? null;
     // not (yet) a port of a bridge
     return before === null ? null : 'disabled';
   }
 
-  #sent(end: TopologyEndpoint, place: Place, bpdu: Bpdu, tNs: number): void {
-    const bridge = this.#inTree(place, end.node);
+  #onBpduSent(end: TopologyEndpoint, location: LanLocation, bpdu: Bpdu, tNs: number): void {
+    const bridge = this.#getTreeMember(location, end.node);
     if (bridge === undefined) return this.#checkSender(end.node, bpdu, tNs);
     if (bpdu.bpduType === 'tcn') {
       this.#tcns += 1;
       this.#set(`${this.#id}.tcns`, this.#tcns, tNs);
       return;
     }
-    this.#nodeOfMac.set(macOf(bpdu.bridgeId), end.node);
+    this.#nodeByMac.set(getBridgeMac(bpdu.bridgeId), end.node);
     bridge.known = true;
-    bridge.belief = vectorOf(bpdu, tNs);
+    bridge.advertised = toRootVector(bpdu, tNs);
     const isRapid = bpdu.bpduType === 'rst';
-    if (isRapid && bpdu.topologyChange) this.#flagRapidChange(bridge.belief);
+    if (isRapid && bpdu.topologyChange) this.#flagRapidChange(bridge.advertised);
     const flagsChange = bpdu.topologyChange && !isRapid && bpdu.bridgeId === bpdu.rootId;
     if (flagsChange && !bridge.flagsChange) this.#changes += 1;
     bridge.flagsChange = flagsChange;
@@ -234,7 +246,7 @@ export class StpReducer {
 
   /** The default of `bridges` misses a node whose bridge is created by a script or a configuration file. */
   #checkSender(node: string, bpdu: Bpdu, tNs: number): void {
-    if (this.#otherMacs?.has(`${node} ${macOf(bpdu.bridgeId)}`) !== true) return;
+    if (this.#otherMacs?.has(`${node} ${getBridgeMac(bpdu.bridgeId)}`) !== true) return;
     this.#isIncomplete = true;
     this.#reportUnknown(
       node,
@@ -245,86 +257,86 @@ export class StpReducer {
   }
 
   /** In RSTP any bridge flags a change, and a root port just falls silent after it: the flag lasts a hello time. */
-  #flagRapidChange({ heardNs, helloNs }: RootVector): void {
+  #flagRapidChange({ seenNs: heardNs, helloNs }: RootVector): void {
     if (this.#rapidChangeUntilNs === null) this.#changes += 1;
     this.#rapidChangeUntilNs = heardNs + helloNs + HELLO_JITTER_NS;
   }
 
-  #heard(end: TopologyEndpoint, place: Place, bpdu: Bpdu, tNs: number): void {
-    const bridge = this.#inTree(place, end.node);
+  #onBpduReceived(end: TopologyEndpoint, location: LanLocation, bpdu: Bpdu, tNs: number): void {
+    const bridge = this.#getTreeMember(location, end.node);
     const port = bridge?.ports.get(end.interface);
     if (bridge === undefined || port === undefined || bpdu.bpduType === 'tcn') return;
     bridge.known = true;
-    port.heard = vectorOf(bpdu, tNs);
+    port.received = toRootVector(bpdu, tNs);
     this.#setRootPort(end.node, tNs);
   }
 
-  #expire(overNs: number, atNs: number): void {
-    const over: { readonly untilNs: number; readonly forget: () => void }[] = [];
+  #expire(cutoffNs: number, atNs: number): void {
+    const expired: { readonly untilNs: number; readonly forget: () => void }[] = [];
     for (const [node, bridge] of [...this.#trees.values()].flatMap((tree) => [...tree])) {
-      const { belief } = bridge;
-      if (belief !== null && belief.untilNs <= overNs) {
-        const forget = (): void => {
-          bridge.belief = null;
+      const { advertised } = bridge;
+      if (advertised !== null && advertised.untilNs <= cutoffNs) {
+        const expire = (): void => {
+          bridge.advertised = null;
           bridge.flagsChange = false;
-          this.#setRoots(atNs, belief.untilNs);
-          this.#setRootPort(node, atNs, belief.untilNs);
+          this.#setRoots(atNs, advertised.untilNs);
+          this.#setRootPort(node, atNs, advertised.untilNs);
         };
-        over.push({ untilNs: belief.untilNs, forget });
+        expired.push({ untilNs: advertised.untilNs, forget: expire });
       }
       for (const port of bridge.ports.values()) {
-        const { heard } = port;
-        if (heard === null || heard.untilNs > overNs) continue;
-        const forget = (): void => {
-          port.heard = null;
-          this.#setRootPort(node, atNs, heard.untilNs);
+        const { received } = port;
+        if (received === null || received.untilNs > cutoffNs) continue;
+        const expire = (): void => {
+          port.received = null;
+          this.#setRootPort(node, atNs, received.untilNs);
         };
-        over.push({ untilNs: heard.untilNs, forget });
+        expired.push({ untilNs: received.untilNs, forget: expire });
       }
     }
     const untilNs = this.#rapidChangeUntilNs;
-    if (untilNs !== null && untilNs <= overNs) {
-      const forget = (): void => {
+    if (untilNs !== null && untilNs <= cutoffNs) {
+      const expire = (): void => {
         this.#rapidChangeUntilNs = null;
         this.#setRoots(atNs, untilNs);
       };
-      over.push({ untilNs, forget });
+      expired.push({ untilNs, forget: expire });
     }
-    over.sort((a, b) => a.untilNs - b.untilNs);
-    for (const { forget } of over) forget();
+    expired.sort((a, b) => a.untilNs - b.untilNs);
+    for (const { forget: expire } of expired) expire();
   }
 
   #setCounts(atNs: number, sinceNs: number = atNs): void {
-    const statesOf = (node: string): (PortState | null)[] => [
+    const getPortStates = (node: string): (PortState | null)[] => [
       ...(this.#states.get(node)?.values() ?? []),
     ];
     // of a Linux bridge, an interface without a state is no port
     const isKnown =
-      !this.#isIncomplete && ![...this.#switches.keys()].flatMap(statesOf).includes(null);
-    const states = [...[...this.#states.keys()].flatMap(statesOf), ...this.#stacked.values()];
-    const count = (...of: readonly PortState[]): number | null =>
-      isKnown ? states.filter((each) => each !== null && of.includes(each)).length : null;
-    this.#whole.forwarding.set(count('forwarding'), atNs, sinceNs);
-    this.#whole.changing.set(count('listening', 'learning'), atNs, sinceNs);
+      !this.#isIncomplete && ![...this.#switches.keys()].flatMap(getPortStates).includes(null);
+    const states = [...[...this.#states.keys()].flatMap(getPortStates), ...this.#stacked.values()];
+    const count = (...wantedStates: readonly PortState[]): number | null =>
+      isKnown ? states.filter((each) => each !== null && wantedStates.includes(each)).length : null;
+    this.#totals.forwarding.set(count('forwarding'), atNs, sinceNs);
+    this.#totals.changing.set(count('listening', 'learning'), atNs, sinceNs);
   }
 
   /** The roots that are believed in, for each tree that has any; null: a switch does not tell. */
   #roots(): readonly ReadonlySet<string>[] | null {
     if (this.#isIncomplete) return null;
-    const roots = new Map<Place, Set<string>>();
-    const add = (place: Place, rootId: string): void => {
-      roots.set(place, (roots.get(place) ?? new Set<string>()).add(rootId));
+    const roots = new Map<LanLocation, Set<string>>();
+    const add = (location: LanLocation, rootId: string): void => {
+      roots.set(location, (roots.get(location) ?? new Set<string>()).add(rootId));
     };
-    for (const [place, tree] of this.#trees) {
-      for (const [node, { belief }] of tree) {
-        if (belief !== null && !this.#switches.has(node)) add(place, belief.rootId);
+    for (const [location, tree] of this.#trees) {
+      for (const [node, { advertised }] of tree) {
+        if (advertised !== null && !this.#switches.has(node)) add(location, advertised.rootId);
       }
     }
     // Open vSwitch has one tree, whose BPDUs are untagged
     if ((this.#vlan ?? '0') !== '0') return [...roots.values()];
-    for (const { place, rootIds } of this.#switches.values()) {
+    for (const { location, rootIds } of this.#switches.values()) {
       if (rootIds === null) return null;
-      for (const rootId of rootIds) add(place, rootId);
+      for (const rootId of rootIds) add(location, rootId);
     }
     return [...roots.values()];
   }
@@ -333,10 +345,10 @@ export class StpReducer {
   #setRoots(atNs: number, sinceNs: number = atNs): void {
     const roots = this.#roots();
     const names = (roots ?? []).map(([root = '', ...more]) =>
-      more.length > 0 ? 'several' : (this.#nodeOfMac.get(macOf(root)) ?? 'other'),
+      more.length > 0 ? 'several' : (this.#nodeByMac.get(getBridgeMac(root)) ?? 'other'),
     );
-    this.#whole.roots.set(roots && Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
-    this.#whole.root.set(roots?.length === 0 ? 'none' : same(names), atNs, sinceNs);
+    this.#totals.roots.set(roots && Math.max(0, ...roots.map(({ size }) => size)), atNs, sinceNs);
+    this.#totals.root.set(roots?.length === 0 ? 'none' : getCommonValue(names), atNs, sinceNs);
     const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
     const flagged =
       this.#rapidChangeUntilNs !== null || bridges.some((bridge) => bridge.flagsChange);
@@ -348,31 +360,35 @@ export class StpReducer {
     if (this.#switches.has(node)) return;
     const paths = [...this.#trees.values()].flatMap((tree) => {
       const bridge = tree.get(node);
-      return bridge?.known === true ? [pathToRoot(bridge.belief, bridge.ports)] : [];
+      return bridge?.known === true ? [inferRootPort(bridge.advertised, bridge.ports)] : [];
     });
     const reason = `the root port of ${node} is a bond or a VLAN, not the end of a link`;
     this.#reportUnknown(`root port of ${node}`, paths.includes(null) ? reason : undefined);
-    if (paths.length > 0) this.#set(rootPortPath(this.#id, node), same(paths), atNs, sinceNs);
+    if (paths.length > 0)
+      this.#set(rootPortPath(this.#id, node), getCommonValue(paths), atNs, sinceNs);
   }
 }
 
 /** Null where it has several, or one that is no end of a link (a tunnel). */
-function rootPortOf({ ports }: OvsSeen, linked: ReadonlyMap<string, unknown>): string | null {
+function findOvsRootPort(
+  { ports }: OvsStpStatus,
+  linked: ReadonlyMap<string, unknown>,
+): string | null {
   const names = [...ports].filter(([, { role }]) => role === 'root').map(([name]) => name);
   if (names.length === 0) return 'none';
-  return names.every((name) => linked.has(name)) ? same(names) : null;
+  return names.every((name) => linked.has(name)) ? getCommonValue(names) : null;
 }
 
 /** Null when they differ: there is no one answer. */
-function same(values: readonly (string | null)[]): string | null {
+function getCommonValue(values: readonly (string | null)[]): string | null {
   return values.every((value) => value === values[0]) ? (values[0] ?? null) : null;
 }
 
-function vectorOf(bpdu: Bpdu, tNs: number): RootVector {
+function toRootVector(bpdu: Bpdu, tNs: number): RootVector {
   const lifeMs = bpdu.maxAgeMs - bpdu.messageAgeMs + bpdu.helloTimeMs;
   const { rootId, rootPathCost, bridgeId, portId } = bpdu;
   const times = {
-    heardNs: tNs,
+    seenNs: tNs,
     untilNs: tNs + Math.round(lifeMs * 1e6),
     helloNs: bpdu.helloTimeMs * 1e6,
   };
@@ -380,6 +396,6 @@ function vectorOf(bpdu: Bpdu, tNs: number): RootVector {
 }
 
 /** 'aac1ab000001' of '8000.aac1ab000001' */
-function macOf(bridgeId: string): string {
+function getBridgeMac(bridgeId: string): string {
   return bridgeId.slice(bridgeId.indexOf('.') + 1);
 }

@@ -2,7 +2,7 @@ import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { OvsMonitor } from './ovs-monitor-run.ts';
 import { StpReducer } from './stp-reducer.ts';
-import { ovsBridges, type StpParams } from './stp.ts';
+import { getOvsBridges, type StpParams } from './stp.ts';
 
 const TICK_NS = 1_000_000_000;
 
@@ -11,7 +11,7 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
   const now = (): number => room.now();
   const unknowns = new UnknownReasons(context);
   const reducer = new StpReducer(id, params, lab.topology, context.set, unknowns.report);
-  const monitors = ovsBridges(params, lab.topology).map(
+  const monitors = getOvsBridges(params, lab.topology).map(
     (node) =>
       new OvsMonitor(lab.node(node), now, (answer, sinceNs) => {
         reducer.onOvs(node, answer, now(), sinceNs);

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { bridgeNames, endpointsOf, isBridge, refuseNodes } from '../lab-view.ts';
+import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names, vlan } from '../parameters.ts';
-import type { ShownSignal, ShownState } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam, vlanParam } from '../parameters.ts';
+import type { DiagramSignal, DiagramSignalState } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { stpChain } from './stp-chain.ts';
 
 /** IFLA_BRPORT_STATE in order of its values (linux/if_bridge.h) */
@@ -22,8 +22,10 @@ const OVS_RESOLUTION_NS = 40_000_000;
 const HELLO_RESOLUTION_NS = 2_000_000_000;
 
 const schema = z.strictObject({
-  bridges: names.describe('bridges to observe (default: all bridges in the lab)'),
-  vlan: vlan.optional().describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
+  bridges: nameListParam.describe('bridges to observe (default: all bridges in the lab)'),
+  vlan: vlanParam
+    .optional()
+    .describe('observe the tree whose BPDUs use this VLAN ID; 0 means untagged'),
 });
 
 export type StpParams = Readonly<z.output<typeof schema>>;
@@ -51,8 +53,8 @@ export const stp: ObserverKind<StpParams> = {
     state: 'depends',
   },
   signals(id, params, topology) {
-    const bridges = stpBridges(params, topology);
-    const ovs = new Set(ovsBridges(params, topology));
+    const bridges = getStpBridges(params, topology);
+    const ovs = new Set(getOvsBridges(params, topology));
     const common = {
       resolutionNs: ovs.size > 0 ? OVS_RESOLUTION_NS : EVENT_RESOLUTION_NS,
       unit: '',
@@ -106,19 +108,19 @@ export const stp: ObserverKind<StpParams> = {
       },
     ];
     for (const bridge of bridges) {
-      const ports = portsOf(bridge, topology);
+      const ports = getBridgeLinkPorts(bridge, topology);
       const about = `the root port of ${bridge}; 'none' if it is the root or has no path to the root`;
       const states = [...ports, 'none'];
       const resolutionNs = ovs.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS;
       all.push({ ...state, path: rootPortPath(id, bridge), resolutionNs, states, about });
       for (const port of ports) {
         const portAbout = `STP state of port ${port} on ${bridge}`;
-        const path = instance(`${id}.state`, bridge, port);
+        const path = instancePath(`${id}.state`, bridge, port);
         all.push({ ...state, path, states: PORT_STATES, about: portAbout });
         if (!ovs.has(bridge)) continue;
         all.push({
           ...state,
-          path: instance(`${id}.role`, bridge, port),
+          path: instancePath(`${id}.role`, bridge, port),
           states: PORT_ROLES,
           about: `STP role of port ${port} on ${bridge}`,
         });
@@ -126,11 +128,11 @@ export const stp: ObserverKind<StpParams> = {
     }
     return all;
   },
-  shows,
+  shows: getDiagramSignals,
   refuse(params, topology) {
-    const known = stpBridges({}, topology);
+    const known = getStpBridges({}, topology);
     if (known.length === 0) return { message: 'the lab has no bridge' };
-    return refuseNodes(params.bridges, topology, ['bridges'], ({ name }) =>
+    return validateNodeNames(params.bridges, topology, ['bridges'], ({ name }) =>
       known.includes(name) ? undefined : `'${name}' is not a bridge (bridges: ${known.join(', ')})`,
     );
   },
@@ -139,36 +141,40 @@ export const stp: ObserverKind<StpParams> = {
 };
 
 /** What a port does that does not forward. */
-const SHOWN_PORTS: Partial<Readonly<Record<PortState, ShownState>>> = {
+const PORT_DIAGRAM_STATES: Partial<Readonly<Record<PortState, DiagramSignalState>>> = {
   blocking: { say: 'blocking', look: 'off' },
   listening: { say: 'listening', look: 'wait' },
   learning: { say: 'learning', look: 'wait' },
   disabled: { say: 'disabled', look: 'bad' },
 };
 
-function shows(id: string, params: StpParams, topology: Topology): readonly ShownSignal[] {
-  return stpBridges(params, topology).flatMap((node): readonly ShownSignal[] => [
+function getDiagramSignals(
+  id: string,
+  params: StpParams,
+  topology: Topology,
+): readonly DiagramSignal[] {
+  return getStpBridges(params, topology).flatMap((node): readonly DiagramSignal[] => [
     {
       signal: `${id}.root`,
       at: { type: 'node', node },
       as: { [node]: { say: 'root', look: 'lead' } },
     },
-    ...portsOf(node, topology).map((port): ShownSignal => ({
-      signal: instance(`${id}.state`, node, port),
+    ...getBridgeLinkPorts(node, topology).map((port): DiagramSignal => ({
+      signal: instancePath(`${id}.state`, node, port),
       at: { type: 'port', node, interface: port },
-      as: SHOWN_PORTS,
+      as: PORT_DIAGRAM_STATES,
     })),
   ]);
 }
 
-export function stpBridges(params: StpParams, topology: Topology): readonly string[] {
-  return params.bridges ?? bridgeNames(withOvsAsBridges(topology));
+export function getStpBridges(params: StpParams, topology: Topology): readonly string[] {
+  return params.bridges ?? getBridgeNames(withOvsAsBridges(topology));
 }
 
 /** Those of the observed bridges that are Open vSwitch. */
-export function ovsBridges(params: StpParams, topology: Topology): readonly string[] {
+export function getOvsBridges(params: StpParams, topology: Topology): readonly string[] {
   const all = new Set(topology.nodes.filter(runsOvs).map(({ name }) => name));
-  return stpBridges(params, topology).filter((name) => all.has(name));
+  return getStpBridges(params, topology).filter((name) => all.has(name));
 }
 
 /** To the spanning tree a node that starts Open vSwitch itself is a bridge, though it may be a host to everything else. */
@@ -185,12 +191,12 @@ function runsOvs(node: TopologyNode): boolean {
 }
 
 /** The ports of a bridge that are ends of links, by interface name. */
-export function portsOf(bridge: string, topology: Topology): readonly string[] {
-  return endpointsOf(topology, bridge).map((end) => end.interface);
+export function getBridgeLinkPorts(bridge: string, topology: Topology): readonly string[] {
+  return getNodeEndpoints(topology, bridge).map((end) => end.interface);
 }
 
 /** `tree.sw3.root-port`; a name with dots can't be part of a path, so `tree.root-port["sw.3"]` */
 export function rootPortPath(id: string, bridge: string): string {
   const plain = /^[A-Za-z][\w-]*$/.test(bridge);
-  return plain ? `${id}.${bridge}.root-port` : instance(`${id}.root-port`, bridge);
+  return plain ? `${id}.${bridge}.root-port` : instancePath(`${id}.root-port`, bridge);
 }

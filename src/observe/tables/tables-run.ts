@@ -1,5 +1,5 @@
 import { decodeMessages, type NetlinkMessage } from '../../host/netlink.ts';
-import type { NetlinkReport, RoomReport } from '../../wire/room.ts';
+import type { NetlinkReport, LinkNamespaceReport } from '../../wire/room.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import { TableMirror, type TableEntry, type TableReducer } from './table-mirror.ts';
 
@@ -12,7 +12,7 @@ export interface KernelTable<E> {
   decode(event: NetlinkMessage): readonly E[];
   readonly hasChanged: (before: E, after: E) => boolean;
   /** Beyond it (a loop of switches, a flood) a node's table is let go until the next dump, and is unknown. */
-  readonly mostEventsPerSecond: number;
+  readonly maxEventsPerSecond: number;
   /** How often it is dumped; absent: only while it is not known. */
   readonly pollNs?: number;
 }
@@ -33,12 +33,13 @@ export function watchTables<E extends TableEntry>(
     refreshed = refreshed.then(() => Promise.all(tables.map((each) => each.refresh())));
     await refreshed;
   };
-  let hasBegun = false;
+  let hasStarted = false;
   return {
-    onReport(report: RoomReport) {
+    onReport(report: LinkNamespaceReport) {
       // reports are held back until every watch has started, and a dump needs the events that came before it
-      if (!hasBegun) context.every(table.pollNs ?? SECOND_NS, refresh, context.room.now());
-      hasBegun = true;
+      if (!hasStarted)
+        context.every(table.pollNs ?? SECOND_NS, refresh, context.linkNamespace.now());
+      hasStarted = true;
       if (report.type === 'netlink') bySubscription.get(report.id)?.onEvents(report);
     },
     known: refresh,
@@ -49,14 +50,14 @@ export function watchTables<E extends TableEntry>(
   };
 }
 
-interface Shared<E extends TableEntry> {
+interface TableWatchContext<E extends TableEntry> {
   readonly table: KernelTable<E>;
   readonly reducer: TableReducer<E>;
   readonly context: WatchContext;
   readonly bySubscription: Map<string, NodeTable<E>>;
 }
 
-interface Subscription {
+interface TableSubscription {
   readonly id: string;
   readonly fd: number;
   /** when the last dump began; null: there was none, and the table is not known */
@@ -65,16 +66,16 @@ interface Subscription {
 
 class NodeTable<E extends TableEntry> {
   readonly #node: string;
-  readonly #shared: Shared<E>;
+  readonly #shared: TableWatchContext<E>;
   readonly #mirror: TableMirror<E>;
   readonly #stopFollowing: (() => void) | undefined;
-  #subscription: Subscription | null = null;
+  #subscription: TableSubscription | null = null;
   #subscriptions = 0;
   /** no event was lost before this */
-  #wholeNs = 0;
+  #completeUntilNs = 0;
   #window = { fromNs: 0, events: 0 };
 
-  constructor(node: string, shared: Shared<E>) {
+  constructor(node: string, shared: TableWatchContext<E>) {
     this.#node = node;
     this.#shared = shared;
     this.#mirror = new TableMirror(shared.table.hasChanged);
@@ -91,14 +92,14 @@ class NodeTable<E extends TableEntry> {
     const events = [...decodeMessages(Buffer.from(bytes), bytes.length)];
     if (tNs >= this.#window.fromNs + SECOND_NS) this.#window = { fromNs: tNs, events: 0 };
     this.#window.events += events.length;
-    if (!isWhole || this.#window.events > table.mostEventsPerSecond) {
+    if (!isWhole || this.#window.events > table.maxEventsPerSecond) {
       this.#unsubscribe();
-      if (isWhole) this.#tellFlood(tNs);
-      else this.#tellGap(1, this.#wholeNs, tNs);
+      if (isWhole) this.#reportFlood(tNs);
+      else this.#reportGap(1, this.#completeUntilNs, tNs);
       reducer.onLost(this.#node, tNs);
       return;
     }
-    this.#wholeNs = tNs;
+    this.#completeUntilNs = tNs;
     for (const entry of events.flatMap((event) => table.decode(event))) {
       this.#mirror.apply(entry);
       reducer.onEntry(this.#node, entry, tNs);
@@ -111,17 +112,17 @@ class NodeTable<E extends TableEntry> {
     const subscription = this.#subscription ?? this.#subscribe();
     const { dumpedNs } = subscription;
     if (dumpedNs !== null && table.pollNs === undefined) return;
-    const beganNs = context.room.now();
+    const beganNs = context.linkNamespace.now();
     this.#mirror.beginDump();
     const dump = context.lab.node(this.#node).inNet(() => table.dump());
-    const endedNs = context.room.now();
-    await context.room.drainNetlink(subscription.fd);
+    const endedNs = context.linkNamespace.now();
+    await context.linkNamespace.drainNetlink(subscription.fd);
     if (this.#subscription !== subscription) return;
-    const tNs = Math.max(this.#wholeNs, endedNs);
-    this.#wholeNs = tNs;
+    const tNs = Math.max(this.#completeUntilNs, endedNs);
+    this.#completeUntilNs = tNs;
     subscription.dumpedNs = beganNs;
     const { entries, missed } = this.#mirror.endDump(dump);
-    if (dumpedNs !== null && missed > 0) this.#tellGap(missed, dumpedNs, tNs);
+    if (dumpedNs !== null && missed > 0) this.#reportGap(missed, dumpedNs, tNs);
     for (const entry of entries) reducer.onEntry(this.#node, entry, tNs);
     reducer.onKnown(this.#node, tNs);
   }
@@ -131,25 +132,25 @@ class NodeTable<E extends TableEntry> {
     this.#unsubscribe();
   }
 
-  #tellFlood(tNs: number): void {
+  #reportFlood(tNs: number): void {
     const { table, context } = this.#shared;
-    const message = `${context.id}: the table of ${this.#node} is unknown while it changes more than ${table.mostEventsPerSecond} times per second`;
+    const message = `${context.id}: the table of ${this.#node} is unknown while it changes more than ${table.maxEventsPerSecond} times per second`;
     context.emit(tNs, { type: 'notice', message });
   }
 
   /** Checks take every signal of the observer as unknown for that time. */
-  #tellGap(lost: number, sinceNs: number, tNs: number): void {
+  #reportGap(lost: number, sinceNs: number, tNs: number): void {
     const { context } = this.#shared;
     context.emit(tNs, { type: 'gap', source: context.id, lost, since: sinceNs });
   }
 
-  #subscribe(): Subscription {
+  #subscribe(): TableSubscription {
     const { table, context, bySubscription } = this.#shared;
     // reports of the socket before may be on their way, and descriptors are used again
     const id = `${context.id} ${this.#node} ${++this.#subscriptions}`;
     const fd = context.lab.node(this.#node).inNet(() => table.subscribe());
     bySubscription.set(id, this);
-    context.room.watchNetlink(id, fd);
+    context.linkNamespace.watchNetlink(id, fd);
     this.#subscription = { id, fd, dumpedNs: null };
     return this.#subscription;
   }
@@ -157,7 +158,7 @@ class NodeTable<E extends TableEntry> {
   #unsubscribe(): void {
     if (this.#subscription === null) return;
     this.#shared.bySubscription.delete(this.#subscription.id);
-    this.#shared.context.room.closeNetlink(this.#subscription.fd);
+    this.#shared.context.linkNamespace.closeNetlink(this.#subscription.fd);
     this.#subscription = null;
   }
 }

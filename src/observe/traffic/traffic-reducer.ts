@@ -1,8 +1,8 @@
-import { instance } from '../signal-path.ts';
+import { instancePath } from '../signal-path.ts';
 import type { SetSignal } from '../seen.ts';
 
 /** What the reducer is fed with; a room's report of type 'traffic' is of this shape. Counters only grow. */
-export interface TrafficSeen {
+export interface TrafficSample {
   readonly tNs: number;
   readonly segments: readonly {
     readonly link: string;
@@ -13,7 +13,7 @@ export interface TrafficSeen {
   }[];
 }
 
-const COUNTED = [
+const RATE_COUNTERS = [
   ['rate', 'frames'],
   ['storm-rate', 'stormFrames'],
   ['overflow', 'overflowed'],
@@ -24,7 +24,7 @@ export class TrafficReducer {
   readonly #id: string;
   readonly #links: readonly string[];
   readonly #set: SetSignal;
-  #last: TrafficSeen | undefined;
+  #last: TrafficSample | undefined;
 
   constructor(id: string, links: readonly string[], set: SetSignal) {
     this.#id = id;
@@ -32,49 +32,56 @@ export class TrafficReducer {
     this.#set = set;
   }
 
-  onTraffic(seen: TrafficSeen): void {
+  onTraffic(sample: TrafficSample): void {
     const last = this.#last;
-    this.#last = seen;
-    this.#amplification(seen);
-    if (last === undefined || seen.tNs <= last.tNs) return;
-    const seconds = (seen.tNs - last.tNs) / 1e9;
-    for (const [name, counter] of COUNTED) {
+    this.#last = sample;
+    this.#publishAmplification(sample);
+    if (last === undefined || sample.tNs <= last.tNs) return;
+    const seconds = (sample.tNs - last.tNs) / 1e9;
+    for (const [name, counter] of RATE_COUNTERS) {
       let total = 0;
       for (const link of this.#links) {
-        const frames = sumOf(seen, link, counter) - sumOf(last, link, counter);
+        const frames = sumCounter(sample, link, counter) - sumCounter(last, link, counter);
         total += frames;
-        this.#put(instance(`${this.#id}.${name}`, link), frames / seconds, seen, last);
+        this.#publishRate(
+          instancePath(`${this.#id}.${name}`, link),
+          frames / seconds,
+          sample,
+          last,
+        );
       }
-      this.#put(`${this.#id}.${name}`, total / seconds, seen, last);
+      this.#publishRate(`${this.#id}.${name}`, total / seconds, sample, last);
     }
   }
 
   /** A mean over an interval is true from its start. */
-  #put(path: string, perSecond: number, seen: TrafficSeen, last: TrafficSeen): void {
-    this.#set(path, rounded(perSecond), seen.tNs, last.tNs);
+  #publishRate(path: string, perSecond: number, sample: TrafficSample, last: TrafficSample): void {
+    this.#set(path, roundToThousandths(perSecond), sample.tNs, last.tNs);
   }
 
   /** Per direction: a frame that crosses a segment and comes back on it has gone round. */
-  #amplification({ tNs, segments }: TrafficSeen): void {
-    let most = 0;
+  #publishAmplification({ tNs, segments }: TrafficSample): void {
+    let max = 0;
     for (const link of this.#links) {
-      const own = segments.filter((each) => each.link === link).map((each) => each.amplification);
-      const times = Math.max(0, ...own);
-      most = Math.max(most, times);
-      this.#set(instance(`${this.#id}.amplification`, link), rounded(times), tNs);
+      const values = segments
+        .filter((each) => each.link === link)
+        .map((each) => each.amplification);
+      const times = Math.max(0, ...values);
+      max = Math.max(max, times);
+      this.#set(instancePath(`${this.#id}.amplification`, link), roundToThousandths(times), tNs);
     }
-    this.#set(`${this.#id}.amplification`, rounded(most), tNs);
+    this.#set(`${this.#id}.amplification`, roundToThousandths(max), tNs);
   }
 }
 
-function sumOf(
-  { segments }: TrafficSeen,
+function sumCounter(
+  { segments }: TrafficSample,
   link: string,
-  counter: (typeof COUNTED)[number][1],
+  counter: (typeof RATE_COUNTERS)[number][1],
 ): number {
   return segments.reduce((sum, each) => (each.link === link ? sum + each[counter] : sum), 0);
 }
 
-function rounded(value: number): number {
+function roundToThousandths(value: number): number {
   return Math.round(value * 1000) / 1000;
 }

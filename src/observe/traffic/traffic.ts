@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { duration } from '../../scenario/units.ts';
-import { linksNamed, type Topology } from '../../lab/topology.ts';
-import { refuseLinks } from '../lab-view.ts';
+import { findLinksByName, type Topology } from '../../lab/topology.ts';
+import { validateLinkNames } from '../lab-view.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { names } from '../parameters.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam } from '../parameters.ts';
+import { instancePath } from '../signal-path.ts';
 import { trafficChain } from './traffic-chain.ts';
 
 const schema = z.strictObject({
-  links: names.describe('links to observe (default: all links)'),
+  links: nameListParam.describe('links to observe (default: all links)'),
   every: duration({ min: 10e6 })
     .default(1e9)
     .describe(
@@ -34,7 +34,7 @@ export const traffic: ObserverKind<TrafficParams> = {
       resolutionNs: every,
       range: { min: 0 },
     } as const;
-    const of = (path: string, link: string): string => instance(`${id}.${path}`, link);
+    const linkPath = (path: string, link: string): string => instancePath(`${id}.${path}`, link);
     return [
       {
         ...perSecond,
@@ -57,33 +57,37 @@ export const traffic: ObserverKind<TrafficParams> = {
         about:
           'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
       },
-      ...trafficLinks(params, topology).flatMap((link): SignalSpec[] => [
+      ...getTrafficLinks(params, topology).flatMap((link): SignalSpec[] => [
         {
           ...perSecond,
-          path: of('rate', link),
+          path: linkPath('rate', link),
           about: `frames per second that enter ${link}, in both directions`,
         },
         {
           ...perSecond,
-          path: of('storm-rate', link),
+          path: linkPath('storm-rate', link),
           about: `storm frames per second that enter ${link}`,
         },
         {
           ...perSecond,
-          path: of('overflow', link),
+          path: linkPath('overflow', link),
           about: `frames per second that are dropped because the queue of ${link} is full`,
         },
-        { ...times, path: of('amplification', link), about: `storm amplification on ${link}` },
+        {
+          ...times,
+          path: linkPath('amplification', link),
+          about: `storm amplification on ${link}`,
+        },
       ]),
     ];
   },
-  refuse: ({ links }, topology) => refuseLinks(links, topology, ['links']),
+  refuse: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
   chain: trafficChain,
   load: async () => (await import('./traffic-run.ts')).startTraffic,
 };
 
 /** The ids of the links that are watched. */
-export function trafficLinks({ links }: TrafficParams, topology: Topology): readonly string[] {
-  const watched = links?.flatMap((text) => linksNamed(text, topology)) ?? topology.links;
-  return watched.map(({ id }) => id);
+export function getTrafficLinks({ links }: TrafficParams, topology: Topology): readonly string[] {
+  const observed = links?.flatMap((text) => findLinksByName(text, topology)) ?? topology.links;
+  return observed.map(({ id }) => id);
 }

@@ -1,20 +1,25 @@
-import { linksNamed, type Topology } from '../../lab/topology.ts';
+import { findLinksByName, type Topology } from '../../lab/topology.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import type { Frame, FrameBody } from '../decode/frame.ts';
+import type { ControlFrame, FrameBody } from '../decode/frame.ts';
 import { canonicalAddress } from '../../ip-address.ts';
-import { hostOf } from '../../ip-prefix.ts';
-import { lansOfLinks, wireEnds, type WireEnds } from '../lab-view.ts';
+import { toHostAddress } from '../../ip-prefix.ts';
+import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../lab-view.ts';
 import { REPORT_DELAY_NS } from '../lateness.ts';
-import { Places, type Place } from '../places.ts';
-import { inOrder, type AddressSeen, type LinkSeen, type SetSignal } from '../seen.ts';
-import { instance } from '../signal-path.ts';
+import { LanLocator, type LanLocation } from '../places.ts';
+import {
+  withMonotonicTime,
+  type AddressObservation,
+  type LinkObservation,
+  type SetSignal,
+} from '../seen.ts';
+import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { VrrpGroups, type VrrpGroup } from './vrrp-groups.ts';
-import { vrrpNodes, type VrrpParams } from './vrrp.ts';
+import { getVrrpNodes, type VrrpParams } from './vrrp.ts';
 
-type Advert = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
+type VrrpFrameBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
-interface Router {
+interface VrrpRouterState {
   /** 'eth1' -> addresses without prefix length */
   readonly addresses: Map<string, Set<string>>;
   /** interfaces that are down or have no carrier: nobody gets an answer there */
@@ -35,19 +40,19 @@ export class VrrpReducer {
   readonly #set: SetSignal;
   readonly #params: VrrpParams;
   readonly #address: string | undefined;
-  readonly #routers: ReadonlyMap<string, Router>;
+  readonly #routers: ReadonlyMap<string, VrrpRouterState>;
   readonly #groups: VrrpGroups;
-  readonly #places: Places;
+  readonly #locator: LanLocator;
   /** the LAN that `on` names */
   readonly #lan: string | undefined;
-  readonly #endsOf: WireEnds;
+  readonly #getLinkEnds: LinkEndsLookup;
   readonly #reportUnknown: ReportUnknown;
   /** The addresses of nodes that are not observed, as 'node address'. */
   readonly #otherAddresses = new Set<string>();
   /** One of these nodes is a router of the group, so the totals are unknown. */
   #isIncomplete = false;
-  #begun = false;
-  #told = false;
+  #isInitialized = false;
+  #hasWarned = false;
 
   constructor(
     id: string,
@@ -58,63 +63,66 @@ export class VrrpReducer {
   ) {
     this.#reportUnknown = reportUnknown;
     this.#id = id;
-    this.#set = inOrder(set);
+    this.#set = withMonotonicTime(set);
     this.#params = params;
     this.#address = params.address === undefined ? undefined : canonicalAddress(params.address);
     this.#groups = new VrrpGroups(this.#address);
-    this.#places = new Places(topology);
-    this.#lan = lanOf(params.on, topology);
+    this.#locator = new LanLocator(topology);
+    this.#lan = findLan(params.on, topology);
     this.#routers = new Map(
-      vrrpNodes(params, topology).map((node) => [node, { addresses: new Map(), down: new Set() }]),
+      getVrrpNodes(params, topology).map((node) => [
+        node,
+        { addresses: new Map(), down: new Set() },
+      ]),
     );
-    this.#endsOf = wireEnds(topology);
+    this.#getLinkEnds = createLinkEndsLookup(topology);
   }
 
-  onAddress(seen: AddressSeen): void {
-    const router = this.#routers.get(seen.node);
+  onAddress(report: AddressObservation): void {
+    const router = this.#routers.get(report.node);
     if (router === undefined) {
-      this.#otherAddresses.add(`${seen.node} ${hostOf(seen.address)}`);
+      this.#otherAddresses.add(`${report.node} ${toHostAddress(report.address)}`);
       return;
     }
-    const own = router.addresses.get(seen.interface) ?? new Set();
-    router.addresses.set(seen.interface, own);
-    const address = seen.address.replace(/\/.*/, '');
-    if (seen.present) own.add(address);
-    else own.delete(address);
-    this.#begin(seen.tNs);
-    this.#update(seen.tNs);
+    const entries = router.addresses.get(report.interface) ?? new Set();
+    router.addresses.set(report.interface, entries);
+    const address = report.address.replace(/\/.*/, '');
+    if (report.present) entries.add(address);
+    else entries.delete(address);
+    this.#initialize(report.tNs);
+    this.#update(report.tNs);
   }
 
-  onLink(seen: LinkSeen): void {
-    const router = this.#routers.get(seen.node);
+  onLink(report: LinkObservation): void {
+    const router = this.#routers.get(report.node);
     if (router === undefined) return;
-    this.#places.onLink(seen);
-    if (seen.gone) router.addresses.delete(seen.interface);
-    if (seen.gone || (seen.adminUp && seen.carrier)) router.down.delete(seen.interface);
-    else router.down.add(seen.interface);
-    this.#begin(seen.tNs);
-    this.#update(seen.tNs);
+    this.#locator.onLink(report);
+    if (report.gone) router.addresses.delete(report.interface);
+    if (report.gone || (report.adminUp && report.carrier)) router.down.delete(report.interface);
+    else router.down.add(report.interface);
+    this.#initialize(report.tNs);
+    this.#update(report.tNs);
   }
 
   /** Frames come in order of time. */
-  onFrame(frame: Frame): void {
+  onFrame(frame: ControlFrame): void {
     const { body } = frame;
     this.#expire(frame.tNs, frame.tNs);
     if (body.protocol !== 'vrrp' || body.vrid !== this.#params.group) return;
-    const place = this.#places.ofFrame(frame);
-    const node = this.#endsOf(frame)?.from.node;
+    const location = this.#locator.locateFrame(frame);
+    const node = this.#getLinkEnds(frame)?.from.node;
     if (node === undefined || frame.stage !== 'in' || !this.#routers.has(node)) {
-      if (this.#groups.heard(body, place)) this.#changed(frame.tNs);
+      if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
       if (node !== undefined && frame.stage === 'in')
-        this.#checkSender(node, body, place, frame.tNs);
+        this.#checkSender(node, body, location, frame.tNs);
       return;
     }
-    this.#begin(frame.tNs);
-    const { group, isNew } = this.#groups.sent(frame, body, place);
+    this.#initialize(frame.tNs);
+    const { group, isNew } = this.#groups.onSent(frame, body, location);
     if (isNew) this.#update(frame.tNs);
     const wasClaiming = group.claims.has(node);
     const intervalNs = body.advertIntervalMs * 1e6;
-    const claim = { dueNs: frame.tNs + intervalNs, patienceNs: intervalNs / 2 };
+    const claim = { dueNs: frame.tNs + intervalNs, graceNs: intervalNs / 2 };
     const claims = body.priority > 0;
     if (claims) group.claims.set(node, { source: body.source, ...claim });
     else group.claims.delete(node);
@@ -126,24 +134,24 @@ export class VrrpReducer {
     this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
     const groups = this.#selected().filter(({ places }) => places.size > 0);
     const isSettled = groups.every(({ sinceNs }) => nowNs - sinceNs >= SETTLED_NS);
-    if (this.#told || groups.length < 2 || !isSettled) return undefined;
-    this.#told = true;
-    return severalText(this.#id, this.#params.group, groups);
+    if (this.#hasWarned || groups.length < 2 || !isSettled) return undefined;
+    this.#hasWarned = true;
+    return formatAmbiguousGroups(this.#id, this.#params.group, groups);
   }
 
   /** The default of `nodes` misses a router that runs something other than keepalived, such as FRR's vrrpd. */
-  #checkSender(node: string, advert: Advert, place: Place, tNs: number): void {
+  #checkSender(node: string, advert: VrrpFrameBody, location: LanLocation, tNs: number): void {
     const has = (address: string): boolean => this.#otherAddresses.has(`${node} ${address}`);
     // a fault can forge the source, but only a real router takes the virtual address
     const isOwnAdvert = has(advert.source) && advert.addresses.some(has);
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
     const group = {
       family: advert.family,
-      places: new Set([place]),
+      places: new Set([location]),
       addresses: new Set(advert.addresses),
     };
     const joinsSelected = this.#selected().some(
-      ({ family, places }) => family === advert.family && places.has(place),
+      ({ family, places }) => family === advert.family && places.has(location),
     );
     if (!joinsSelected && !this.#isSelected(group)) return;
     this.#isIncomplete = true;
@@ -167,8 +175,8 @@ export class VrrpReducer {
   #isSelected(group: Pick<VrrpGroup, 'family' | 'places' | 'addresses'>): boolean {
     const { family, vlan } = this.#params;
     const isIn = (matches: (lan: string, vlans: string) => boolean): boolean =>
-      [...group.places].some((place) => {
-        const [lan = '', vlans = '0'] = place.split('/');
+      [...group.places].some((location) => {
+        const [lan = '', vlans = '0'] = location.split('/');
         return matches(lan, vlans);
       });
     if (family !== undefined && family !== group.family) return false;
@@ -178,27 +186,27 @@ export class VrrpReducer {
   }
 
   /** End the claims whose next advert is overdue at `overNs`: they ended when it did not come. */
-  #expire(overNs: number, atNs: number): void {
-    const over = this.#groups.all
+  #expire(cutoffNs: number, atNs: number): void {
+    const expired = this.#groups.all
       .flatMap(({ claims }) => [...claims].map(([node, claim]) => ({ claims, node, ...claim })))
-      .filter(({ dueNs, patienceNs }) => dueNs + patienceNs <= overNs)
+      .filter(({ dueNs, graceNs: patienceNs }) => dueNs + patienceNs <= cutoffNs)
       .sort((a, b) => a.dueNs - b.dueNs);
-    for (const { claims, node, dueNs } of over) {
+    for (const { claims, node, dueNs } of expired) {
       claims.delete(node);
       this.#setClaims(atNs, dueNs);
     }
   }
 
-  #begin(tNs: number): void {
-    if (this.#begun) return;
-    this.#begun = true;
+  #initialize(tNs: number): void {
+    if (this.#isInitialized) return;
+    this.#isInitialized = true;
     for (const node of this.#routers.keys()) {
-      this.#set(instance(`${this.#id}.advertising`, node), false, tNs);
+      this.#set(instancePath(`${this.#id}.advertising`, node), false, tNs);
     }
     this.#setTotal('claimants', 0, tNs);
   }
 
-  #changed(tNs: number): void {
+  #onGroupsChanged(tNs: number): void {
     this.#update(tNs);
     this.#setClaims(tNs);
   }
@@ -206,16 +214,16 @@ export class VrrpReducer {
   #setClaims(atNs: number, sinceNs?: number): void {
     const claims = this.#selected().map((group) => group.claims);
     for (const node of this.#routers.keys()) {
-      const claiming = same(claims.map((own) => own.has(node)));
-      this.#set(instance(`${this.#id}.advertising`, node), claiming ?? null, atNs, sinceNs);
+      const claiming = getCommonValue(claims.map((entries) => entries.has(node)));
+      this.#set(instancePath(`${this.#id}.advertising`, node), claiming ?? null, atNs, sinceNs);
     }
-    this.#setTotal('claimants', worst(claims.map(({ size }) => size)), atNs, sinceNs);
+    this.#setTotal('claimants', getWorstCount(claims.map(({ size }) => size)), atNs, sinceNs);
   }
 
   #update(tNs: number): void {
     for (const group of this.#groups.all) {
       const holders = [...this.#routers].flatMap(([node, router]) =>
-        this.#answers(node, router, group) ? [node] : [],
+        this.#holdsAddress(node, router, group) ? [node] : [],
       );
       group.transitions += holders.filter((node) => !group.holders.has(node)).length;
       group.holders = new Set(holders);
@@ -223,60 +231,61 @@ export class VrrpReducer {
     const groups = this.#selected().filter(({ addresses }) => addresses.size > 0);
     if (groups.length === 0) return;
     for (const node of this.#routers.keys()) {
-      const holds = same(groups.map(({ holders }) => holders.has(node)));
-      this.#set(instance(`${this.#id}.holds`, node), holds ?? null, tNs);
+      const holds = getCommonValue(groups.map(({ holders }) => holders.has(node)));
+      this.#set(instancePath(`${this.#id}.holds`, node), holds ?? null, tNs);
     }
-    const masters = groups.map(({ holders: [first, ...more] }) =>
-      more.length > 0 ? 'several' : (first ?? 'none'),
+    const masters = groups.map(({ holders: [first, ...others] }) =>
+      others.length > 0 ? 'several' : (first ?? 'none'),
     );
-    this.#setTotal('masters', worst(groups.map(({ holders }) => holders.size)), tNs);
-    this.#setTotal('master', same(masters) ?? null, tNs);
+    this.#setTotal('masters', getWorstCount(groups.map(({ holders }) => holders.size)), tNs);
+    this.#setTotal('master', getCommonValue(masters) ?? null, tNs);
     const transitions = Math.max(...groups.map((group) => group.transitions));
     this.#setTotal('transitions', transitions, tNs);
   }
 
-  #answers(node: string, router: Router, group: VrrpGroup): boolean {
+  #holdsAddress(node: string, router: VrrpRouterState, group: VrrpGroup): boolean {
     for (const [name, addresses] of router.addresses) {
       if (router.down.has(name)) continue;
       for (const address of addresses) {
-        if (group.addresses.has(address) && this.#isOf(group, address, node, name)) return true;
+        if (group.addresses.has(address) && this.#belongsToGroup(group, address, node, name))
+          return true;
       }
     }
     return false;
   }
 
   /** An address that several groups have is that of the group in whose place the interface is. */
-  #isOf(group: VrrpGroup, address: string, node: string, name: string): boolean {
+  #belongsToGroup(group: VrrpGroup, address: string, node: string, name: string): boolean {
     const others = this.#groups.all.filter((each) => each.addresses.has(address));
     if (others.length < 2) return true;
-    const places = this.#places.ofInterface(node, name);
-    return places.length === 0 || places.some((place) => group.places.has(place));
+    const places = this.#locator.locateInterface(node, name);
+    return places.length === 0 || places.some((location) => group.places.has(location));
   }
 }
 
 /** The value that all have; undefined when they differ, or there is none. */
-function same<T extends SignalValue>(values: readonly T[]): T | undefined {
+function getCommonValue<T extends SignalValue>(values: readonly T[]): T | undefined {
   return values.every((value) => value === values[0]) ? values[0] : undefined;
 }
 
 /** The count of the group that is furthest from one; unknown when one has none and another has several. */
-function worst(counts: readonly number[]): number | null {
+function getWorstCount(counts: readonly number[]): number | null {
   if (counts.length === 0) return 0;
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  if (most <= 1) return least;
-  return least === 0 ? null : most;
+  const [min, max] = [Math.min(...counts), Math.max(...counts)];
+  if (max <= 1) return min;
+  return min === 0 ? null : max;
 }
 
-function lanOf(on: string | undefined, topology: Topology): string | undefined {
+function findLan(on: string | undefined, topology: Topology): string | undefined {
   if (on === undefined) return undefined;
-  const [link] = linksNamed(on, topology);
-  return link && String(lansOfLinks(topology).get(link.id));
+  const [link] = findLinksByName(on, topology);
+  return link && String(getLanIndexByLink(topology).get(link.id));
 }
 
-function severalText(id: string, vrid: number, groups: readonly VrrpGroup[]): string {
+function formatAmbiguousGroups(id: string, vrid: number, groups: readonly VrrpGroup[]): string {
   const each = groups.map(({ family, places, link, addresses }) => {
     const vlans = [...places]
-      .map((place) => place.split('/')[1])
+      .map((location) => location.split('/')[1])
       .find((vlan) => vlan !== undefined);
     const where = vlans === undefined ? link : `${link}, VLAN ${vlans}`;
     return `${[...addresses][0] ?? family} (${family}, on ${where})`;

@@ -15,7 +15,7 @@ export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
     unknowns.report,
   );
   context.every(TICK_NS, () => {
-    const nowNs = context.room.now();
+    const nowNs = context.linkNamespace.now();
     const notice = reducer.tick(nowNs);
     if (notice !== undefined) context.emit(nowNs, { type: 'notice', message: notice });
   });

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
 import { count } from '../../scenario/units.ts';
-import { familyOf } from '../../ip-address.ts';
-import { isBridge, refuseLinks, refuseNodes } from '../lab-view.ts';
+import { getIpFamily } from '../../ip-address.ts';
+import { isBridge, validateLinkNames, validateNodeNames } from '../lab-view.ts';
 import { EVENT_RESOLUTION_NS } from '../lateness.ts';
 import type { ObserverKind } from '../observer.ts';
-import { names, vlan } from '../parameters.ts';
-import { shownOfNodes } from '../shown.ts';
-import { instance } from '../signal-path.ts';
+import { nameListParam, vlanParam } from '../parameters.ts';
+import { toNodeDiagramSignals } from '../shown.ts';
+import { instancePath } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
 
 /** Who stops to claim does so between two adverts; their usual interval. */
@@ -15,7 +15,7 @@ const ADVERT_RESOLUTION_NS = 1_000_000_000;
 
 const schema = z.strictObject({
   group: count({ min: 1, max: 255 }).describe('virtual router ID (VRID)'),
-  nodes: names.describe(
+  nodes: nameListParam.describe(
     'routers to observe (default: all nodes that run keepalived; the totals are unknown if another node advertises the group)',
   ),
   address: z
@@ -26,7 +26,7 @@ const schema = z.strictObject({
     .enum(['ipv4', 'ipv6'])
     .optional()
     .describe('address family, if an IPv4 group and an IPv6 group share the VRID'),
-  vlan: vlan
+  vlan: vlanParam
     .optional()
     .describe('VLAN of the group, such as 10; 0 means untagged, and "100.10" is QinQ'),
   on: z
@@ -55,7 +55,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
     advertising: 'depends',
   },
   signals(id, params, topology) {
-    const nodes = vrrpNodes(params, topology);
+    const nodes = getVrrpNodes(params, topology);
     const common = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
     const state = { ...common, valueType: 'state', states: [...nodes, 'none', 'several'] } as const;
     const flag = { ...common, valueType: 'boolean' } as const;
@@ -86,36 +86,36 @@ export const vrrp: ObserverKind<VrrpParams> = {
       ...nodes.flatMap((node) => [
         {
           ...flag,
-          path: instance(`${id}.holds`, node),
+          path: instancePath(`${id}.holds`, node),
           about: `${node} holds the virtual address`,
         },
         {
           ...flag,
           ...claims,
-          path: instance(`${id}.advertising`, node),
+          path: instancePath(`${id}.advertising`, node),
           about: `${node} advertises as master`,
         },
       ]),
     ];
   },
   shows: (id, params, topology) =>
-    shownOfNodes(
+    toNodeDiagramSignals(
       `${id}.holds`,
-      vrrpNodes(params, topology),
+      getVrrpNodes(params, topology),
       { true: { say: 'master', look: 'lead' } },
       id,
     ),
   refuse(params, topology) {
     const { nodes, on, address, family } = params;
     const refusal =
-      refuseNodes(nodes, topology, ['nodes'], (node) =>
+      validateNodeNames(nodes, topology, ['nodes'], (node) =>
         isBridge(node) ? `'${node.name}' is a bridge and cannot be a VRRP router` : undefined,
-      ) ?? refuseLinks(on, topology, ['on']);
+      ) ?? validateLinkNames(on, topology, ['on']);
     if (refusal !== undefined) return refusal;
-    if (address !== undefined && family !== undefined && familyOf(address) !== family) {
+    if (address !== undefined && family !== undefined && getIpFamily(address) !== family) {
       return { message: `${address} is not an ${family} address`, path: ['address'] };
     }
-    return vrrpNodes(params, topology).length === 0
+    return getVrrpNodes(params, topology).length === 0
       ? { message: 'no node in the lab can be a VRRP router' }
       : undefined;
   },
@@ -124,7 +124,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
 };
 
 /** The nodes that are watched: as given, else those that are set up for keepalived, else all that are no bridges. */
-export function vrrpNodes(params: VrrpParams, topology: Topology): readonly string[] {
+export function getVrrpNodes(params: VrrpParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
   const routers = topology.nodes.filter(
     (node) =>

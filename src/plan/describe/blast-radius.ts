@@ -1,20 +1,20 @@
 import type { FaultKind } from '../../fault/fault.ts';
 import type { FaultTarget, PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import { otherWay, type Direction, type WireWant } from '../../want/want.ts';
-import { moments, setsTogether } from '../steps/in-force-together.ts';
-import type { Kinds } from '../kinds.ts';
+import { oppositeDirection, type Direction, type DesiredEffect } from '../../want/want.ts';
+import { iterateActiveSteps, findConcurrentSets } from '../steps/in-force-together.ts';
+import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
-import { Reachability, type Blocked, type Severed } from './reachability.ts';
+import { Reachability, type BlockedDirection, type SeveredGroup } from './reachability.ts';
 
 /** What a fault does to one direction of a wire, the worst first. */
-export const EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
-export type Effect = (typeof EFFECTS)[number];
+export const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
+export type LinkEffect = (typeof LINK_EFFECTS)[number];
 
-export interface ReachedDirection {
+export interface AffectedDirection {
   readonly link: string;
   readonly direction: Direction;
-  readonly effects: readonly Effect[];
+  readonly effects: readonly LinkEffect[];
   /** names of steps, repetitions as one */
   readonly steps: readonly string[];
 }
@@ -22,7 +22,7 @@ export interface ReachedDirection {
 /** How far the faults of a plan reach. */
 export interface BlastRadius {
   /** in the lab's order */
-  readonly directions: readonly ReachedDirection[];
+  readonly directions: readonly AffectedDirection[];
   /** nodes that faults act in, in the lab's order */
   readonly nodes: readonly string[];
   /** the most steps that may be in force together */
@@ -30,86 +30,86 @@ export interface BlastRadius {
   /** steps in force together that cut the most nodes from each other; null: none cuts anybody off */
   readonly worst: {
     readonly steps: readonly string[];
-    readonly severed: readonly Severed[];
+    readonly severed: readonly SeveredGroup[];
   } | null;
 }
 
 /** Something that a fault does to a direction. */
-interface Hit {
+interface DirectionHit {
   readonly link: string;
   readonly direction: Direction;
-  readonly effect: Effect;
+  readonly effect: LinkEffect;
   /** Ethernet sources, if only theirs are cut */
   readonly sources?: readonly string[];
 }
 
 /** Where the faults of the steps act, who is cut from whom while as many of them as possible are in force. Pure. */
-export function blastRadius(
+export function computeBlastRadius(
   steps: readonly PlannedStep[],
   topology: Topology,
-  { faults }: Kinds,
+  { faults }: PluginKinds,
 ): BlastRadius {
   const withFaults = steps.filter((step) => step.faults.length > 0).map((step) => ({ step }));
-  const atOnce = new Map<string, readonly PlannedStep[]>();
-  for (const moment of moments(withFaults)) {
-    for (const together of setsTogether(moment)) {
+  const concurrentSets = new Map<string, readonly PlannedStep[]>();
+  for (const moment of iterateActiveSteps(withFaults)) {
+    for (const together of findConcurrentSets(moment)) {
       const set = together.map(({ step }) => step);
-      atOnce.set(namesOf(set).join('\0'), set);
+      concurrentSets.set(getStepNames(set).join('\0'), set);
     }
   }
   const reachability = new Reachability(topology);
-  const hitsOf = (fault: PlannedFault, target: FaultTarget): readonly Hit[] =>
-    hits(fault, target, faults[fault.kind], topology);
+  const getHits = (fault: PlannedFault, target: FaultTarget): readonly DirectionHit[] =>
+    findHits(fault, target, faults[fault.kind], topology);
   let worst: BlastRadius['worst'] = null;
   let pairs = 0;
-  for (const set of atOnce.values()) {
-    const found = severedBy(set, reachability, hitsOf);
+  for (const set of concurrentSets.values()) {
+    const found = findSevered(set, reachability, getHits);
     if (found.pairs <= pairs) continue;
     pairs = found.pairs;
-    worst = { steps: namesOf(set), severed: found.severed };
+    worst = { steps: getStepNames(set), severed: found.severed };
   }
-  const most = [...atOnce.values()].reduce<readonly string[]>((best, set) => {
-    const names = namesOf(set);
+  const largestSet = [...concurrentSets.values()].reduce<readonly string[]>((best, set) => {
+    const names = getStepNames(set);
     return names.length > best.length ? names : best;
   }, []);
   return {
-    directions: reachedDirections(steps, topology, hitsOf),
-    nodes: nodesActedIn(steps, topology),
-    atOnce: most,
+    directions: findAffectedDirections(steps, topology, getHits),
+    nodes: findAffectedNodes(steps, topology),
+    atOnce: largestSet,
     worst,
   };
 }
 
 /** `cut[1]` and `cut[2]` are one step of the file. */
-function namesOf(steps: readonly PlannedStep[]): readonly string[] {
+function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
   return [...new Set(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')))];
 }
 
-type HitsOf = (fault: PlannedFault, target: FaultTarget) => readonly Hit[];
+type HitFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionHit[];
 
 /** Where a fault may act: what a signal will name may be any of its choices. */
-function targetsOf({ live, target }: PlannedFault): readonly FaultTarget[] {
+function getPossibleTargets({ live, target }: PlannedFault): readonly FaultTarget[] {
   return live === undefined ? [target] : Object.values(live.choices);
 }
 
-function severedBy(
+function findSevered(
   steps: readonly PlannedStep[],
   reachability: Reachability,
-  hitsOf: HitsOf,
+  getHits: HitFinder,
 ): ReturnType<Reachability['without']> {
   const all = steps.flatMap((step) => step.faults);
-  let blocked: readonly Blocked[] = all
+  let blocked: readonly BlockedDirection[] = all
     .filter(({ live }) => live === undefined)
-    .flatMap((fault) => cutsOf(hitsOf(fault, fault.target)));
+    .flatMap((fault) => filterCuts(getHits(fault, fault.target)));
   let found = reachability.without(blocked);
   // of what signals name only one is hit: the worst
   for (const fault of all.filter(({ live }) => live !== undefined)) {
-    const options = targetsOf(fault).map((target) => {
-      const together = [...blocked, ...cutsOf(hitsOf(fault, target))];
+    const options = getPossibleTargets(fault).map((target) => {
+      const together = [...blocked, ...filterCuts(getHits(fault, target))];
       return { together, result: reachability.without(together) };
     });
     const worst = options.reduce<(typeof options)[number] | undefined>(
-      (best, each) => (each.result.pairs > (best?.result.pairs ?? found.pairs) ? each : best),
+      (best, option) => (option.result.pairs > (best?.result.pairs ?? found.pairs) ? option : best),
       undefined,
     );
     if (worst === undefined) continue;
@@ -119,51 +119,52 @@ function severedBy(
   return found;
 }
 
-function cutsOf(all: readonly Hit[]): readonly Blocked[] {
+function filterCuts(all: readonly DirectionHit[]): readonly BlockedDirection[] {
   return all.filter(({ effect }) => effect === 'cut');
 }
 
-function hits(
+function findHits(
   fault: PlannedFault,
   { directions, endpoints, nodes = [] }: FaultTarget,
   kind: FaultKind<unknown> | undefined,
   topology: Topology,
-): readonly Hit[] {
+): readonly DirectionHit[] {
   if (kind === undefined) return [];
-  const wanted = directions.flatMap((at) => kind.wants?.(fault.params, at, '') ?? []);
+  const desiredStates = directions.flatMap((at) => kind.wants?.(fault.params, at, '') ?? []);
   const takes = kind.acts === 'node' ? kind.takes : undefined;
-  const taken = new Set(takes === 'node' ? nodes : takes === 'end' ? endpoints : []);
-  const nameOf = takes === 'node' ? ({ node }: TopologyEndpoint) => node : endpointName;
-  const gone =
-    taken.size === 0
+  const downNames = new Set(takes === 'node' ? nodes : takes === 'end' ? endpoints : []);
+  const getName = takes === 'node' ? ({ node }: TopologyEndpoint) => node : endpointName;
+  const downLinks =
+    downNames.size === 0
       ? []
-      : topology.links.filter(({ a, b }) => [a, b].some((end) => taken.has(nameOf(end))));
-  const bothWays = gone.flatMap(({ id: link }): readonly Hit[] => [
+      : topology.links.filter(({ a, b }) => [a, b].some((end) => downNames.has(getName(end))));
+  const bothDirections = downLinks.flatMap(({ id: link }): readonly DirectionHit[] => [
     { link, direction: 'a>b', effect: 'cut' },
     { link, direction: 'b>a', effect: 'cut' },
   ]);
-  return [...wanted.flatMap(hitsOfWant), ...bothWays];
+  return [...desiredStates.flatMap(toHits), ...bothDirections];
 }
 
-function hitsOfWant(want: WireWant): readonly Hit[] {
-  const at = { link: want.link, direction: want.direction };
-  switch (want.kind) {
+function toHits(desired: DesiredEffect): readonly DirectionHit[] {
+  const at = { link: desired.link, direction: desired.direction };
+  switch (desired.kind) {
     case 'cut':
       return [{ ...at, effect: 'cut' }];
     case 'carrier':
       // without carrier nothing enters at that end, and nothing leaves there
       return [
         { ...at, effect: 'cut' },
-        { ...at, direction: otherWay(want.direction), effect: 'cut' },
+        { ...at, direction: oppositeDirection(desired.direction), effect: 'cut' },
       ];
     case 'drop': {
-      const { sourceMacs, ...others } = want.match;
-      if (want.ratio < 1 || Object.keys(others).length > 0) return [{ ...at, effect: 'impaired' }];
+      const { sourceMacs, ...others } = desired.match;
+      if (desired.ratio < 1 || Object.keys(others).length > 0)
+        return [{ ...at, effect: 'impaired' }];
       return [{ ...at, effect: 'cut', ...(sourceMacs && { sources: sourceMacs }) }];
     }
     case 'impair': {
-      const isEvery = Object.keys(want.match).length === 0;
-      const isCut = isEvery && (want.impairment.lossRatio ?? 0) >= 1;
+      const matchesAll = Object.keys(desired.match).length === 0;
+      const isCut = matchesAll && (desired.impairment.lossRatio ?? 0) >= 1;
       return [{ ...at, effect: isCut ? 'cut' : 'impaired' }];
     }
     case 'send':
@@ -171,39 +172,39 @@ function hitsOfWant(want: WireWant): readonly Hit[] {
     case 'join':
       return [{ ...at, effect: 'joined' }];
     default:
-      return want satisfies never;
+      return desired satisfies never;
   }
 }
 
-function reachedDirections(
+function findAffectedDirections(
   steps: readonly PlannedStep[],
   topology: Topology,
-  hitsOf: HitsOf,
-): readonly ReachedDirection[] {
-  const found = new Map<string, { effects: Set<Effect>; steps: PlannedStep[] }>();
+  getHits: HitFinder,
+): readonly AffectedDirection[] {
+  const found = new Map<string, { effects: Set<LinkEffect>; steps: PlannedStep[] }>();
   for (const step of steps) {
     for (const fault of step.faults) {
-      for (const hit of targetsOf(fault).flatMap((target) => hitsOf(fault, target))) {
+      for (const hit of getPossibleTargets(fault).flatMap((target) => getHits(fault, target))) {
         const key = `${hit.link} ${hit.direction}`;
-        const own = found.get(key) ?? { effects: new Set(), steps: [] };
-        own.effects.add(hit.effect);
-        own.steps.push(step);
-        found.set(key, own);
+        const entry = found.get(key) ?? { effects: new Set(), steps: [] };
+        entry.effects.add(hit.effect);
+        entry.steps.push(step);
+        found.set(key, entry);
       }
     }
   }
   return topology.links.flatMap(({ id: link }) =>
-    (['a>b', 'b>a'] as const).flatMap((direction): readonly ReachedDirection[] => {
-      const own = found.get(`${link} ${direction}`);
-      if (own === undefined) return [];
-      const effects = EFFECTS.filter((effect) => own.effects.has(effect));
-      return [{ link, direction, effects, steps: namesOf(own.steps) }];
+    (['a>b', 'b>a'] as const).flatMap((direction): readonly AffectedDirection[] => {
+      const entry = found.get(`${link} ${direction}`);
+      if (entry === undefined) return [];
+      const effects = LINK_EFFECTS.filter((effect) => entry.effects.has(effect));
+      return [{ link, direction, effects, steps: getStepNames(entry.steps) }];
     }),
   );
 }
 
-function nodesActedIn(steps: readonly PlannedStep[], topology: Topology): readonly string[] {
-  const all = steps.flatMap((step) => step.faults).flatMap(targetsOf);
+function findAffectedNodes(steps: readonly PlannedStep[], topology: Topology): readonly string[] {
+  const all = steps.flatMap((step) => step.faults).flatMap(getPossibleTargets);
   const names = new Set(
     all.flatMap(({ nodes = [], endpoints }) => [
       ...nodes,

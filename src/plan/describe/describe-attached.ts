@@ -1,31 +1,31 @@
 import type { AttachedLab, Topology } from '../../lab/topology.ts';
 
 /** What acting in the nodes of a lab that runs already cannot give, whatever the lab. */
-const LIMITS: readonly string[] = [
+const GENERAL_LIMITATIONS: readonly string[] = [
   "link faults are applied where packets leave a node, so tools in the node see the nftables table 'chaos' and, while a fault needs it, an extra qdisc on the interface",
   'packets that wait in this qdisc slow down their sender; with TCP offload enabled, up to 64 kB sent at once count as one packet',
   'nodes are changed one by one, so a fault on several links is not atomic; delay, jitter and rate are read back from the qdisc, not measured from packets',
 ];
 
 /** What a person should know before faults are put into a lab that goes on afterwards; nothing of one of our own. */
-export function attachedLines({ attached }: Pick<Topology, 'attached'>): readonly string[] {
+export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): readonly string[] {
   if (attached === undefined) return [];
   return [
     `lab ${attached.lab} is already running: chaos does not deploy or destroy it, and removes all faults afterwards`,
-    ...LIMITS,
-    ...limitLines(attached),
+    ...GENERAL_LIMITATIONS,
+    ...describeLabLimitations(attached),
   ];
 }
 
 /** Of this lab; ends with the same reason in one line. */
-function limitLines({ limits }: AttachedLab): readonly string[] {
-  const ends = new Map<string, string[]>();
-  for (const { end, bars, why } of limits) {
-    const what =
+function describeLabLimitations({ limits }: AttachedLab): readonly string[] {
+  const endpointsByMessage = new Map<string, string[]>();
+  for (const { end, bars, why: reason } of limits) {
+    const message =
       bars === 'all'
-        ? `faults are not supported: ${why}`
-        : `delay, jitter and rate are not supported: ${why}`;
-    ends.set(what, [...(ends.get(what) ?? []), end]);
+        ? `faults are not supported: ${reason}`
+        : `delay, jitter and rate are not supported: ${reason}`;
+    endpointsByMessage.set(message, [...(endpointsByMessage.get(message) ?? []), end]);
   }
-  return [...ends].map(([what, names]) => `${names.join(', ')}: ${what}`);
+  return [...endpointsByMessage].map(([message, names]) => `${names.join(', ')}: ${message}`);
 }

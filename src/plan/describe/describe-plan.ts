@@ -1,20 +1,20 @@
-import { paramText } from '../../scenario/params.ts';
+import { formatParamValue } from '../../scenario/params.ts';
 import { formatQuantity } from '../../scenario/quantity-text.ts';
-import { attachedLines } from './describe-attached.ts';
-import { blastRadius } from './blast-radius.ts';
-import { radiusLines } from './describe-radius.ts';
-import { windowEdgeText } from './window-edge-text.ts';
+import { describeAttachedLab } from './describe-attached.ts';
+import { computeBlastRadius } from './blast-radius.ts';
+import { describeBlastRadius } from './describe-radius.ts';
+import { formatWindowBoundary } from './window-edge-text.ts';
 import { allKinds } from '../kinds.ts';
-import type { Kinds } from '../kinds.ts';
+import type { PluginKinds } from '../kinds.ts';
 import type { Plan, PlannedCheck, PlannedCondition, PlannedStep } from '../plan.ts';
-import { roundTrips } from './round-trip.ts';
+import { describeRoundTrips } from './round-trip.ts';
 
 /** Each text is followed by the window or the point in time. */
-const MEASURE_TEXTS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
+const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
   {
-    time: (text) => `total time with ${stateText(text)}, during`,
+    time: (text) => `total time with ${formatAsState(text)}, during`,
     count: (text) => `how often ${text} becomes true or changes, during`,
-    longest: (text) => `longest period with ${stateText(text)}, during`,
+    longest: (text) => `longest period with ${formatAsState(text)}, during`,
     value: (text) => `value of ${text}, at`,
     p50: (text) => `median of ${text}, during`,
     p99: (text) => `99th percentile of ${text}, during`,
@@ -24,199 +24,211 @@ const MEASURE_TEXTS: Readonly<Record<Plan['measures'][number]['form'], (text: st
   };
 
 /** A plan for people, as text: what would happen, when, and for how long. No line has trailing blanks. */
-export function describePlan(plan: Plan, kinds: Kinds = allKinds): string {
-  return `${planLines(plan, kinds).join('\n')}\n`;
+export function describePlan(plan: Plan, kinds: PluginKinds = allKinds): string {
+  return `${describePlanLines(plan, kinds).join('\n')}\n`;
 }
 
 /** The same as lines. */
-export function planLines(plan: Plan, kinds: Kinds = allKinds): readonly string[] {
+export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): readonly string[] {
   const { topology } = plan;
-  const lab = `${topology.name}: ${plural(topology.nodes.length, 'node')}, ${plural(topology.links.length, 'link')} (${topology.file})`;
+  const lab = `${topology.name}: ${pluralize(topology.nodes.length, 'node')}, ${pluralize(topology.links.length, 'link')} (${topology.file})`;
   return [
     `${plan.name}, seed ${String(plan.seed)}${plan.about === '' ? '' : `: ${plan.about.trim()}`}`,
-    ...row('lab', [lab]),
-    ...row('attached', attachedLines(topology)),
-    ...row('params', [
+    ...formatSection('lab', [lab]),
+    ...formatSection('attached', describeAttachedLab(topology)),
+    ...formatSection('params', [
       Object.entries(plan.params)
-        .map(([name, value]) => `${name}=${paramText(value)}`)
+        .map(([name, value]) => `${name}=${formatParamValue(value)}`)
         .join(' '),
     ]),
-    ...row('observe', [kindsText(plan.observers)]),
-    ...row('probes', [kindsText(plan.probes)]),
-    ...row('ready', [readyText(plan)]),
-    ...row('timeline', plan.steps.length === 0 ? ['no faults'] : stepLines(plan.steps, kinds)),
-    ...row('impact', radiusLines(blastRadius(plan.steps, topology, kinds), topology)),
-    ...row('recovery', [recoveryText(plan)]),
-    ...row(
+    ...formatSection('observe', [formatKinds(plan.observers)]),
+    ...formatSection('probes', [formatKinds(plan.probes)]),
+    ...formatSection('ready', [describeReady(plan)]),
+    ...formatSection(
+      'timeline',
+      plan.steps.length === 0 ? ['no faults'] : describeSteps(plan.steps, kinds),
+    ),
+    ...formatSection(
+      'impact',
+      describeBlastRadius(computeBlastRadius(plan.steps, topology, kinds), topology),
+    ),
+    ...formatSection('recovery', [describeRecovery(plan)]),
+    ...formatSection(
       'settled',
       plan.settled.length === 0
         ? []
-        : [`must be true at the end of the run: ${conditionsText(plan.settled)}`],
+        : [`must be true at the end of the run: ${formatConditions(plan.settled)}`],
     ),
-    ...row('measure', measureLines(plan)),
-    ...row(
+    ...formatSection('measure', describeMeasures(plan)),
+    ...formatSection(
       'expect',
       plan.checks.map(
         (check) =>
-          `${check.name}: ${checkText(check)}${check.known === null ? '' : ` (expected failure: ${check.known})`}`,
+          `${check.name}: ${describeCheck(check)}${check.known === null ? '' : ` (expected failure: ${check.known})`}`,
       ),
     ),
-    ...row('time', [timeText(plan)]),
+    ...formatSection('time', [describeDuration(plan)]),
   ];
 }
 
 /** `dual-master[bursts]` and `dual-master[flapping]` are one measure of the file. */
-function measureLines({ measures }: Plan): readonly string[] {
+function describeMeasures({ measures }: Plan): readonly string[] {
   const windows = new Map<string, string[]>();
   for (const { name, form, text, window } of measures) {
     const [base = name] = name.split('[');
-    const what = `${base}: ${MEASURE_TEXTS[form](text)} `;
-    windows.set(what, [...(windows.get(what) ?? []), window.text]);
+    const label = `${base}: ${MEASURE_LABELS[form](text)} `;
+    windows.set(label, [...(windows.get(label) ?? []), window.text]);
   }
-  return [...windows].map(([what, texts]) => `${what}${texts.join(', ')}`);
+  return [...windows].map(([label, texts]) => `${label}${texts.join(', ')}`);
 }
 
 /** A name in the margin, then its lines under each other; nothing where there is nothing to say. */
-function row(name: string, lines: readonly string[]): readonly string[] {
+function formatSection(name: string, lines: readonly string[]): readonly string[] {
   return lines
     .filter((line) => line !== '')
     .map((line, index) => `${(index === 0 ? name : '').padEnd(9)} ${line}`);
 }
 
-function stepLines(steps: readonly PlannedStep[], kinds: Kinds): readonly string[] {
-  const times = steps.map(whenText);
+function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): readonly string[] {
+  const times = steps.map(formatStepTime);
   const width = Math.max(...times.map((text) => text.length));
   const idWidth = Math.max(...steps.map(({ id }) => id.length));
   const margin = ' '.repeat(width + idWidth + 4);
   return steps.flatMap((step, index) => {
     const when = `${(times[index] ?? '').padEnd(width)}  ${step.id.padEnd(idWidth)}`;
-    const more = [...triggerText(step), ...flapText(step), ...roundTrips(step, kinds)].map(
-      (line) => `${margin}${line}`,
-    );
+    const more = [
+      ...describeTriggers(step),
+      ...describeFlapping(step),
+      ...describeRoundTrips(step, kinds),
+    ].map((line) => `${margin}${line}`);
     return [`${when}  ${step.describe}`, ...more];
   });
 }
 
 /** `+20s .. +5m20s`; of steps that only the run can time what their times count from, and for how long at most */
-function whenText({ starts, ends, startNs, endNs }: PlannedStep): string {
-  const most = ends === undefined ? '' : ' at most';
+function formatStepTime({ starts, ends, startNs, endNs }: PlannedStep): string {
+  const limitSuffix = ends === undefined ? '' : ' at most';
   if (starts === undefined) {
-    const to = ends === undefined ? `+${length(endNs)}` : `+${length(endNs)}${most}`;
-    return `+${length(startNs)} .. ${to}`;
+    const to =
+      ends === undefined ? `+${formatLength(endNs)}` : `+${formatLength(endNs)}${limitSuffix}`;
+    return `+${formatLength(startNs)} .. ${to}`;
   }
-  const later = startNs === 0 ? '' : ` + ${length(startNs)}`;
-  const from = starts.type === 'when' ? 'triggered' : `${windowEdgeText(starts, length)}${later}`;
-  return `${from}, for ${length(endNs - startNs)}${most}`;
+  const offset = startNs === 0 ? '' : ` + ${formatLength(startNs)}`;
+  const from =
+    starts.type === 'when' ? 'triggered' : `${formatWindowBoundary(starts, formatLength)}${offset}`;
+  return `${from}, for ${formatLength(endNs - startNs)}${limitSuffix}`;
 }
 
-function triggerText({ starts, ends, guard }: PlannedStep): readonly string[] {
+function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string[] {
   const lines: string[] = [];
   if (starts?.type === 'when') {
     const { conditions, holdNs, armed, atMostNs } = starts;
-    const hold = holdNs > 0 ? ` for ${length(holdNs)}` : '';
+    const hold = holdNs > 0 ? ` for ${formatLength(holdNs)}` : '';
     lines.push(
-      `starts when this is true${hold}: ${conditionsText(conditions)}; checked from ${windowEdgeText(armed, length)} for at most ${length(atMostNs)}`,
+      `starts when this is true${hold}: ${formatConditions(conditions)}; checked from ${formatWindowBoundary(armed, formatLength)} for at most ${formatLength(atMostNs)}`,
     );
   }
   if (ends?.type === 'condition') {
-    const hold = ends.holdNs > 0 ? ` for ${length(ends.holdNs)}` : '';
-    lines.push(`ends when this is true${hold}: ${conditionsText(ends.conditions)}`);
+    const hold = ends.holdNs > 0 ? ` for ${formatLength(ends.holdNs)}` : '';
+    lines.push(`ends when this is true${hold}: ${formatConditions(ends.conditions)}`);
   }
   if (guard !== undefined) {
-    const hold = guard.holdNs > 0 ? ` for ${length(guard.holdNs)}` : '';
+    const hold = guard.holdNs > 0 ? ` for ${formatLength(guard.holdNs)}` : '';
     const then = guard.then === 'heal' ? 'ends the step' : 'stops the timeline';
     lines.push(
-      `guard ${guard.name} ${then} when this is true${hold}: ${conditionsText(guard.conditions)}`,
+      `guard ${guard.name} ${then} when this is true${hold}: ${formatConditions(guard.conditions)}`,
     );
   }
-  if (ends?.type === 'edge') lines.push(`ends at ${windowEdgeText(ends, length)}`);
+  if (ends?.type === 'edge') lines.push(`ends at ${formatWindowBoundary(ends, formatLength)}`);
   return lines;
 }
 
-function flapText({ startNs, endNs, active }: PlannedStep): readonly string[] {
+function describeFlapping({ startNs, endNs, active }: PlannedStep): readonly string[] {
   const [first, second] = active;
   if (first === undefined || (first.fromNs === startNs && first.toNs === endNs)) return [];
   const lengths = active.slice(0, -1).map(({ fromNs, toNs }) => toNs - fromNs);
-  const [least, most] = [Math.min(...lengths), Math.max(...lengths)];
-  if (lengths.length > 0 && least !== most) {
-    const all = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
+  const [minNs, maxNs] = [Math.min(...lengths), Math.max(...lengths)];
+  if (lengths.length > 0 && minNs !== maxNs) {
+    const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
     return [
-      `flapping: ${plural(active.length, 'time')}, on for ${length(rough(least))} to ${length(rough(most))}, ${length(rough(all))} in total`,
+      `flapping: ${pluralize(active.length, 'time')}, on for ${formatLength(roundToMs(minNs))} to ${formatLength(roundToMs(maxNs))}, ${formatLength(roundToMs(activeNs))} in total`,
     ];
   }
-  const on = length(first.toNs - first.fromNs);
-  const off = second === undefined ? '' : `, ${length(second.fromNs - first.toNs)} off`;
-  return [`flapping: ${plural(active.length, 'time')}, ${on} on${off}`];
+  const on = formatLength(first.toNs - first.fromNs);
+  const off = second === undefined ? '' : `, ${formatLength(second.fromNs - first.toNs)} off`;
+  return [`flapping: ${pluralize(active.length, 'time')}, ${on} on${off}`];
 }
 
 /** To the millisecond. */
-function rough(ns: number): number {
+function roundToMs(ns: number): number {
   return Math.round(ns / 1e6) * 1e6;
 }
 
-function readyText({ ready }: Plan): string {
+function describeReady({ ready }: Plan): string {
   if (ready.that.length === 0) return 'when the lab is up';
-  const hold = ready.holdNs > 0 ? ` for ${length(ready.holdNs)}` : '';
-  return `t = 0 when this is true${hold} (timeout ${length(ready.withinNs)}): ${conditionsText(ready.that)}`;
+  const hold = ready.holdNs > 0 ? ` for ${formatLength(ready.holdNs)}` : '';
+  return `t = 0 when this is true${hold} (timeout ${formatLength(ready.withinNs)}): ${formatConditions(ready.that)}`;
 }
 
-function recoveryText({ recovery }: Plan): string {
-  if (recovery.type === 'time') return length(recovery.forNs);
-  const hold = recovery.holdNs > 0 ? ` for ${length(recovery.holdNs)}` : '';
-  return `until this is true${hold} (timeout ${length(recovery.atMostNs)}): ${conditionsText(recovery.conditions)}`;
+function describeRecovery({ recovery }: Plan): string {
+  if (recovery.type === 'time') return formatLength(recovery.forNs);
+  const hold = recovery.holdNs > 0 ? ` for ${formatLength(recovery.holdNs)}` : '';
+  return `until this is true${hold} (timeout ${formatLength(recovery.atMostNs)}): ${formatConditions(recovery.conditions)}`;
 }
 
-function checkText(check: PlannedCheck): string {
+function describeCheck(check: PlannedCheck): string {
   switch (check.form) {
     case 'always': {
       const { longestNs, totalNs, episodes } = check.budget;
       const budget = [
-        ...(longestNs === undefined ? [] : [`${length(longestNs)} at a time`]),
-        ...(totalNs === undefined ? [] : [`${length(totalNs)} in total`]),
-        ...(episodes === undefined ? [] : [plural(episodes, 'episode')]),
+        ...(longestNs === undefined ? [] : [`${formatLength(longestNs)} at a time`]),
+        ...(totalNs === undefined ? [] : [`${formatLength(totalNs)} in total`]),
+        ...(episodes === undefined ? [] : [pluralize(episodes, 'episode')]),
       ];
-      const but = budget.length === 0 ? '' : ` (may be false for at most ${budget.join(', ')})`;
-      return `always ${check.text}, during ${check.during.text}${but}`;
+      const budgetSuffix =
+        budget.length === 0 ? '' : ` (may be false for at most ${budget.join(', ')})`;
+      return `always ${check.text}, during ${check.during.text}${budgetSuffix}`;
     }
     case 'never':
       return `never ${check.text}, during ${check.during.text}`;
     case 'back':
-      return `${check.text} recovers within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}, and stays true until the next fault starts or ends`;
+      return `${check.text} recovers within ${formatLength(check.withinNs)} of ${formatWindowBoundary(check.of, formatLength)}, and stays true until the next fault starts or ends`;
     case 'eventually': {
-      const hold = check.holdNs > 0 ? `, and stays true for ${length(check.holdNs)}` : '';
-      return `${check.text} is true within ${length(check.withinNs)} of ${windowEdgeText(check.of, length)}${hold}`;
+      const hold = check.holdNs > 0 ? `, and stays true for ${formatLength(check.holdNs)}` : '';
+      return `${check.text} is true within ${formatLength(check.withinNs)} of ${formatWindowBoundary(check.of, formatLength)}${hold}`;
     }
     case 'that':
-      return `${check.text} is true at ${windowEdgeText(check.at, length)}`;
+      return `${check.text} is true at ${formatWindowBoundary(check.at, formatLength)}`;
     default:
       return check satisfies never;
   }
 }
 
 /** What is known before the start; how long that takes on the wall depends on the kernel and its clock. */
-function timeText({ ready, longestNs, wallLimitNs }: Plan): string {
-  const limit = wallLimitNs === null ? '' : `; stopped after ${length(wallLimitNs)} of real time`;
-  return `at most ${length(ready.withinNs)} of lab time until ready, then at most ${length(longestNs)}${limit}`;
+function describeDuration({ ready, longestNs, wallLimitNs }: Plan): string {
+  const limit =
+    wallLimitNs === null ? '' : `; stopped after ${formatLength(wallLimitNs)} of real time`;
+  return `at most ${formatLength(ready.withinNs)} of lab time until ready, then at most ${formatLength(longestNs)}${limit}`;
 }
 
 /** `not ping.ok` becomes `ping.ok = false`. Conditions with other operators stay as they were written. */
-function stateText(condition: string): string {
+function formatAsState(condition: string): string {
   const [, not, signal] = /^(not )?([\w.-]+(?:\[[^\]]*\])?)$/u.exec(condition) ?? [];
   return signal === undefined ? condition : `${signal} = ${String(not === undefined)}`;
 }
 
-function kindsText(watched: readonly { readonly id: string; readonly kind: string }[]): string {
-  return watched.map(({ id, kind }) => `${id} (${kind})`).join(', ');
+function formatKinds(sources: readonly { readonly id: string; readonly kind: string }[]): string {
+  return sources.map(({ id, kind }) => `${id} (${kind})`).join(', ');
 }
 
-function conditionsText(conditions: readonly PlannedCondition[]): string {
+function formatConditions(conditions: readonly PlannedCondition[]): string {
   return conditions.map(({ text }) => text).join(', ');
 }
 
-function length(ns: number): string {
+function formatLength(ns: number): string {
   return formatQuantity({ dimension: 'duration', value: ns });
 }
 
-function plural(n: number, word: string): string {
+function pluralize(n: number, word: string): string {
   return `${String(n)} ${word}${n === 1 ? '' : 's'}`;
 }

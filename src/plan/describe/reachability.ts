@@ -2,10 +2,10 @@ import type { Topology } from '../../lab/topology.ts';
 import type { WireDirection } from '../../want/want.ts';
 
 /** A direction of a wire that nothing passes; with `sources`, nothing of these Ethernet addresses. */
-export type Blocked = WireDirection & { readonly sources?: readonly string[] };
+export type BlockedDirection = WireDirection & { readonly sources?: readonly string[] };
 
 /** These nodes no longer reach those, by no way over the wires of the lab. */
-export interface Severed {
+export interface SeveredGroup {
   readonly from: readonly string[];
   readonly to: readonly string[];
   /** nor those these */
@@ -13,14 +13,14 @@ export interface Severed {
 }
 
 /** A wire from a node to another, and the keys of its two directions. */
-interface Way {
+interface GraphEdge {
   readonly to: number;
   readonly there: string;
   readonly back: string;
 }
 
 /** These nodes have lost those. */
-interface Lost {
+interface LostReachability {
   readonly from: readonly number[];
   readonly to: readonly number[];
 }
@@ -31,103 +31,105 @@ interface Lost {
  */
 export class Reachability {
   readonly #names: readonly string[];
-  readonly #ways: readonly (readonly Way[])[];
+  readonly #edges: readonly (readonly GraphEdge[])[];
   readonly #macs: readonly ReadonlySet<string>[];
   /** of each node: who was connected with it, itself included, in order */
-  readonly #before: readonly (readonly number[])[];
+  readonly #initiallyConnected: readonly (readonly number[])[];
 
   constructor({ nodes, links }: Topology) {
     this.#names = nodes.map(({ name }) => name);
     const number = new Map(this.#names.map((name, index) => [name, index]));
-    const ways: Way[][] = this.#names.map(() => []);
+    const edges: GraphEdge[][] = this.#names.map(() => []);
     const macs = this.#names.map(() => new Set<string>());
     for (const { id, a, b } of links) {
       const [from, to] = [number.get(a.node) ?? -1, number.get(b.node) ?? -1];
       const [there, back] = [`${id} a>b`, `${id} b>a`];
-      ways[from]?.push({ to, there, back });
-      ways[to]?.push({ to: from, there: back, back: there });
+      edges[from]?.push({ to, there, back });
+      edges[to]?.push({ to: from, there: back, back: there });
       macs[from]?.add(a.mac);
       macs[to]?.add(b.mac);
     }
-    this.#ways = ways;
+    this.#edges = edges;
     this.#macs = macs;
     const before: (readonly number[])[] = [];
     for (const from of this.#names.keys()) {
       if (before[from] !== undefined) continue;
-      const together = [...this.#reached(from, () => false)].sort((one, other) => one - other);
-      for (const node of together) before[node] = together;
+      const connected = [...this.#findReachable(from, () => false)].sort(
+        (one, other) => one - other,
+      );
+      for (const node of connected) before[node] = connected;
     }
-    this.#before = before;
+    this.#initiallyConnected = before;
   }
 
   /** Ordered pairs that are severed, and who they are. */
-  without(blocked: readonly Blocked[]): {
+  without(blocked: readonly BlockedDirection[]): {
     readonly pairs: number;
-    readonly severed: readonly Severed[];
+    readonly severed: readonly SeveredGroup[];
   } {
-    const whole = new Set<string>();
+    const fullyBlocked = new Set<string>();
     const bySource = new Map<string, Set<string>>();
     for (const { link, direction, sources } of blocked) {
       const key = `${link} ${direction}`;
-      if (sources === undefined) whole.add(key);
+      if (sources === undefined) fullyBlocked.add(key);
       else bySource.set(key, new Set([...(bySource.get(key) ?? []), ...sources]));
     }
-    if (whole.size === 0 && bySource.size === 0) return { pairs: 0, severed: [] };
-    const lost = this.#lost(whole, bySource);
+    if (fullyBlocked.size === 0 && bySource.size === 0) return { pairs: 0, severed: [] };
+    const lost = this.#findLost(fullyBlocked, bySource);
     const pairs = lost.reduce((sum, { from, to }) => sum + from.length * to.length, 0);
-    return { pairs, severed: this.#groups(lost) };
+    return { pairs, severed: this.#toGroups(lost) };
   }
 
   /** Nodes that reach each other reach the same ones: one of them is asked for all, unless what it sends is singled out. */
-  #lost(
-    whole: ReadonlySet<string>,
+  #findLost(
+    fullyBlocked: ReadonlySet<string>,
     bySource: ReadonlyMap<string, ReadonlySet<string>>,
-  ): readonly Lost[] {
+  ): readonly LostReachability[] {
     const silenced = new Set([...bySource.values()].flatMap((macs) => [...macs]));
     const isSilenced = (node: number): boolean =>
       silenced.size > 0 && [...(this.#macs[node] ?? [])].some((mac) => silenced.has(mac));
-    const known = new Set<number>();
-    const lost: Lost[] = [];
+    const visited = new Set<number>();
+    const lost: LostReachability[] = [];
     for (const node of this.#names.keys()) {
-      if (known.has(node)) continue;
+      if (visited.has(node)) continue;
       const own = isSilenced(node) ? [...(this.#macs[node] ?? [])] : [];
       const isBlocked = (key: string): boolean =>
-        whole.has(key) || own.some((mac) => bySource.get(key)?.has(mac) === true);
-      const now = this.#reached(node, isBlocked);
-      const alike =
+        fullyBlocked.has(key) || own.some((mac) => bySource.get(key)?.has(mac) === true);
+      const reachable = this.#findReachable(node, isBlocked);
+      const component =
         own.length > 0
           ? [node]
-          : [...this.#reached(node, isBlocked, 'back')].filter(
-              (other) => now.has(other) && !isSilenced(other),
+          : [...this.#findReachable(node, isBlocked, 'back')].filter(
+              (other) => reachable.has(other) && !isSilenced(other),
             );
-      for (const other of alike) known.add(other);
-      const to = (this.#before[node] ?? []).filter((other) => !now.has(other));
-      if (to.length > 0) lost.push({ from: alike, to });
+      for (const other of component) visited.add(other);
+      const to = (this.#initiallyConnected[node] ?? []).filter((other) => !reachable.has(other));
+      if (to.length > 0) lost.push({ from: component, to });
     }
     return lost;
   }
 
   /** @param way 'back': who reaches it */
-  #reached(
+  #findReachable(
     from: number,
     isBlocked: (key: string) => boolean,
-    way: 'there' | 'back' = 'there',
+    direction: 'there' | 'back' = 'there',
   ): ReadonlySet<number> {
     const reached = new Set([from]);
-    const open = [from];
-    for (let at = open.pop(); at !== undefined; at = open.pop()) {
-      for (const { to, [way]: key } of this.#ways[at] ?? []) {
+    const pending = [from];
+    for (let at = pending.pop(); at !== undefined; at = pending.pop()) {
+      for (const { to, [direction]: key } of this.#edges[at] ?? []) {
         if (reached.has(to) || isBlocked(key)) continue;
         reached.add(to);
-        open.push(to);
+        pending.push(to);
       }
     }
     return reached;
   }
 
   /** Nodes that have lost the same ones are told of together; two groups that have lost each other, once. */
-  #groups(lost: readonly Lost[]): readonly Severed[] {
-    const groups = new Map<string, Lost>();
+  #toGroups(lost: readonly LostReachability[]): readonly SeveredGroup[] {
+    const groups = new Map<string, LostReachability>();
     for (const { from, to } of lost) {
       const key = to.join(' ');
       const all = [...(groups.get(key)?.from ?? []), ...from].sort((one, other) => one - other);
@@ -135,13 +137,13 @@ export class Reachability {
     }
     const names = (numbers: readonly number[]): readonly string[] =>
       numbers.map((number) => this.#names[number] ?? '');
-    const told = new Set<string>();
-    return [...groups.values()].flatMap(({ from, to }): readonly Severed[] => {
+    const reported = new Set<string>();
+    return [...groups.values()].flatMap(({ from, to }): readonly SeveredGroup[] => {
       const [own, other] = [from.join(' '), to.join(' ')];
-      if (told.has(own)) return [];
+      if (reported.has(own)) return [];
       // the others have lost exactly these
       const bothWays = groups.get(own)?.from.join(' ') === other;
-      if (bothWays) told.add(other);
+      if (bothWays) reported.add(other);
       return [{ from: names(from), to: names(to), bothWays }];
     });
   }

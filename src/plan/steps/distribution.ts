@@ -3,38 +3,38 @@ import { exponential, uniform } from '../../fault/random.ts';
 import { foldParams } from '../../scenario/expression/check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
-import { durationOf } from '../../scenario/expression/time.ts';
+import { evaluateDuration } from '../../scenario/expression/time.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { PlanContext } from '../plan-context.ts';
 
 /** Draws a duration, ns; what is not above zero is for who asks to cut off. */
-export type Distribution = (random: RandomGenerator) => number;
+export type DurationDistribution = (random: RandomGenerator) => number;
 
-type Argument = 'duration' | 'number';
+type DistributionArgument = 'duration' | 'number';
 
-interface Named {
-  readonly takes: readonly Argument[];
+interface DistributionDefinition {
+  readonly takes: readonly DistributionArgument[];
   readonly example: string;
   /** what is wrong with the values */
-  refuse(values: readonly number[]): string | undefined;
+  validate(values: readonly number[]): string | undefined;
   draw(values: readonly number[], random: RandomGenerator): number;
 }
 
-const positive = ([first = 0]: readonly number[]): string | undefined =>
+const requirePositive = ([first = 0]: readonly number[]): string | undefined =>
   first > 0 ? undefined : 'the duration must be above 0s';
 
 /** By the names that they have in expressions. */
-const distributions: Readonly<Record<string, Named>> = {
+const distributions: Readonly<Record<string, DistributionDefinition>> = {
   exp: {
     takes: ['duration'],
     example: 'exp(2s): the mean',
-    refuse: positive,
+    validate: requirePositive,
     draw: ([mean = 0], random) => exponential(random, mean),
   },
   uniform: {
     takes: ['duration', 'duration'],
     example: 'uniform(1s, 3s): the minimum and the maximum',
-    refuse: ([from = 0, to = 0]) =>
+    validate: ([from = 0, to = 0]) =>
       from >= 0 && to > from
         ? undefined
         : 'the minimum must be 0s or more, and the maximum must be above it',
@@ -43,13 +43,13 @@ const distributions: Readonly<Record<string, Named>> = {
   normal: {
     takes: ['duration', 'duration'],
     example: 'normal(2s, 500ms): the mean and the standard deviation',
-    refuse: positive,
+    validate: requirePositive,
     draw: ([mean = 0, deviation = 0], random) => mean + deviation * standardNormal(random),
   },
   pareto: {
     takes: ['duration', 'number'],
     example: 'pareto(1s, 1.5): the minimum and the shape',
-    refuse: ([shortest = 0, shape = 0]) =>
+    validate: ([shortest = 0, shape = 0]) =>
       shortest <= 0
         ? 'the duration must be above 0s'
         : shape > 1
@@ -66,37 +66,38 @@ function standardNormal(random: RandomGenerator): number {
 }
 
 /** `exp(2s)`; 'none': it is no distribution; undefined: a problem */
-export function distributionAt(
+export function parseDistributionAt(
   context: PlanContext,
   path: YamlPath,
   text: string,
-): Distribution | undefined | 'none' {
-  const [, name = '', inside] = /^\s*([a-z]+)\s*\((.*)\)\s*$/su.exec(text) ?? [];
-  if (inside === undefined) return 'none';
+): DurationDistribution | undefined | 'none' {
+  const [, name = '', argumentList] = /^\s*([a-z]+)\s*\((.*)\)\s*$/su.exec(text) ?? [];
+  if (argumentList === undefined) return 'none';
   return context.problems.attempt(path, () => {
-    const named = Object.hasOwn(distributions, name) ? distributions[name] : undefined;
-    if (named === undefined) {
+    const definition = Object.hasOwn(distributions, name) ? distributions[name] : undefined;
+    if (definition === undefined) {
       const examples = Object.values(distributions).map(({ example }) => example.split(':')[0]);
       throw new ExpressionError(0, `unknown distribution '${name}'`, {
         expected: examples.join(', '),
       });
     }
-    const texts = inside.split(',');
-    if (texts.length !== named.takes.length) {
+    const texts = argumentList.split(',');
+    if (texts.length !== definition.takes.length) {
       throw new ExpressionError(0, `'${text}' has the wrong number of arguments`, {
-        expected: named.example,
+        expected: definition.example,
       });
     }
-    const values = named.takes.map((type, i) => valueOf(context, texts[i] ?? '', type));
-    const refusal = named.refuse(values);
-    if (refusal !== undefined) throw new ExpressionError(0, refusal, { expected: named.example });
-    return (random: RandomGenerator) => named.draw(values, random);
+    const values = definition.takes.map((type, i) => parseArgument(context, texts[i] ?? '', type));
+    const problem = definition.validate(values);
+    if (problem !== undefined)
+      throw new ExpressionError(0, problem, { expected: definition.example });
+    return (random: RandomGenerator) => definition.draw(values, random);
   });
 }
 
 /** @throws ExpressionError */
-function valueOf({ params }: PlanContext, text: string, type: Argument): number {
-  if (type === 'duration') return durationOf(parseExpression(text), params);
+function parseArgument({ params }: PlanContext, text: string, type: DistributionArgument): number {
+  if (type === 'duration') return evaluateDuration(parseExpression(text), params);
   const value = foldParams(parseExpression(text), params);
   if (typeof value === 'object' && value.dimension === 'count') return value.value;
   throw new ExpressionError(0, `'${text.trim()}' is not a number without a unit`);

@@ -1,64 +1,68 @@
 import { ChaosError } from '../../errors.ts';
-import type { FaultKind, InLab, NamedText } from '../../fault/fault.ts';
+import type { FaultKind, ResolvedFaultParams, ReferencedFile } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
-import { randomStream } from '../../fault/random.ts';
+import { createRandomStream } from '../../fault/random.ts';
 import { substituteParams } from '../../scenario/params.ts';
-import { kindKeys, refuseSecond } from '../../scenario/rules.ts';
+import { getFaultKeys, rejectMultipleFaults } from '../../scenario/rules.ts';
 import { addIssues, addUnknownKey } from '../../scenario/schema-problems.ts';
 import { stepKeys } from '../../scenario/schema-step.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import { targetOf } from '../target/live-target.ts';
-import type { PlanContext, WatchedContext } from '../plan-context.ts';
+import { planFaultTarget } from '../target/live-target.ts';
+import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import { targetKeys } from '../target/target.ts';
 import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
 
 /** The faults of a step, for each of its windows: what is picked is picked anew, all else is the same. */
-export function faultsOfWindows(
-  context: WatchedContext,
+export function createFaultPlanner(
+  context: SignalPlanContext,
   path: YamlPath,
   step: StepData,
 ): (window: string) => readonly PlannedFault[] {
   let faults: readonly PlannedFault[] | undefined;
   return (window) => {
-    const isNew = faults === undefined || faults.some(({ picked }) => picked !== undefined);
-    faults = isNew ? faultsOf({ context, window }, path, step) : faults;
+    const needsPlanning = faults === undefined || faults.some(({ picked }) => picked !== undefined);
+    faults = needsPlanning ? planFaults({ context, window }, path, step) : faults;
     return faults ?? [];
   };
 }
 
-interface Reading {
-  readonly context: WatchedContext;
+interface FaultPlanScope {
+  readonly context: SignalPlanContext;
   /** the id of the step's window */
   readonly window: string;
 }
 
-function faultsOf(reading: Reading, path: YamlPath, step: StepData): readonly PlannedFault[] {
-  const keys = kindKeys(step);
+function planFaults(
+  scope: FaultPlanScope,
+  path: YamlPath,
+  step: StepData,
+): readonly PlannedFault[] {
+  const keys = getFaultKeys(step);
   // a key that is no kind is a slip of another sort, and said below
-  const areKinds = keys.every((key) => Object.hasOwn(reading.context.kinds.faults, key));
-  if (areKinds) refuseSecond(reading.context.problems, path, keys);
-  const single = keys.map((kind) => readFault(reading, path, kind, step[kind], stepKeys));
+  const areKinds = keys.every((key) => Object.hasOwn(scope.context.kinds.faults, key));
+  if (areKinds) rejectMultipleFaults(scope.context.problems, path, keys);
+  const single = keys.map((kind) => planFault(scope, path, kind, step[kind], stepKeys));
   const several = (step.faults ?? []).flatMap((fault, index) =>
     Object.entries(fault).map(([kind, value]) =>
-      readFault(reading, [...path, 'faults', index], kind, value, []),
+      planFault(scope, [...path, 'faults', index], kind, value, []),
     ),
   );
   return [...single, ...several].filter((fault) => fault !== undefined);
 }
 
-function readFault(
-  { context, window }: Reading,
+function planFault(
+  { context, window }: FaultPlanScope,
   parent: YamlPath,
   name: string,
   value: unknown,
-  alsoKnown: readonly string[],
+  extraKeys: readonly string[],
 ): PlannedFault | undefined {
   const { problems, kinds, params } = context;
   const kind = Object.hasOwn(kinds.faults, name) ? kinds.faults[name] : undefined;
   const path = [...parent, name];
   if (kind === undefined) {
-    const known = [...Object.keys(kinds.faults), ...alsoKnown];
+    const known = [...Object.keys(kinds.faults), ...extraKeys];
     addUnknownKey(problems, path, known, "run 'chaos list faults' to see all faults");
     return undefined;
   }
@@ -68,18 +72,20 @@ function readFault(
     });
     return undefined;
   }
-  const before = problems.count;
-  const given = substituteParams(problems, path, value, params) as Readonly<
+  const problemCount = problems.count;
+  const substituted = substituteParams(problems, path, value, params) as Readonly<
     Record<string, unknown>
   >;
   // what is missing then would be said once more, as if it had never been written
-  if (problems.count > before) return undefined;
+  if (problems.count > problemCount) return undefined;
   const isTarget = ([key]: readonly [string, unknown]): boolean =>
     kind.saysWhere !== true && targetKeys.includes(key);
-  const own = Object.fromEntries(Object.entries(given).filter((entry) => !isTarget(entry)));
-  const unfolded = kind.unfold?.(own) ?? { written: own };
+  const faultParams = Object.fromEntries(
+    Object.entries(substituted).filter((entry) => !isTarget(entry)),
+  );
+  const unfolded = kind.unfold?.(faultParams) ?? { written: faultParams };
   if (!('written' in unfolded)) {
-    problems.refuse(path, unfolded);
+    problems.addRejection(path, unfolded);
     return undefined;
   }
   const result = kind.schema.safeParse(unfolded.written, PLAIN_MESSAGES);
@@ -87,48 +93,53 @@ function readFault(
     addIssues(problems, path, result.error, kind.schema, kind.saysWhere ? [] : targetKeys);
     return undefined;
   }
-  const refusal = kind.refuse?.(result.data);
-  if (refusal !== undefined) {
-    problems.refuse(path, refusal);
+  const problem = kind.refuse?.(result.data);
+  if (problem !== undefined) {
+    problems.addRejection(path, problem);
     return undefined;
   }
-  const found = inLab(context, path, kind, result.data);
-  if (found === undefined) return undefined;
-  if (found.directions !== undefined) {
-    const target = { directions: found.directions, endpoints: [] };
-    return { kind: name, params: found.params, target };
+  const resolved = resolveLabReferences(context, path, kind, result.data);
+  if (resolved === undefined) return undefined;
+  if (resolved.directions !== undefined) {
+    const target = { directions: resolved.directions, endpoints: [] };
+    return { kind: name, params: resolved.params, target };
   }
-  const written = Object.fromEntries(Object.entries(given).filter(isTarget));
-  const random = randomStream(context.seed, 'pick', window, ...path.map(String));
-  const where = targetOf(context, path, { kind, params: found.params, written, random });
-  return where && { kind: name, params: found.params, ...where };
+  const targetData = Object.fromEntries(Object.entries(substituted).filter(isTarget));
+  const random = createRandomStream(context.seed, 'pick', window, ...path.map(String));
+  const resolvedTarget = planFaultTarget(context, path, {
+    kind,
+    params: resolved.params,
+    written: targetData,
+    random,
+  });
+  return resolvedTarget && { kind: name, params: resolved.params, ...resolvedTarget };
 }
 
 /** What parameters that name parts of the lab mean there. */
-function inLab(
+function resolveLabReferences(
   context: PlanContext,
   path: YamlPath,
   kind: FaultKind<unknown>,
   params: unknown,
-): InLab<unknown> | undefined {
+): ResolvedFaultParams<unknown> | undefined {
   if (kind.inLab === undefined) return { params };
   const { problems, groups, topology, seed } = context;
-  const found = kind.inLab(params, {
+  const resolved = kind.inLab(params, {
     topology,
-    nodes: (name, at) => groups.find(name, problems, [...path, ...at]),
-    random: randomStream(seed, 'in-lab', ...path.map(String)),
-    read: (file, at) => readNamed(context, file, [...path, ...at]),
+    nodes: (name, subPath) => groups.find(name, problems, [...path, ...subPath]),
+    random: createRandomStream(seed, 'in-lab', ...path.map(String)),
+    read: (file, subPath) => readReferencedFile(context, file, [...path, ...subPath]),
   });
-  if (found === undefined || 'params' in found) return found;
-  problems.refuse(path, found);
+  if (resolved === undefined || 'params' in resolved) return resolved;
+  problems.addRejection(path, resolved);
   return undefined;
 }
 
-function readNamed(
+function readReferencedFile(
   { files, problems }: PlanContext,
   name: string,
-  at: YamlPath,
-): NamedText | undefined {
+  subPath: YamlPath,
+): ReferencedFile | undefined {
   try {
     const { path: file, text } = files(name);
     return {
@@ -146,7 +157,7 @@ function readNamed(
       if (error.problems.length === 0) throw error;
       return undefined;
     }
-    problems.add(at, error.message, {
+    problems.add(subPath, error.message, {
       hint: error.hint ?? 'the path is relative to the scenario file',
     });
     return undefined;

@@ -4,14 +4,14 @@ import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { Params } from '../../scenario/params.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import { lengthAt } from '../plan-context.ts';
+import { parseDurationAt } from '../plan-context.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { StepWindow } from './timed-step.ts';
 
 const MAX_REPETITIONS = 10_000;
 
 /** `times: 5, every: 30s`: windows `cut[1]` to `cut[5]`; without it the one window. */
-export function repetitionsOf(
+export function expandRepetitions(
   context: PlanContext,
   path: YamlPath,
   { id, times, every }: StepData,
@@ -19,18 +19,18 @@ export function repetitionsOf(
 ): readonly StepWindow[] {
   if (times === undefined || every === undefined) return [first];
   const { problems, params } = context;
-  const everyNs = lengthAt(context, [...path, 'every'], every, { positive: true });
-  const n = problems.attempt([...path, 'times'], () => countOf(times, params));
+  const everyNs = parseDurationAt(context, [...path, 'every'], every, { positive: true });
+  const n = problems.attempt([...path, 'times'], () => parseRepetitionCount(times, params));
   if (n === undefined || everyNs === undefined) return [];
   if (everyNs < first.endNs - first.startNs) {
     problems.add([...path, 'every'], `step '${id}' would start again before it has ended`);
     return [];
   }
-  return Array.from({ length: n }, (_, i) => repetition(first, i, i * everyNs));
+  return Array.from({ length: n }, (_, i) => createRepetition(first, i, i * everyNs));
 }
 
 /** A trigger fires once: the second and later windows count from the start of the first. */
-function repetition(first: StepWindow, index: number, byNs: number): StepWindow {
+function createRepetition(first: StepWindow, index: number, shiftNs: number): StepWindow {
   const { latest, starts } = first;
   const { id } = first;
   return {
@@ -40,17 +40,20 @@ function repetition(first: StepWindow, index: number, byNs: number): StepWindow 
       index > 0 && {
         starts: { type: 'edge', of: `${id}[1]`, edge: 'start', offsetNs: 0 } as const,
       }),
-    ...(latest && { latest: { startNs: latest.startNs + byNs, endNs: latest.endNs + byNs } }),
-    startNs: first.startNs + byNs,
-    endNs: first.endNs + byNs,
+    ...(latest && { latest: { startNs: latest.startNs + shiftNs, endNs: latest.endNs + shiftNs } }),
+    startNs: first.startNs + shiftNs,
+    endNs: first.endNs + shiftNs,
   };
 }
 
 /** The names of the windows of a repeated step. */
-export function repetitionNames({ id, times }: StepData, params: Params): readonly string[] {
+export function getRepetitionNames({ id, times }: StepData, params: Params): readonly string[] {
   if (times === undefined) return [];
   try {
-    return Array.from({ length: countOf(times, params) }, (_, i) => `${id}[${String(i + 1)}]`);
+    return Array.from(
+      { length: parseRepetitionCount(times, params) },
+      (_, i) => `${id}[${String(i + 1)}]`,
+    );
   } catch (error) {
     // said where that step itself is timed
     if (error instanceof ExpressionError) return [];
@@ -59,7 +62,7 @@ export function repetitionNames({ id, times }: StepData, params: Params): readon
 }
 
 /** @throws ExpressionError */
-function countOf(times: string, params: Params): number {
+function parseRepetitionCount(times: string, params: Params): number {
   const count = foldParams(parseExpression(times), params);
   const n = typeof count === 'object' && count.dimension === 'count' ? count.value : NaN;
   if (Number.isInteger(n) && n >= 1 && n <= MAX_REPETITIONS) return n;

@@ -1,5 +1,5 @@
 import type { StepData } from '../../scenario/schema-step.ts';
-import type { PlannedStep, WindowEdge } from '../plan.ts';
+import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
 /** The window of a step, once for each repetition: `cut`, or `cut[2]`. */
 export type StepWindow = Pick<
@@ -15,19 +15,19 @@ export interface TimedStep {
 }
 
 /** ns since ready; or an edge that only the run knows */
-export type Moment = number | WindowEdge;
+export type PlannedTimePoint = number | WindowBoundary;
 
 /** A window that may be of several repetitions: which of them begins it and which ends it. */
-export type Span = StepWindow & {
-  readonly edges: { readonly start: string; readonly end: string };
+export type StepSpan = StepWindow & {
+  readonly boundaries: { readonly start: string; readonly end: string };
 };
 
 /** The window that a name means: a step, one of its repetitions, or all of them from first to last. */
-export function spanOf(name: string, windows: readonly StepWindow[]): Span | undefined {
+export function findStepSpan(name: string, windows: readonly StepWindow[]): StepSpan | undefined {
   const exact = windows.find((window) => window.id === name);
-  if (exact !== undefined) return { ...exact, edges: { start: name, end: name } };
-  const mine = windows.filter((window) => window.id.startsWith(`${name}[`));
-  const [first, last] = [mine[0], mine.at(-1)];
+  if (exact !== undefined) return { ...exact, boundaries: { start: name, end: name } };
+  const repetitions = windows.filter((window) => window.id.startsWith(`${name}[`));
+  const [first, last] = [repetitions[0], repetitions.at(-1)];
   if (first === undefined || last === undefined) return undefined;
   const { startNs: _, ...from } = first;
   return {
@@ -37,6 +37,6 @@ export function spanOf(name: string, windows: readonly StepWindow[]): Span | und
       last.latest && { latest: { startNs: first.latest.startNs, endNs: last.latest.endNs } }),
     startNs: first.startNs,
     endNs: last.endNs,
-    edges: { start: first.id, end: last.id },
+    boundaries: { start: first.id, end: last.id },
   };
 }

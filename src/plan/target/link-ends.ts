@@ -1,17 +1,17 @@
 import { endpointName, isEndpoint } from '../../lab/topology.ts';
 import type { Topology, TopologyEndpoint, TopologyLink } from '../../lab/topology.ts';
-import { nearName } from '../../scenario/near-name.ts';
-import type { Problems } from '../../scenario/problems.ts';
-import { oneOf } from '../../scenario/refusal.ts';
+import { suggestName } from '../../scenario/near-name.ts';
+import type { ProblemCollector } from '../../scenario/problems.ts';
+import { formatChoices } from '../../scenario/refusal.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { Direction, WireDirection } from '../../want/want.ts';
 import type { PlanContext } from '../plan-context.ts';
 
 /** An end by its endpoint; where the link is known, by its node too. */
-export function findEnd(
+export function findLinkEnd(
   text: string,
   links: readonly TopologyLink[],
-  problems: Problems,
+  problems: ProblemCollector,
   path: YamlPath,
 ): { readonly link: TopologyLink; readonly side: 'a' | 'b' } | undefined {
   const ends = links.flatMap((link) => [
@@ -20,44 +20,44 @@ export function findEnd(
   ]);
   const exact = ends.find(({ end }) => isEndpoint(text, end));
   if (exact !== undefined) return { link: exact.link, side: exact.side };
-  const ofNode = ends.filter(({ end }) => end.node === text);
-  const [first, second] = ofNode;
+  const nodeEnds = ends.filter(({ end }) => end.node === text);
+  const [first, second] = nodeEnds;
   if (first !== undefined && second === undefined) return { link: first.link, side: first.side };
-  const names = (second === undefined ? ends : ofNode).map(({ end }) => endpointName(end));
-  const expected = oneOf(names);
+  const names = (second === undefined ? ends : nodeEnds).map(({ end }) => endpointName(end));
+  const expected = formatChoices(names);
   if (second === undefined) {
-    problems.add(path, `unknown link end '${text}'`, { near: nearName(text, names), expected });
+    problems.add(path, `unknown link end '${text}'`, { near: suggestName(text, names), expected });
   } else {
-    const message = `'${text}' is ambiguous: the node has ${String(ofNode.length)} link ends`;
+    const message = `'${text}' is ambiguous: the node has ${String(nodeEnds.length)} link ends`;
     problems.add(path, message, { expected });
   }
   return undefined;
 }
 
 /** The direction of a link that leads to a node, a group or an end: by its own ends, else by what lies behind them. */
-export function towards(
+export function resolveDirectionToward(
   { topology, problems, groups }: PlanContext,
   path: YamlPath,
   link: TopologyLink,
   text: string,
 ): WireDirection | undefined {
-  const direction = (way: Direction): WireDirection => ({ link: link.id, direction: way });
-  if (isEndpoint(text, link.a)) return direction('b>a');
-  if (isEndpoint(text, link.b)) return direction('a>b');
+  const toDirection = (value: Direction): WireDirection => ({ link: link.id, direction: value });
+  if (isEndpoint(text, link.a)) return toDirection('b>a');
+  if (isEndpoint(text, link.b)) return toDirection('a>b');
   const nodes = groups.find(text, problems, path);
   if (nodes === undefined) return undefined;
   const [atA, atB] = [nodes.includes(link.a.node), nodes.includes(link.b.node)];
-  if (atA !== atB) return direction(atA ? 'b>a' : 'a>b');
+  if (atA !== atB) return toDirection(atA ? 'b>a' : 'a>b');
   if (atA) {
     problems.add(path, `the direction is ambiguous: both ends of ${link.id} are in '${text}'`, {
       expected: `${link.a.node} or ${link.b.node}`,
     });
     return undefined;
   }
-  const [sideA, sideB] = [link.a, link.b].map((end) => behind(end, link, topology));
+  const [sideA, sideB] = [link.a, link.b].map((end) => findNodesBehind(end, link, topology));
   const behindA = nodes.every((node) => sideA?.has(node) === true && sideB?.has(node) !== true);
   const behindB = nodes.every((node) => sideB?.has(node) === true && sideA?.has(node) !== true);
-  if (behindA || behindB) return direction(behindA ? 'b>a' : 'a>b');
+  if (behindA || behindB) return toDirection(behindA ? 'b>a' : 'a>b');
   problems.add(
     path,
     `the direction is ambiguous: '${text}' is not on exactly one side of ${link.id}`,
@@ -69,20 +69,20 @@ export function towards(
 }
 
 /** The nodes that can be reached from an end of a link without that link. */
-function behind(
+function findNodesBehind(
   end: TopologyEndpoint,
-  without: TopologyLink,
+  excluded: TopologyLink,
   topology: Topology,
 ): ReadonlySet<string> {
   const reached = new Set([end.node]);
-  const open = [end.node];
-  for (let node = open.pop(); node !== undefined; node = open.pop()) {
+  const pending = [end.node];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
     for (const link of topology.links) {
-      if (link === without) continue;
+      if (link === excluded) continue;
       const other = link.a.node === node ? link.b.node : link.b.node === node ? link.a.node : node;
       if (reached.has(other)) continue;
       reached.add(other);
-      open.push(other);
+      pending.push(other);
     }
   }
   return reached;

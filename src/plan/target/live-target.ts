@@ -11,10 +11,10 @@ import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { KnownSignal } from '../../scenario/expression/scope.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { WatchedContext } from '../plan-context.ts';
+import type { SignalPlanContext } from '../plan-context.ts';
 import { resolveTarget, targetKeys } from './target.ts';
 
-export interface WrittenTarget {
+export interface FaultTargetInput {
   readonly kind: FaultKind<unknown>;
   readonly params: unknown;
   /** the target keys as written */
@@ -24,45 +24,45 @@ export interface WrittenTarget {
 }
 
 /** Where a fault acts: as written, as chance picks it, or as a signal will name it. */
-export function targetOf(
-  context: WatchedContext,
+export function planFaultTarget(
+  context: SignalPlanContext,
   path: YamlPath,
-  target: WrittenTarget,
+  target: FaultTargetInput,
 ): Pick<PlannedFault, 'target' | 'live' | 'picked'> | undefined {
   const { kind, params, random } = target;
   const written: Record<string, unknown> = { ...target.written };
   const picked: PickedTarget[] = [];
-  const now: string[] = [];
+  const liveKeys: string[] = [];
   for (const key of targetKeys) {
     const value = written[key];
     if (isMapWith(value, 'pick')) {
-      const found = pick(context, [...path, key], key, value, random);
+      const found = pickTargets(context, [...path, key], key, value, random);
       if (found === undefined) return undefined;
       picked.push(found);
       const [only] = found.names;
       written[key] = found.names.length === 1 ? only : found.names;
-    } else if (isMapWith(value, 'now')) now.push(key);
+    } else if (isMapWith(value, 'now')) liveKeys.push(key);
   }
-  const chance = picked.length === 0 ? {} : { picked };
-  const [key, second] = now;
+  const pickedField = picked.length === 0 ? {} : { picked };
+  const [key, second] = liveKeys;
   if (second !== undefined) {
     context.problems.addKey([...path, second], "a fault can use 'now' for only one of its targets");
     return undefined;
   }
   if (key !== undefined) {
-    const live = liveTarget(context, path, { ...target, written }, key);
-    return live && { target: { directions: [], endpoints: [] }, live, ...chance };
+    const live = planLiveTarget(context, path, { ...target, written }, key);
+    return live && { target: { directions: [], endpoints: [] }, live, ...pickedField };
   }
   const found = resolveTarget(context, path, kind, params, written);
-  return found && { target: found, ...chance };
+  return found && { target: found, ...pickedField };
 }
 
 /** `{pick: 2, of: [a, b, c]}`, or of the nodes of a group; in the order in which they stand there. */
-function pick(
-  { problems, groups }: WatchedContext,
+function pickTargets(
+  { problems, groups }: SignalPlanContext,
   path: YamlPath,
   key: string,
-  { pick: wanted, of, ...others }: Readonly<Record<string, unknown>>,
+  { pick: requested, of, ...others }: Readonly<Record<string, unknown>>,
   random: RandomGenerator,
 ): PickedTarget | undefined {
   const [other] = Object.keys(others);
@@ -81,15 +81,15 @@ function pick(
     });
     return undefined;
   }
-  const n = typeof wanted === 'number' ? wanted : countOf(wanted);
+  const n = typeof requested === 'number' ? requested : toCount(requested);
   if (n === undefined || !Number.isInteger(n) || n < 1 || n > names.length) {
     const expected = `a whole number from 1 to ${String(names.length)}`;
     problems.add([...path, 'pick'], 'cannot pick this number of targets', { expected });
     return undefined;
   }
-  const left = names.map((_, index) => index);
+  const remaining = names.map((_, index) => index);
   const chosen = Array.from({ length: n }, () => {
-    const [index = 0] = left.splice(Math.floor(uniform(random) * left.length), 1);
+    const [index = 0] = remaining.splice(Math.floor(uniform(random) * remaining.length), 1);
     return index;
   });
   const inOrder = chosen.sort((a, b) => a - b).map((index) => String(names[index]));
@@ -97,20 +97,20 @@ function pick(
 }
 
 /** A parameter that is a plain number. */
-function countOf(value: unknown): number | undefined {
+function toCount(value: unknown): number | undefined {
   return isMapWith(value, 'dimension') && value['dimension'] === 'count'
     ? Number(value['value'])
     : undefined;
 }
 
 /** `{now: gw.master}`: every value that names something in the lab, and what the fault would then act on. */
-function liveTarget(
-  context: WatchedContext,
+function planLiveTarget(
+  context: SignalPlanContext,
   path: YamlPath,
-  { kind, params, written }: WrittenTarget,
+  { kind, params, written }: FaultTargetInput,
   key: string,
 ): LiveTarget | undefined {
-  const at = [...path, key, 'now'];
+  const nowPath = [...path, key, 'now'];
   const { now, ...others } = written[key] as Readonly<Record<string, unknown>>;
   const [other] = Object.keys(others);
   if (other !== undefined || typeof now !== 'string') {
@@ -118,25 +118,25 @@ function liveTarget(
     context.problems.add([...path, key], message, { expected: '{now: gw.master}' });
     return undefined;
   }
-  const signal = context.problems.attempt(at, () => signalOf(context, now));
+  const signal = context.problems.attempt(nowPath, () => parseTargetSignal(context, now));
   if (signal === undefined) return undefined;
   const choices: Record<string, FaultTarget> = {};
   for (const value of signal.states ?? []) {
-    const name = nameOf(signal.path, value, context.topology);
+    const name = findTargetName(signal.path, value, context.topology);
     if (name === undefined) continue;
     const found = resolveTarget(context, path, kind, params, { ...written, [key]: name });
     if (found === undefined) return undefined;
     choices[value] = found;
   }
   if (Object.keys(choices).length > 0) return { key, signal: signal.path, choices };
-  context.problems.add(at, `no value of '${signal.path}' is a node or a port in the lab`, {
+  context.problems.add(nowPath, `no value of '${signal.path}' is a node or a port in the lab`, {
     expected: 'a signal such as gw.master, or tree.sw3.root-port',
   });
   return undefined;
 }
 
 /** @throws ExpressionError */
-function signalOf(context: WatchedContext, text: string): KnownSignal {
+function parseTargetSignal(context: SignalPlanContext, text: string): KnownSignal {
   const { expression, type } = checkExpression(parseExpression(text), context);
   const signal = expression.type === 'signal' ? context.signals.get(expression.path) : undefined;
   if (signal !== undefined && type === 'state') return signal;
@@ -146,11 +146,11 @@ function signalOf(context: WatchedContext, text: string): KnownSignal {
 }
 
 /** A node by its name, or a port of a node that the signal's own path names (`tree.sw3.root-port`). */
-function nameOf(path: string, value: string, topology: Topology): string | undefined {
+function findTargetName(path: string, value: string, topology: Topology): string | undefined {
   if (topology.nodes.some(({ name }) => name === value)) return value;
-  const words = new Set(path.split(/[.[\]",]+/));
+  const segments = new Set(path.split(/[.[\]",]+/));
   const ends = topology.links.flatMap(({ a, b }) => [a, b]);
-  const found = ends.find((end) => end.interface === value && words.has(end.node));
+  const found = ends.find((end) => end.interface === value && segments.has(end.node));
   return found && endpointName(found);
 }
 

@@ -10,7 +10,7 @@ interface FinishedCommand {
 }
 
 /** A node's `exec` keeps this much of each output stream. */
-const KEPT_OUTPUT_BYTES = 2 ** 20;
+const MAX_OUTPUT_BYTES = 2 ** 20;
 
 /** POSIX reserves these exit codes in shells, `env` and `timeout`. The dynamic loader also exits with 127. */
 const NOT_STARTED_CODES: ReadonlyMap<number, string> = new Map([
@@ -57,7 +57,10 @@ export function evaluateCommand(
       output,
     };
   }
-  const failure = notStarted(code, stderr, exit) ?? wrongExit(code, exit) ?? match(result, expect);
+  const failure =
+    detectStartFailure(code, stderr, exit) ??
+    checkExitCode(code, exit) ??
+    matchOutput(result, expect);
   if (failure === null) return null;
   const exitText = `exit code ${code}, ${failure.detail ?? ''}`;
   return {
@@ -68,7 +71,7 @@ export function evaluateCommand(
   };
 }
 
-function notStarted(code: number, stderr: string, exit: number): RequestFailure | null {
+function detectStartFailure(code: number, stderr: string, exit: number): RequestFailure | null {
   // A scenario with `exit: 127` tests whether a program is missing.
   if (code === exit && NOT_STARTED_CODES.has(exit)) return null;
   const [message] = START_ERRORS.flatMap((pattern) => pattern.exec(stderr)?.[0] ?? []);
@@ -78,16 +81,16 @@ function notStarted(code: number, stderr: string, exit: number): RequestFailure 
   return detail === undefined ? null : { problem: 'not-started', detail };
 }
 
-function wrongExit(code: number, exit: number): RequestFailure | null {
+function checkExitCode(code: number, exit: number): RequestFailure | null {
   return code === exit ? null : { problem: 'exit', detail: `expected ${exit}` };
 }
 
-function match({ stdout, stderr }: FinishedCommand, expect?: string): RequestFailure | null {
-  if (isTruncated(stdout)) return matchTruncated(stdout, expect, KEPT_OUTPUT_BYTES);
-  if (isTruncated(stderr)) return matchTruncated(stdout + stderr, expect, KEPT_OUTPUT_BYTES);
+function matchOutput({ stdout, stderr }: FinishedCommand, expect?: string): RequestFailure | null {
+  if (isTruncated(stdout)) return matchTruncated(stdout, expect, MAX_OUTPUT_BYTES);
+  if (isTruncated(stderr)) return matchTruncated(stdout + stderr, expect, MAX_OUTPUT_BYTES);
   return matchResponse(stdout + stderr, expect);
 }
 
 function isTruncated(output: string): boolean {
-  return new TextEncoder().encode(output).length >= KEPT_OUTPUT_BYTES;
+  return new TextEncoder().encode(output).length >= MAX_OUTPUT_BYTES;
 }

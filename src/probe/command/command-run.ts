@@ -1,21 +1,23 @@
-import { messageOf } from '../../errors.ts';
-import { isOff } from '../../lab/lab.ts';
-import { whyNotStarted } from '../../lab/why-not-started.ts';
+import { errorMessage } from '../../errors.ts';
+import { isPoweredOff } from '../../lab/lab.ts';
+import { diagnoseStartFailure } from '../../lab/why-not-started.ts';
 import type { StartProbe } from '../probe.ts';
 import { startRequests } from '../requests/requests-run.ts';
 import { evaluateCommand } from './command-result.ts';
 import type { CommandParams } from './command.ts';
 
-export const startCommand: StartProbe<CommandParams> = (params, ok, context) => {
+export const startCommandProbe: StartProbe<CommandParams> = (params, ok, context) => {
   const node = context.lab.node(params.from);
   return startRequests(params, ok, context, {
     async ask(signal) {
-      if (isOff(node)) return { problem: 'not-started', detail: `node ${node.name} is stopped` };
+      if (isPoweredOff(node))
+        return { problem: 'not-started', detail: `node ${node.name} is stopped` };
       try {
         return evaluateCommand(await node.exec(params.run, { signal }), params);
       } catch (error) {
-        const why = whyNotStarted(node.initPid, params.run[0] ?? '') ?? messageOf(error);
-        return { problem: 'not-started', detail: `node ${node.name}: ${why}` };
+        const reason =
+          diagnoseStartFailure(node.initPid, params.run[0] ?? '') ?? errorMessage(error);
+        return { problem: 'not-started', detail: `node ${node.name}: ${reason}` };
       }
     },
   });

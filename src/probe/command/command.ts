@@ -1,8 +1,13 @@
 import { z } from 'zod';
-import { refuseNodes } from '../../observe/lab-view.ts';
+import { validateNodeNames } from '../../observe/lab-view.ts';
 import { count } from '../../scenario/units.ts';
 import type { ProbeKind } from '../probe.ts';
-import { REQUEST_DIRECTIONS, pattern, requestShape, requestSignals } from '../requests/requests.ts';
+import {
+  REQUEST_DIRECTIONS,
+  regexSchema,
+  requestShape,
+  requestSignals,
+} from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
 const schema = z.strictObject({
@@ -12,7 +17,7 @@ const schema = z.strictObject({
     .min(1)
     .describe('program and arguments as a list, run without a shell'),
   exit: count({ min: 0, max: 255 }).default(0).describe('expected exit code (default 0)'),
-  expect: pattern
+  expect: regexSchema
     .optional()
     .describe('regular expression that the output (stdout and stderr) must match'),
   ...requestShape({ rate: 1, timeout: 5e9 }),
@@ -28,7 +33,7 @@ export const command: ProbeKind<CommandParams> = {
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
   better: REQUEST_DIRECTIONS,
   signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),
-  refuse: ({ from }, topology) => refuseNodes(from, topology, ['from']),
+  refuse: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
   chain: requestsChain,
-  load: async () => (await import('./command-run.ts')).startCommand,
+  load: async () => (await import('./command-run.ts')).startCommandProbe,
 };

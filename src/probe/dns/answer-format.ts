@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { canonicalAddress } from '../../ip-address.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 
 /** The signal `answer` is 'none' or an address of the record type, in its canonical spelling. */
-export function answerFormat(
+export function createAnswerFormat(
   type: 'A' | 'AAAA',
   sites: Readonly<Record<string, string>>,
 ): TextFormat {
@@ -30,7 +30,7 @@ export function answerFormat(
             : `write the address '${text}' in its canonical form, as the signal does`,
         expected: about,
         near:
-          canonical ?? meanings.get(text) ?? meanings.get(nearName(text, meanings.keys()) ?? ''),
+          canonical ?? meanings.get(text) ?? meanings.get(suggestName(text, meanings.keys()) ?? ''),
       };
     },
   };

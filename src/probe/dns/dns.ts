@@ -1,29 +1,29 @@
 import { z } from 'zod';
-import { familyOf } from '../../ip-address.ts';
-import { instance } from '../../observe/signal-path.ts';
+import { getIpFamily } from '../../ip-address.ts';
+import { instancePath } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { address, endsShape, refuseEnds, shownFlow } from '../ends.ts';
+import { probeAddressSchema, endpointsShape, validateEndpoints, getFlowDisplay } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import { REQUEST_DIRECTIONS, requestShape, requestSignals } from '../requests/requests.ts';
-import { answerFormat } from './answer-format.ts';
+import { createAnswerFormat } from './answer-format.ts';
 import { dnsChain } from './dns-chain.ts';
 
 /** All may ask at one moment, and a server's socket holds some 250 queries by default. */
-const MOST_CLIENTS = 200;
-const MOST_USES_PER_S = 2000;
+const MAX_CLIENTS = 200;
+const MAX_LOOKUPS_PER_S = 2000;
 const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
 
 const schema = z.strictObject({
-  ...endsShape,
+  ...endpointsShape,
   port: count({ min: 1, max: 65535 }).default(53).describe('port of the DNS server (default 53)'),
   name: z
     .string()
     .regex(DOMAIN_NAME, 'expected a domain name such as www.example.com')
     .describe('name to resolve'),
   type: z.enum(['A', 'AAAA']).default('A').describe('record type (default A)'),
-  clients: count({ min: 1, max: MOST_CLIENTS })
+  clients: count({ min: 1, max: MAX_CLIENTS })
     .default(1)
-    .describe(`number of clients, each with its own cache, 1 to ${MOST_CLIENTS} (default 1)`),
+    .describe(`number of clients, each with its own cache, 1 to ${MAX_CLIENTS} (default 1)`),
   cache: z
     .union([z.enum(['none', 'ttl', 'forever']), duration({ min: 1_000_000 })])
     .default('none')
@@ -33,7 +33,7 @@ const schema = z.strictObject({
   sites: z
     .record(
       z.string().regex(/^[\w.-]+$/, 'expected a name such as site-a'),
-      address.refine(
+      probeAddressSchema.refine(
         (text) => !text.includes('%'),
         "an address in a DNS record cannot have an interface suffix ('%')",
       ),
@@ -45,10 +45,10 @@ const schema = z.strictObject({
   ...requestShape({ rate: 1, timeout: 1e9 }),
 });
 
-export type DnsParams = Readonly<z.output<typeof schema>>;
+export type DnsProbeParams = Readonly<z.output<typeof schema>>;
 
 /** One class of clients. In each request all of them need the name, and those whose answer has expired ask the server. */
-export const dns: ProbeKind<DnsParams> = {
+export const dns: ProbeKind<DnsProbeParams> = {
   name: 'dns',
   about:
     'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
@@ -64,7 +64,7 @@ export const dns: ProbeKind<DnsParams> = {
         path: `${id}.answer`,
         about: "the address from the latest lookup; 'none' if the lookup failed",
         valueType: 'state',
-        format: answerFormat(params.type, params.sites),
+        format: createAnswerFormat(params.type, params.sites),
         unit: '',
         resolutionNs,
       },
@@ -75,27 +75,27 @@ export const dns: ProbeKind<DnsParams> = {
       },
       ...Object.keys(params.sites).map((site) => ({
         ...share,
-        path: instance(`${id}.share`, site),
+        path: instancePath(`${id}.share`, site),
         about: 'percentage of clients that use the address of this site',
       })),
     ];
   },
-  shows: shownFlow,
+  shows: getFlowDisplay,
   refuse(params, topology) {
     const { type, sites, clients, rate } = params;
     for (const [site, address] of Object.entries(sites)) {
-      const needed = familyOf(address) === 'ipv4' ? 'A' : 'AAAA';
-      if (needed === type) continue;
+      const requiredType = getIpFamily(address) === 'ipv4' ? 'A' : 'AAAA';
+      if (requiredType === type) continue;
       return {
-        message: `an ${type} record cannot contain the address ${address}; set 'type: ${needed}'`,
+        message: `an ${type} record cannot contain the address ${address}; set 'type: ${requiredType}'`,
         path: ['sites', site],
       };
     }
-    if (clients * rate > MOST_USES_PER_S) {
+    if (clients * rate > MAX_LOOKUPS_PER_S) {
       const message = `${clients} clients at ${rate}/s may need ${clients * rate} lookups per second`;
-      return { message, expected: `at most ${MOST_USES_PER_S}`, path: ['rate'] };
+      return { message, expected: `at most ${MAX_LOOKUPS_PER_S}`, path: ['rate'] };
     }
-    return refuseEnds(params, topology);
+    return validateEndpoints(params, topology);
   },
   chain: dnsChain,
   load: async () => (await import('./dns-run.ts')).startDns,

@@ -1,8 +1,8 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
-import { messageOf } from '../../errors.ts';
-import { isCoded } from '../../host/stream-socket.ts';
-import { AnswerText } from '../requests/answer-text.ts';
+import { errorMessage } from '../../errors.ts';
+import { hasErrorCode } from '../../host/stream-socket.ts';
+import { ResponseText } from '../requests/answer-text.ts';
 import { outputTail, type RequestFailure } from '../requests/failure.ts';
 import { matchResponse, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
 import type { HttpParams } from './http.ts';
@@ -23,18 +23,18 @@ const TOO_LARGE: RequestFailure = {
   detail: `the compressed response contains more than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`,
 };
 
-interface Body {
+interface DecodedBody {
   readonly text: string;
   readonly isTruncated: boolean;
   readonly hasKnownCharset: boolean;
 }
 
-type Expected = Pick<HttpParams, 'status' | 'expect'>;
+type ExpectedHttpResponse = Pick<HttpParams, 'status' | 'expect'>;
 
 /** Resolves to null if the request succeeded. Rejects with errors of the connection and of the HTTP parser. */
 export function sendRequest(
   request: ClientRequest,
-  expected: Expected,
+  expected: ExpectedHttpResponse,
 ): Promise<RequestFailure | null> {
   return new Promise((resolve, reject) => {
     request.on('error', reject);
@@ -47,7 +47,7 @@ export function sendRequest(
 
 async function evaluateResponse(
   response: IncomingMessage,
-  { status, expect }: Expected,
+  { status, expect }: ExpectedHttpResponse,
 ): Promise<RequestFailure | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -56,10 +56,11 @@ async function evaluateResponse(
     bytes += chunk.length;
   }
   const { statusCode = 0, headers } = response;
-  const isStatus = status === undefined ? statusCode < FIRST_ERROR_STATUS : statusCode === status;
-  if (isStatus && expect === undefined) return null;
+  const isExpectedStatus =
+    status === undefined ? statusCode < FIRST_ERROR_STATUS : statusCode === status;
+  if (isExpectedStatus && expect === undefined) return null;
   const body = decodeBody(Buffer.concat(chunks), response);
-  if (!isStatus) {
+  if (!isExpectedStatus) {
     const detail = `status ${statusCode}, expected ${status ?? `below ${FIRST_ERROR_STATUS}`}`;
     return {
       problem: 'answer',
@@ -81,7 +82,7 @@ async function evaluateResponse(
   return { problem: 'not-understood', detail, output: failure.output };
 }
 
-function decodeBody(received: Buffer, { headers }: IncomingMessage): Body | RequestFailure {
+function decodeBody(received: Buffer, { headers }: IncomingMessage): DecodedBody | RequestFailure {
   const isTruncated = received.length > MAX_RESPONSE_BYTES;
   // Codings are listed in the order in which the server applied them. Node has removed `chunked`.
   const codings = [headers['content-encoding'], headers['transfer-encoding']]
@@ -98,12 +99,12 @@ function decodeBody(received: Buffer, { headers }: IncomingMessage): Body | Requ
     try {
       data = decompress(data, { maxOutputLength: MAX_RESPONSE_BYTES });
     } catch (error) {
-      if (isCoded(error) && error.code === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE;
-      const detail = `the response is not valid ${coding} data: ${messageOf(error)}`;
+      if (hasErrorCode(error) && error.code === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE;
+      const detail = `the response is not valid ${coding} data: ${errorMessage(error)}`;
       return { problem: 'not-understood', detail };
     }
   }
-  const answer = new AnswerText(headers['content-type']);
+  const answer = new ResponseText(headers['content-type']);
   answer.add(data);
   return { text: answer.text, isTruncated, hasKnownCharset: answer.hasKnownCharset };
 }

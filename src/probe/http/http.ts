@@ -1,18 +1,18 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endsShape, refuseEnds, shownFlow } from '../ends.ts';
+import { endpointsShape, validateEndpoints, getFlowDisplay } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_DIRECTIONS,
-  pattern,
+  regexSchema,
   requestShape,
   requestSignals,
-  sessionKey,
+  sessionSchema,
 } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
 const schema = z.strictObject({
-  ...endsShape,
+  ...endpointsShape,
   port: count({ min: 1, max: 65535 }).default(80).describe('server port (default 80)'),
   path: z
     .string()
@@ -27,8 +27,8 @@ const schema = z.strictObject({
   status: count({ min: 100, max: 599 })
     .optional()
     .describe('expected status code (default: any status below 400)'),
-  expect: pattern.optional().describe('regular expression that the response body must match'),
-  session: sessionKey,
+  expect: regexSchema.optional().describe('regular expression that the response body must match'),
+  session: sessionSchema,
   ...requestShape({ rate: 10, timeout: 1e9 }),
 });
 
@@ -43,8 +43,8 @@ export const http: ProbeKind<HttpParams> = {
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
   better: REQUEST_DIRECTIONS,
   signals: (id, params) => requestSignals(id, params, `GET ${params.path} on ${params.to}`),
-  shows: shownFlow,
-  refuse: refuseEnds,
+  shows: getFlowDisplay,
+  refuse: validateEndpoints,
   chain: requestsChain,
   load: async () => (await import('./http-run.ts')).startHttp,
 };

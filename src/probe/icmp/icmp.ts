@@ -3,10 +3,10 @@ import {
   PACKET_DIRECTIONS,
   packetProbeShape,
   packetSignals,
-  refusePackets,
+  validatePacketParams,
   type PacketProbeParams,
 } from '../packets/packets.ts';
-import { shownFlow } from '../ends.ts';
+import { getFlowDisplay } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 
 export type IcmpParams = PacketProbeParams;
@@ -19,7 +19,7 @@ export const icmp: ProbeKind<IcmpParams> = {
   example: 'ping: { icmp: { from: client-a, to: server, rate: 100/s } }',
   better: { ...PACKET_DIRECTIONS, rtt: 'lower', 'rtt-max': 'lower' },
   signals: (id, params) => packetSignals(id, params, 'rtt', 'round-trip time'),
-  shows: shownFlow,
-  refuse: refusePackets,
+  shows: getFlowDisplay,
+  refuse: validatePacketParams,
   load: async () => (await import('./icmp-run.ts')).startIcmp,
 };

@@ -1,6 +1,6 @@
 import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
 
-const TOLD: Readonly<Record<string, string>> = {
+const OUTCOME_LABELS: Readonly<Record<string, string>> = {
   acked: 'was acknowledged again',
   failed: 'failed',
   unknown: 'had an unknown outcome',
@@ -9,6 +9,6 @@ const TOLD: Readonly<Record<string, string>> = {
 export function ledgerChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes(
     'told',
-    ({ keys: [client], to }) => `a request from ${client} ${TOLD[String(to)] ?? to}`,
+    ({ keys: [client], to }) => `a request from ${client} ${OUTCOME_LABELS[String(to)] ?? to}`,
   );
 }

@@ -1,37 +1,44 @@
-import { reorderedRecords } from '../../ledger/account.ts';
-import { ledgerLogs, type LedgerLog } from '../../ledger/ledger-log.ts';
-import { memberContents, recordFates, type RecordFate } from '../../ledger/record-fates.ts';
-import { operationText, type RegisterOperation } from '../../ledger/register-operation.ts';
-import { registerAccount, registerOperations } from '../../ledger/registers.ts';
-import { staleReads } from '../../ledger/stale-reads.ts';
+import { findReorderedRecords } from '../../ledger/account.ts';
+import { extractLedgerLogs, type LedgerLog } from '../../ledger/ledger-log.ts';
+import {
+  parseMemberContents,
+  classifyRecords,
+  type RecordOutcome,
+} from '../../ledger/record-fates.ts';
+import {
+  formatRegisterOperation,
+  type RegisterOperation,
+} from '../../ledger/register-operation.ts';
+import { computeRegisterStats, extractRegisterOperations } from '../../ledger/registers.ts';
+import { findStaleReads } from '../../ledger/stale-reads.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
 import type { RunEvent } from '../../record/events.ts';
 
 /** Finds the requests behind a signal that is only known at the end of the run. */
-export function ledgerOrigin(
+export function findLedgerOrigin(
   id: string,
   name: string,
   events: readonly RunEvent[],
 ): SignalOrigin | undefined {
-  const log = ledgerLogs(events).find(({ ledger }) => ledger === id);
+  const log = extractLedgerLogs(events).find(({ ledger }) => ledger === id);
   if (log === undefined) return undefined;
-  const ofClass = (wanted: RecordFate['class']): readonly RecordFate[] =>
-    recordFates(log).filter((fate) => fate.class === wanted);
+  const recordsInClass = (recordClass: RecordOutcome['class']): readonly RecordOutcome[] =>
+    classifyRecords(log).filter((outcome) => outcome.class === recordClass);
   switch (name) {
     case 'stale':
-      return staleOrigin(log);
+      return findStaleOrigin(log);
     case 'linearizable':
-      return operationsOrigin(registerAccount(log)?.proof ?? []);
+      return findOperationsOrigin(computeRegisterStats(log)?.proof ?? []);
     case 'lost':
     case 'lost-span':
-      return recordsOrigin(ofClass('lost'), 'was acknowledged and later lost');
+      return findRecordsOrigin(recordsInClass('lost'), 'was acknowledged and later lost');
     case 'recovered':
-      return recordsOrigin(ofClass('recovered'), 'was not acknowledged but was stored');
+      return findRecordsOrigin(recordsInClass('recovered'), 'was not acknowledged but was stored');
     case 'duplicated':
-      return recordsOrigin(ofClass('duplicated'), 'was stored more than once');
+      return findRecordsOrigin(recordsInClass('duplicated'), 'was stored more than once');
     case 'reordered':
-      return recordsOrigin(
-        reorderedRecords(memberContents(log), recordFates(log)),
+      return findRecordsOrigin(
+        findReorderedRecords(parseMemberContents(log), classifyRecords(log)),
         'was stored after a later record',
       );
     default:
@@ -40,9 +47,9 @@ export function ledgerOrigin(
 }
 
 /** The first stale read, the write of the value that it returned, and a newer value. */
-function staleOrigin(log: LedgerLog): SignalOrigin | undefined {
-  const operations = registerOperations(log);
-  const [first] = staleReads(operations);
+function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
+  const operations = extractRegisterOperations(log);
+  const [first] = findStaleReads(operations);
   if (first === undefined) return undefined;
   const { read, newer } = first;
   const write = operations.filter(
@@ -54,14 +61,14 @@ function staleOrigin(log: LedgerLog): SignalOrigin | undefined {
     toNs: read.completedNs,
     causesUntilNs: read.completedNs,
     events: [
-      ...[...write, newer].map(operationEvent),
-      { atNs: read.invokedNs, text: `stale read: ${operationText(read)}` },
+      ...[...write, newer].map(toOperationEvent),
+      { atNs: read.invokedNs, text: `stale read: ${formatRegisterOperation(read)}` },
     ],
   };
 }
 
 /** The contradiction is complete with the last answer. Earlier operations may be arbitrarily old. */
-function operationsOrigin(proof: readonly RegisterOperation[]): SignalOrigin | undefined {
+function findOperationsOrigin(proof: readonly RegisterOperation[]): SignalOrigin | undefined {
   const last = proof
     .filter(({ completedNs }) => completedNs !== Infinity)
     .sort((a, b) => a.completedNs - b.completedNs)
@@ -71,22 +78,28 @@ function operationsOrigin(proof: readonly RegisterOperation[]): SignalOrigin | u
     fromNs: last.invokedNs,
     toNs: last.completedNs,
     causesUntilNs: last.completedNs,
-    events: proof.map(operationEvent),
+    events: proof.map(toOperationEvent),
   };
 }
 
-function operationEvent(operation: RegisterOperation): ChainEvent {
-  return { atNs: operation.invokedNs, text: operationText(operation) };
+function toOperationEvent(operation: RegisterOperation): ChainEvent {
+  return { atNs: operation.invokedNs, text: formatRegisterOperation(operation) };
 }
 
 /** A crash or a resync can change the fate of a record long after its write, so later events stay relevant. */
-function recordsOrigin(records: readonly RecordFate[], fate: string): SignalOrigin | undefined {
+function findRecordsOrigin(
+  records: readonly RecordOutcome[],
+  outcome: string,
+): SignalOrigin | undefined {
   const sorted = records.toSorted((a, b) => a.toldNs - b.toldNs);
   const [first, last] = [sorted[0], sorted.at(-1)];
   if (first === undefined || last === undefined) return undefined;
-  const event = ({ record, client, member, toldNs }: RecordFate, place: string): ChainEvent => ({
+  const toEvent = (
+    { record, client, member, toldNs }: RecordOutcome,
+    suffix: string,
+  ): ChainEvent => ({
     atNs: toldNs,
-    text: `record ${String(record)} from ${client} to ${member} ${fate}${place}`,
+    text: `record ${String(record)} from ${client} to ${member} ${outcome}${suffix}`,
   });
   const count = String(sorted.length);
   return {
@@ -95,7 +108,7 @@ function recordsOrigin(records: readonly RecordFate[], fate: string): SignalOrig
     causesUntilNs: Infinity,
     events:
       first === last
-        ? [event(first, '')]
-        : [event(first, ` (first of ${count})`), event(last, ` (last of ${count})`)],
+        ? [toEvent(first, '')]
+        : [toEvent(first, ` (first of ${count})`), toEvent(last, ` (last of ${count})`)],
   };
 }

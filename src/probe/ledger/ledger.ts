@@ -1,23 +1,23 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { refuseNodes } from '../../observe/lab-view.ts';
+import { validateNodeNames } from '../../observe/lab-view.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
-import type { ShownSignal } from '../../observe/shown.ts';
-import { instance } from '../../observe/signal-path.ts';
-import { nearName } from '../../scenario/near-name.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { DiagramSignal } from '../../observe/shown.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import { suggestName } from '../../scenario/near-name.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import { oneOrMore } from '../../scenario/schema-text.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { stores, type StoreName } from '../../store/registry.ts';
+import { databaseKinds, type DatabaseName } from '../../store/registry.ts';
 import { isAddress } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
-import { answerSignals, requestShape, type RequestParams } from '../requests/requests.ts';
+import { responseSignals, requestShape, type RequestParams } from '../requests/requests.ts';
 import { ledgerChain } from './ledger-chain.ts';
 import { PACKET_DIRECTIONS } from '../packets/packets.ts';
-import { ledgerOrigin } from './ledger-origin.ts';
+import { findLedgerOrigin } from './ledger-origin.ts';
 
 export interface LedgerParams extends RequestParams {
-  readonly store: StoreName;
+  readonly store: DatabaseName;
   readonly from: readonly string[];
   /** whom each client asks, the first one that serves it: for all, or by client */
   readonly to: readonly string[] | Readonly<Record<string, readonly string[]>>;
@@ -33,14 +33,14 @@ export interface LedgerParams extends RequestParams {
   readonly keep: boolean;
 }
 
-const names = oneOrMore(z.string());
+const namesSchema = oneOrMore(z.string());
 
-const targets = z
+const targetsSchema = z
   .unknown()
   .meta({ type: ['string', 'array', 'object'] })
   .transform((input, context): LedgerParams['to'] => {
     const isMap = typeof input === 'object' && input !== null && !Array.isArray(input);
-    const result = (isMap ? z.record(z.string(), names) : names).safeParse(input);
+    const result = (isMap ? z.record(z.string(), namesSchema) : namesSchema).safeParse(input);
     if (result.success) return result.data;
     for (const { path } of result.error.issues) {
       const message = 'expected a node, a list of nodes, or a map such as { client-a: db-a }';
@@ -55,15 +55,15 @@ export const ledger: ProbeKind<LedgerParams> = {
   about:
     'writes numbered records to a database, and reports which records were acknowledged and which were lost',
   schema: z.strictObject({
-    store: z.enum(Object.keys(stores) as [StoreName]).describe(
-      `database type: ${Object.values(stores)
+    store: z.enum(Object.keys(databaseKinds) as [DatabaseName]).describe(
+      `database type: ${Object.values(databaseKinds)
         .map(({ about }) => about)
         .join('; ')}`,
     ),
-    from: names.describe(
+    from: namesSchema.describe(
       'client nodes, with one client in each; a client can run on the same node as a database member',
     ),
-    to: targets.describe(
+    to: targetsSchema.describe(
       'database member to write to. With a list, a client tries the next member after a failure. A map assigns members to each client',
     ),
     port: count({ min: 1, max: 65535 })
@@ -71,7 +71,7 @@ export const ledger: ProbeKind<LedgerParams> = {
       .describe(
         'port that the clients connect to, on the database or on a proxy in front of it (default: the standard port of the database)',
       ),
-    members: names
+    members: namesSchema
       .optional()
       .describe(
         'nodes whose data is checked at the end of the run, such as the nodes behind a proxy (default: all nodes in `to`)',
@@ -87,7 +87,7 @@ export const ledger: ProbeKind<LedgerParams> = {
       .describe(
         'number of shared keys that all clients write and read between their records, to detect stale reads (default 0)',
       ),
-    'read-only': names
+    'read-only': namesSchema
       .optional()
       .describe(
         'clients in `from` that only read the registers, so they never wait for a write (default: none)',
@@ -134,18 +134,18 @@ export const ledger: ProbeKind<LedgerParams> = {
     recovered: 'depends',
   },
   signals: ledgerSignals,
-  shows: shownClients,
-  refuse: (params, topology) => refuseLedger(params, topology) ?? refuseReadOnly(params),
+  shows: getClientDisplays,
+  refuse: (params, topology) => validateLedger(params, topology) ?? validateReadOnly(params),
   chain: ledgerChain,
-  origin: ledgerOrigin,
+  origin: findLedgerOrigin,
   load: async () => (await import('./ledger-run.ts')).startLedger,
 };
 
-export function targetsOf({ to }: LedgerParams, client: string): readonly string[] {
+export function getClientTargets({ to }: LedgerParams, client: string): readonly string[] {
   return isList(to) ? to : (to[client] ?? []);
 }
 
-export function isReadOnly(params: LedgerParams, client: string): boolean {
+export function isReadOnlyClient(params: LedgerParams, client: string): boolean {
   return params['read-only']?.includes(client) ?? false;
 }
 
@@ -154,44 +154,46 @@ function isList(to: LedgerParams['to']): to is readonly string[] {
 }
 
 /** Whose content counts in the end. */
-export function membersOf(params: LedgerParams): readonly string[] {
-  const written = params.from.flatMap((client) => targetsOf(params, client));
+export function getLedgerMembers(params: LedgerParams): readonly string[] {
+  const written = params.from.flatMap((client) => getClientTargets(params, client));
   return params.members ?? [...new Set(written)].filter((name) => !isAddress(name));
 }
 
-function refuseLedger(params: LedgerParams, topology: Topology): Refusal | undefined {
+function validateLedger(params: LedgerParams, topology: Topology): ParamRejection | undefined {
   const { from, to, members } = params;
-  const unknown = refuseNodes(from, topology, ['from']);
+  const unknown = validateNodeNames(from, topology, ['from']);
   if (unknown !== undefined) return unknown;
-  const twice = from.findIndex((client, i) => from.indexOf(client) !== i);
-  if (twice >= 0) {
-    const message = `'from' lists '${String(from[twice])}' twice; each node can have only one client`;
-    return { message, path: ['from', twice] };
+  const duplicateIndex = from.findIndex((client, i) => from.indexOf(client) !== i);
+  if (duplicateIndex >= 0) {
+    const message = `'from' lists '${String(from[duplicateIndex])}' twice; each node can have only one client`;
+    return { message, path: ['from', duplicateIndex] };
   }
-  const other = isList(to) ? undefined : Object.keys(to).find((client) => !from.includes(client));
-  if (other !== undefined) {
-    const message = `'to' has an entry for '${other}', which is not a client in 'from'`;
-    return { message, path: ['to', other], near: nearName(other, from) };
+  const unknownClient = isList(to)
+    ? undefined
+    : Object.keys(to).find((client) => !from.includes(client));
+  if (unknownClient !== undefined) {
+    const message = `'to' has an entry for '${unknownClient}', which is not a client in 'from'`;
+    return { message, path: ['to', unknownClient], near: suggestName(unknownClient, from) };
   }
   for (const client of from) {
-    const own = targetsOf(params, client);
-    if (own.length === 0) {
+    const clientTargets = getClientTargets(params, client);
+    if (clientTargets.length === 0) {
       return { message: `'to' has no entry for the client '${client}'`, path: ['to'] };
     }
     const path = isList(to) ? ['to'] : ['to', client];
-    for (const [index, name] of own.entries()) {
+    for (const [index, name] of clientTargets.entries()) {
       if (isAddress(name)) continue;
-      const refusal = refuseNodes(name, topology, [...path, index]);
-      if (refusal !== undefined) return refusal;
+      const problem = validateNodeNames(name, topology, [...path, index]);
+      if (problem !== undefined) return problem;
     }
   }
-  const noMember = refuseNodes(members, topology, ['members']);
-  if (noMember !== undefined || membersOf(params).length > 0) return noMember;
+  const memberProblem = validateNodeNames(members, topology, ['members']);
+  if (memberProblem !== undefined || getLedgerMembers(params).length > 0) return memberProblem;
   const message = `'to' contains only addresses; set 'members' to the nodes whose data is checked at the end of the run`;
   return { message, path: ['to'] };
 }
 
-function refuseReadOnly(params: LedgerParams): Refusal | undefined {
+function validateReadOnly(params: LedgerParams): ParamRejection | undefined {
   const { from, registers, 'read-only': readers = [] } = params;
   if (readers.length === 0) return undefined;
   for (const [index, reader] of readers.entries()) {
@@ -199,7 +201,7 @@ function refuseReadOnly(params: LedgerParams): Refusal | undefined {
     return {
       message: `'${reader}' is not a client in 'from'`,
       expected: from.join(', '),
-      near: nearName(reader, from),
+      near: suggestName(reader, from),
       path: ['read-only', index],
     };
   }
@@ -212,23 +214,23 @@ function refuseReadOnly(params: LedgerParams): Refusal | undefined {
   return { message, hint: "add a writing client to 'from'", path: ['read-only'] };
 }
 
-const TOLD = ['acked', 'failed', 'unknown'] as const;
+const OUTCOMES = ['acked', 'failed', 'unknown'] as const;
 
 function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] {
   const { from, rate, registers } = params;
   const resolutionNs = Math.ceil(NS_PER_S / rate);
-  const ofSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
+  const perSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
   const span = { valueType: 'duration', unit: 'ms' } as const;
   const records = { resolutionNs, valueType: 'count', unit: 'records' } as const;
   const atEnd = 'available at the end of the run';
   return [
-    ...answerSignals(id, params, {
+    ...responseSignals(id, params, {
       ok: "the percentage of requests that were not acknowledged or could not be sent is within the limit set by 'ok'",
       answered: 'the request sent at this moment was acknowledged within the timeout',
       failed: 'that were not acknowledged',
     }),
     {
-      ...ofSecond,
+      ...perSecond,
       valueType: 'rate',
       unit: '/s',
       path: `${id}.writes`,
@@ -239,15 +241,15 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
         resolutionNs,
         unit: '',
         valueType: 'state',
-        states: TOLD,
-        path: instance(`${id}.told`, client),
+        states: OUTCOMES,
+        path: instancePath(`${id}.told`, client),
         about: `the outcome that ${client} saw for the request sent at this moment; 'failed' means definitely not applied`,
       },
       {
-        ...ofSecond,
+        ...perSecond,
         ...span,
-        path: instance(`${id}.outage`, client),
-        about: `total length of the current period in which ${client} had no ${isReadOnly(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s`,
+        path: instancePath(`${id}.outage`, client),
+        about: `total length of the current period in which ${client} had no ${isReadOnlyClient(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s`,
       },
     ]),
     { ...records, path: `${id}.acked`, about: `number of acknowledged records; ${atEnd}` },
@@ -303,15 +305,15 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
 }
 
 /** What each client was told of its last write. */
-function shownClients(id: string, params: LedgerParams): readonly ShownSignal[] {
+function getClientDisplays(id: string, params: LedgerParams): readonly DiagramSignal[] {
   return params.from.map((from) => {
-    const [to, other] = targetsOf(params, from);
+    const [to, secondTarget] = getClientTargets(params, from);
     return {
-      signal: instance(`${id}.told`, from),
+      signal: instancePath(`${id}.told`, from),
       at: {
         type: 'flow',
         from,
-        ...(to !== undefined && to !== from && other === undefined && { to }),
+        ...(to !== undefined && to !== from && secondTarget === undefined && { to }),
       },
       as: {
         acked: { say: 'acknowledged', look: 'good' },

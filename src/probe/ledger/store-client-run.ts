@@ -1,77 +1,77 @@
-import type { SocketPath } from '../../host/socket-address.ts';
-import { isOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
+import type { SocketEndpoints } from '../../host/socket-address.ts';
+import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
-import type { Asked, Told } from '../../record/ledger-events.ts';
-import type { StoreAdapter, StoreSession } from '../../store/store.ts';
-import { pathOf } from '../ends-run.ts';
-import { atRate } from '../requests/requests-run.ts';
-import { isReadOnly, targetsOf, type LedgerParams } from './ledger.ts';
-import { StoreConnection } from './store-connection-run.ts';
-import { memberAddresses } from './store-members-run.ts';
+import type { DatabaseOperation, DatabaseRequestOutcome } from '../../record/ledger-events.ts';
+import type { DatabaseAdapter, DatabaseSession } from '../../store/store.ts';
+import { resolveSocketPath } from '../ends-run.ts';
+import { scheduleAtRate } from '../requests/requests-run.ts';
+import { isReadOnlyClient, getClientTargets, type LedgerParams } from './ledger.ts';
+import { DatabaseConnection } from './store-connection-run.ts';
+import { getMemberAddresses } from './store-members-run.ts';
 
-export interface StoreClientOptions {
+export interface DatabaseClientOptions {
   readonly name: string;
   /** its place among the clients */
   readonly index: number;
   readonly port: number;
   readonly params: LedgerParams;
-  readonly adapter: StoreAdapter;
+  readonly adapter: DatabaseAdapter;
   /** what its records stand under in the store */
   readonly ledger: string;
   readonly context: WatchContext;
   /** a request begins; what this gives is called with what came of it */
-  readonly onBegin: () => (done: DoneRequest) => void;
+  readonly onBegin: () => (done: CompletedRequest) => void;
   /** it was time for a request, and the one before is not answered */
   readonly onStalled: () => void;
   /** it was time for one, and the client's node has no power */
-  readonly onOff: (client: string) => void;
+  readonly onPoweredOff: (client: string) => void;
 }
 
-export interface DoneRequest extends Outcome {
+export interface CompletedRequest extends ClientRequestOutcome {
   readonly client: string;
   readonly member: string;
   readonly invokedNs: number;
 }
 
-interface Outcome {
-  readonly told: Told;
+interface ClientRequestOutcome {
+  readonly told: DatabaseRequestOutcome;
   readonly problem?: string;
   /** with what was read */
-  readonly asked: Asked;
+  readonly operation: DatabaseOperation;
 }
 
-interface Target {
+interface MemberTarget {
   readonly member: string;
-  readonly paths: readonly SocketPath[];
+  readonly paths: readonly SocketEndpoints[];
 }
 
 /**
  * An application with one connection: it asks at a rate, one thing after the other, gives up after its timeout, and connects
  * anew, to the next member if it has several, when something has failed.
  */
-export class StoreClient {
-  readonly #options: StoreClientOptions;
+export class DatabaseClient {
+  readonly #options: DatabaseClientOptions;
   readonly #node: StartedNode;
-  readonly #connection: StoreConnection;
-  readonly #targets: readonly Target[];
+  readonly #connection: DatabaseConnection;
+  readonly #targets: readonly MemberTarget[];
   #isStopped = false;
   #pending: Promise<void> | null = null;
   /** which of its targets it asks */
-  #at = 0;
+  #targetIndex = 0;
   #turn = 0;
   #record = 1;
 
-  constructor(options: StoreClientOptions) {
+  constructor(options: DatabaseClientOptions) {
     const { name, port, params, adapter, ledger, context } = options;
     const { lab } = context;
     this.#options = options;
     this.#node = lab.node(name);
-    this.#connection = new StoreConnection(this.#node, adapter, ledger);
-    this.#targets = targetsOf(params, name).map((member) => ({
+    this.#connection = new DatabaseConnection(this.#node, adapter, ledger);
+    this.#targets = getClientTargets(params, name).map((member) => ({
       member,
-      paths: pathsOf(lab, name, member, port),
+      paths: resolveMemberPaths(lab, name, member, port),
     }));
-    atRate(params.rate, context, () => {
+    scheduleAtRate(params.rate, context, () => {
       if (!this.#isStopped) this.#tick();
     });
   }
@@ -84,21 +84,21 @@ export class StoreClient {
   }
 
   #tick(): void {
-    if (isOff(this.#node)) {
+    if (isPoweredOff(this.#node)) {
       this.#connection.close();
-      this.#options.onOff(this.#options.name);
+      this.#options.onPoweredOff(this.#options.name);
     } else if (this.#pending === null) {
-      this.#pending = this.#ask(this.#next()).finally(() => {
+      this.#pending = this.#send(this.#nextOperation()).finally(() => {
         this.#pending = null;
       });
     } else this.#options.onStalled();
   }
 
   /** A record; with registers, a write and a read of one of them after each. A read-only client reads the registers in turn. */
-  #next(): Asked {
+  #nextOperation(): DatabaseOperation {
     const { name, index, params } = this.#options;
     const turn = this.#turn++;
-    if (isReadOnly(params, name)) {
+    if (isReadOnlyClient(params, name)) {
       return {
         does: 'read',
         register: `r${String((turn + index) % params.registers)}`,
@@ -113,46 +113,46 @@ export class StoreClient {
       : { does: 'read', register, value: null };
   }
 
-  async #ask(asked: Asked): Promise<void> {
+  async #send(operation: DatabaseOperation): Promise<void> {
     const { name, params, context, onBegin } = this.#options;
-    const target = this.#targets[this.#at % this.#targets.length]!;
+    const target = this.#targets[this.#targetIndex % this.#targets.length]!;
     const done = onBegin();
-    const invokedNs = context.room.now();
-    const outcome = await this.#outcome(asked, target);
+    const invokedNs = context.linkNamespace.now();
+    const outcome = await this.#execute(operation, target);
     done({ client: name, member: target.member, invokedNs, ...outcome });
     const isAcked = outcome.told === 'acked';
-    if (asked.does === 'append' && (isAcked || !params.retry)) this.#record += 1;
-    const isOther = !isAcked && this.#targets.length > 1;
-    if (isOther) this.#at += 1;
-    if (isOther || params.reconnect) this.#connection.close();
+    if (operation.does === 'append' && (isAcked || !params.retry)) this.#record += 1;
+    const shouldSwitchTarget = !isAcked && this.#targets.length > 1;
+    if (shouldSwitchTarget) this.#targetIndex += 1;
+    if (shouldSwitchTarget || params.reconnect) this.#connection.close();
   }
 
   /** What was never sent, because there was no connection, was surely not applied. */
-  #outcome(asked: Asked, { paths }: Target): Promise<Outcome> {
+  #execute(operation: DatabaseOperation, { paths }: MemberTarget): Promise<ClientRequestOutcome> {
     const { name, params } = this.#options;
     let isSent = false;
-    let isOver = false;
-    const ask = async (): Promise<Outcome> => {
+    let isFinished = false;
+    const attempt = async (): Promise<ClientRequestOutcome> => {
       try {
         const session = await this.#connection.session(paths);
-        if (isOver) return { told: 'failed', asked };
+        if (isFinished) return { told: 'failed', operation };
         isSent = true;
-        return { told: 'acked', asked: await perform(session, asked, name) };
+        return { told: 'acked', operation: await perform(session, operation, name) };
       } catch (error) {
-        const { isAnswer, told, problem } = this.#connection.answerOf(error);
-        if (!isAnswer && !isOver) this.#connection.close();
-        return { told: isSent ? told : 'failed', problem, asked };
+        const { isAnswer, told, problem } = this.#connection.classifyError(error);
+        if (!isAnswer && !isFinished) this.#connection.close();
+        return { told: isSent ? told : 'failed', problem, operation };
       }
     };
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
-        isOver = true;
+        isFinished = true;
         this.#connection.close();
-        resolve({ told: isSent ? 'unknown' : 'failed', problem: 'timeout', asked });
+        resolve({ told: isSent ? 'unknown' : 'failed', problem: 'timeout', operation });
       }, params.timeout / 1e6);
-      void ask().then((outcome) => {
+      void attempt().then((outcome) => {
         clearTimeout(timer);
-        isOver = true;
+        isFinished = true;
         resolve(outcome);
       });
     });
@@ -160,35 +160,43 @@ export class StoreClient {
 }
 
 /** On its member's node a client tries the loopback addresses first, because no network fault affects them. */
-function pathsOf(
+function resolveMemberPaths(
   lab: StartedLab,
   client: string,
   member: string,
   port: number,
-): readonly SocketPath[] {
+): readonly SocketEndpoints[] {
   return client === member
-    ? memberAddresses(lab, member)
+    ? getMemberAddresses(lab, member)
         .toReversed()
         .map((target) => ({ target, port }))
-    : [pathOf(lab, { from: client, to: member }, port)];
+    : [resolveSocketPath(lab, { from: client, to: member }, port)];
 }
 
 /** Gives what was asked, with what was read. */
-async function perform(session: StoreSession, asked: Asked, client: string): Promise<Asked> {
-  switch (asked.does) {
+async function perform(
+  session: DatabaseSession,
+  operation: DatabaseOperation,
+  client: string,
+): Promise<DatabaseOperation> {
+  switch (operation.does) {
     case 'append':
-      await session.append({ client, record: asked.record });
-      return asked;
+      await session.append({ client, record: operation.record });
+      return operation;
     case 'write':
-      await session.write(asked.register, asked.value);
-      return { ...asked, ...revisionOf(session) };
+      await session.write(operation.register, operation.value);
+      return { ...operation, ...getRevision(session) };
     case 'read':
-      return { ...asked, value: await session.read(asked.register), ...revisionOf(session) };
+      return {
+        ...operation,
+        value: await session.read(operation.register),
+        ...getRevision(session),
+      };
     default:
-      return asked satisfies never;
+      return operation satisfies never;
   }
 }
 
-function revisionOf(session: StoreSession): { readonly revision?: number } {
+function getRevision(session: DatabaseSession): { readonly revision?: number } {
   return session.lastRevision === undefined ? {} : { revision: session.lastRevision() };
 }

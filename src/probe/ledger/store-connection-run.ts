@@ -1,26 +1,31 @@
 import type { Socket } from 'node:net';
-import type { SocketPath } from '../../host/socket-address.ts';
-import { connected, connectFrom, isCoded, problemOf } from '../../host/stream-socket.ts';
+import type { SocketEndpoints } from '../../host/socket-address.ts';
+import {
+  waitUntilConnected,
+  connectTcpFrom,
+  hasErrorCode,
+  classifyConnectionError,
+} from '../../host/stream-socket.ts';
 import type { StartedNode } from '../../lab/lab.ts';
-import type { StoreAdapter, StoreAnswer, StoreSession } from '../../store/store.ts';
+import type { DatabaseAdapter, DatabaseErrorInfo, DatabaseSession } from '../../store/store.ts';
 
 /** The one connection that a client has to a store, made when it is needed and none is there. */
-export class StoreConnection {
+export class DatabaseConnection {
   readonly #node: StartedNode;
-  readonly #adapter: StoreAdapter;
+  readonly #adapter: DatabaseAdapter;
   readonly #ledger: string;
   #socket: Socket | null = null;
-  #session: StoreSession | null = null;
-  #closes = 0;
+  #session: DatabaseSession | null = null;
+  #closeCount = 0;
 
-  constructor(node: StartedNode, adapter: StoreAdapter, ledger: string) {
+  constructor(node: StartedNode, adapter: DatabaseAdapter, ledger: string) {
     this.#node = node;
     this.#adapter = adapter;
     this.#ledger = ledger;
   }
 
   /** A new connection uses the first of `paths` that accepts it. */
-  async session(paths: readonly SocketPath[]): Promise<StoreSession> {
+  async session(paths: readonly SocketEndpoints[]): Promise<DatabaseSession> {
     if (this.#session !== null && this.#socket?.destroyed === false) return this.#session;
     this.close();
     const socket = await this.#connect(paths);
@@ -29,33 +34,33 @@ export class StoreConnection {
     return session;
   }
 
-  async #connect([path, ...others]: readonly SocketPath[]): Promise<Socket> {
-    const closes = this.#closes;
+  async #connect([path, ...others]: readonly SocketEndpoints[]): Promise<Socket> {
+    const closeCount = this.#closeCount;
     try {
-      const socket = connectFrom(this.#node, path!);
+      const socket = connectTcpFrom(this.#node, path!);
       this.#socket = socket;
-      await connected(socket);
+      await waitUntilConnected(socket);
       return socket;
     } catch (error) {
-      const isGivenUp = this.#closes !== closes;
-      if (isGivenUp || others.length === 0) throw error;
+      const wasClosed = this.#closeCount !== closeCount;
+      if (wasClosed || others.length === 0) throw error;
       this.#socket?.destroy();
       return this.#connect(others);
     }
   }
 
   close(): void {
-    this.#closes += 1;
+    this.#closeCount += 1;
     this.#session?.close();
     this.#socket?.destroy();
     [this.#session, this.#socket] = [null, null];
   }
 
   /** What an error says; `isAnswer`: it is the store's own, and the connection is as good as before. */
-  answerOf(error: unknown): StoreAnswer & { readonly isAnswer: boolean } {
-    const answer = this.#adapter.answerOf(error);
+  classifyError(error: unknown): DatabaseErrorInfo & { readonly isAnswer: boolean } {
+    const answer = this.#adapter.classifyError(error);
     if (answer !== undefined) return { ...answer, isAnswer: true };
-    const problem = isCoded(error) ? problemOf(error) : (error as Error).message;
+    const problem = hasErrorCode(error) ? classifyConnectionError(error) : (error as Error).message;
     return { told: 'unknown', problem, isAnswer: false };
   }
 }

@@ -1,6 +1,6 @@
 import type { SetSignal } from '../../observe/seen.ts';
 import type { ReachSignal } from '../probe.ts';
-import { cutText } from './cut-format.ts';
+import { formatCut } from './cut-format.ts';
 
 export interface PairChange {
   readonly pair: ReachSignal;
@@ -9,7 +9,7 @@ export interface PairChange {
 }
 
 /** The signals of a whole matrix. A loss is known later than an arrival, so changes of its pairs wait to be put in order. */
-export class MatrixAccount {
+export class MatrixTracker {
   readonly #id: string;
   readonly #pairs: readonly ReachSignal[];
   /** packets that are due at one moment leave one after the other, within this */
@@ -31,7 +31,7 @@ export class MatrixAccount {
 
   /** No change from before `decidedToNs` is still to come. */
   advance(decidedToNs: number, nowNs: number): void {
-    const rounds = this.#rounds();
+    const rounds = this.#groupIntoRounds();
     this.#waiting = [];
     for (const { sentNs, changes } of rounds) {
       if (sentNs + this.#roundNs > decidedToNs) {
@@ -39,32 +39,32 @@ export class MatrixAccount {
         continue;
       }
       for (const { pair, reaches } of changes.values()) this.#reaches.set(pair, reaches);
-      if (this.#reaches.size === this.#pairs.length) this.#tell(nowNs, sentNs);
+      if (this.#reaches.size === this.#pairs.length) this.#publish(nowNs, sentNs);
     }
   }
 
-  #rounds(): readonly Round[] {
-    const rounds: Round[] = [];
+  #groupIntoRounds(): readonly SendRound[] {
+    const rounds: SendRound[] = [];
     for (const change of this.#waiting.sort((a, b) => a.sentNs - b.sentNs)) {
       const { pair, sentNs } = change;
       const last = rounds.at(-1);
-      const joins =
+      const isSameRound =
         last !== undefined && sentNs < last.sentNs + this.#roundNs && !last.changes.has(pair);
-      if (joins) last.changes.set(pair, change);
+      if (isSameRound) last.changes.set(pair, change);
       else rounds.push({ sentNs, changes: new Map([[pair, change]]) });
     }
     return rounds;
   }
 
-  #tell(nowNs: number, sinceNs: number): void {
+  #publish(nowNs: number, sinceNs: number): void {
     const cut = this.#pairs.filter((pair) => this.#reaches.get(pair) === false);
     this.#set(`${this.#id}.ok`, cut.length === 0, nowNs, sinceNs);
     this.#set(`${this.#id}.unreachable`, cut.length, nowNs, sinceNs);
-    this.#set(`${this.#id}.cut`, cutText(cut), nowNs, sinceNs);
+    this.#set(`${this.#id}.cut`, formatCut(cut), nowNs, sinceNs);
   }
 }
 
-interface Round {
+interface SendRound {
   readonly sentNs: number;
   readonly changes: Map<ReachSignal, PairChange>;
 }

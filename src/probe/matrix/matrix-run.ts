@@ -3,44 +3,44 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import { startPackets, type PacketStream } from '../packets/packets-run.ts';
 import type { ReachSignal, StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-run.ts';
-import { MatrixAccount } from './matrix-account.ts';
-import { flowOf, pairsOf, type MatrixParams } from './matrix.ts';
+import { MatrixTracker } from './matrix-account.ts';
+import { toFlowParams, listMatrixPairs, type MatrixParams } from './matrix.ts';
 
-const JUDGE_EVERY_NS = 500_000_000;
-const MOST_EXPLAINED = 5;
+const EVALUATE_INTERVAL_NS = 500_000_000;
+const MAX_EXPLAINED = 5;
 
 export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   const { id, room, set } = context;
   const intervalNs = Math.round(NS_PER_S / params.rate);
-  const pairs = pairsOf(id, params);
-  const account = new MatrixAccount(id, pairs, intervalNs, set);
+  const pairs = listMatrixPairs(id, params);
+  const tracker = new MatrixTracker(id, pairs, intervalNs, set);
   const withoutRoute = new Set<PacketStream>();
   /** by the ids of their streams */
   const flows = new Map<string, { readonly watch: Watch; completeToNs: number }>();
 
   for (const pair of pairs) {
-    const flow = flowOf(pair, params);
-    const own = pairContext(pair, account, context);
-    const stream = openUdpStream(flow, [pair.to], own);
+    const flow = toFlowParams(pair, params);
+    const flowContext = createPairContext(pair, tracker, context);
+    const stream = openUdpStream(flow, [pair.to], flowContext);
     // no route is an answer here: the flow starts all the same, and its packets are lost until there is one
     const connect = (): boolean => {
       if (!stream.connect()) withoutRoute.add(stream);
       return true;
     };
-    flows.set(own.id, {
-      watch: startPackets(flow, ok, own, { ...stream, connect }),
+    flows.set(flowContext.id, {
+      watch: startPackets(flow, ok, flowContext, { ...stream, connect }),
       completeToNs: -Infinity,
     });
   }
-  const all = [...flows.values()];
+  const allFlows = [...flows.values()];
   let isStopped = false;
   context.every(intervalNs, () => {
     if (isStopped) return;
     for (const stream of withoutRoute) if (stream.connect()) withoutRoute.delete(stream);
   });
-  context.every(JUDGE_EVERY_NS, () => {
-    const completeToNs = Math.min(...all.map((flow) => flow.completeToNs));
-    account.advance(completeToNs - params.timeout, room.now());
+  context.every(EVALUATE_INTERVAL_NS, () => {
+    const completeToNs = Math.min(...allFlows.map((flow) => flow.completeToNs));
+    tracker.advance(completeToNs - params.timeout, room.now());
   });
 
   return {
@@ -53,25 +53,25 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     },
     async known(toNs) {
       const decidedToNs = toNs + intervalNs;
-      for (const { watch } of all) await watch.known?.(decidedToNs);
-      account.advance(decidedToNs, room.now());
+      for (const { watch } of allFlows) await watch.known?.(decidedToNs);
+      tracker.advance(decidedToNs, room.now());
     },
     explain: () =>
       [...withoutRoute]
-        .slice(0, MOST_EXPLAINED)
+        .slice(0, MAX_EXPLAINED)
         .map(({ from, to }) => `${from.name} has no route to ${to}`),
     async stop() {
       isStopped = true;
-      await Promise.all(all.map(({ watch }) => watch.stop()));
-      account.advance(Infinity, room.now());
+      await Promise.all(allFlows.map(({ watch }) => watch.stop()));
+      tracker.advance(Infinity, room.now());
     },
   };
 };
 
 /** Of all that a flow says only `ok` is kept: a thousand pairs would fill the log with their seconds. */
-function pairContext(
+function createPairContext(
   pair: ReachSignal,
-  account: MatrixAccount,
+  tracker: MatrixTracker,
   context: WatchContext,
 ): WatchContext {
   const id = pair.signal;
@@ -82,7 +82,7 @@ function pairContext(
     set(path, value, knownNs, sentNs = knownNs) {
       if (path !== `${id}.ok`) return;
       context.set(pair.signal, value, knownNs, sentNs);
-      account.add({ pair, reaches: value === true, sentNs });
+      tracker.add({ pair, reaches: value === true, sentNs });
     },
   };
 }

@@ -1,33 +1,37 @@
 import { z } from 'zod';
-import { refuseNodes } from '../../observe/lab-view.ts';
-import { instance } from '../../observe/signal-path.ts';
-import { notInLab } from '../../scenario/refusal.ts';
+import { validateNodeNames } from '../../observe/lab-view.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import { rejectUnknownName } from '../../scenario/refusal.ts';
 import { NS_PER_S, rate } from '../../scenario/units.ts';
-import { address } from '../ends.ts';
-import { packetProbeShape, refusePackets, type PacketProbeParams } from '../packets/packets.ts';
+import { probeAddressSchema } from '../ends.ts';
+import {
+  packetProbeShape,
+  validatePacketParams,
+  type PacketProbeParams,
+} from '../packets/packets.ts';
 import type { ProbeKind, ReachSignal } from '../probe.ts';
-import { cutFormat } from './cut-format.ts';
+import { createCutFormat } from './cut-format.ts';
 import { matrixChain } from './matrix-chain.ts';
 
 /** 32 nodes with each other; a pair takes two of the engine's 4096 open files. */
-const MOST_PAIRS = 1000;
-const MOST_PACKETS_PER_S = 20_000;
+const MAX_PAIRS = 1000;
+const MAX_PACKETS_PER_S = 20_000;
 
-const nodes = z.union([z.string(), z.array(z.string()).min(1)]);
+const nodesSchema = z.union([z.string(), z.array(z.string()).min(1)]);
 
 /** Row by row. */
-export function pairsOf(id: string, params: MatrixParams): readonly ReachSignal[] {
+export function listMatrixPairs(id: string, params: MatrixParams): readonly ReachSignal[] {
   const senders = [...new Set([params.from].flat())];
   const receivers = [...new Set([params.to ?? senders].flat())];
   return senders.flatMap((from) =>
     receivers
       .filter((to) => to !== from)
-      .map((to) => ({ from, to, signal: instance(`${id}.reaches`, from, to) })),
+      .map((to) => ({ from, to, signal: instancePath(`${id}.reaches`, from, to) })),
   );
 }
 
 /** Of one pair, as the probe `udp` has it. */
-export function flowOf(
+export function toFlowParams(
   { from, to }: ReachSignal,
   { addresses, ...params }: MatrixParams,
 ): PacketProbeParams {
@@ -35,10 +39,10 @@ export function flowOf(
 }
 
 const schema = z.strictObject({
-  from: nodes.describe('source nodes'),
-  to: nodes.optional().describe('destination nodes (default: the nodes in `from`)'),
+  from: nodesSchema.describe('source nodes'),
+  to: nodesSchema.optional().describe('destination nodes (default: the nodes in `from`)'),
   addresses: z
-    .record(z.string(), address)
+    .record(z.string(), probeAddressSchema)
     .default({})
     .describe('map from node to destination address, for nodes that have several addresses'),
   family: packetProbeShape.family,
@@ -61,7 +65,7 @@ export const matrix: ProbeKind<MatrixParams> = {
   better: { ok: 'higher', reaches: 'higher', unreachable: 'lower', cut: { good: ['none'] } },
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
-    const pairs = pairsOf(id, params);
+    const pairs = listMatrixPairs(id, params);
     const boolean = { valueType: 'boolean', unit: '', resolutionNs } as const;
     return [
       { ...boolean, path: `${id}.ok`, about: 'every sender reaches every receiver' },
@@ -69,7 +73,7 @@ export const matrix: ProbeKind<MatrixParams> = {
         path: `${id}.cut`,
         about: "the unreachable pairs, such as 'a, b > c; c > a, b', or 'none'",
         valueType: 'state',
-        format: cutFormat(pairs),
+        format: createCutFormat(pairs),
         unit: '',
         resolutionNs,
       },
@@ -88,38 +92,39 @@ export const matrix: ProbeKind<MatrixParams> = {
       })),
     ];
   },
-  reaches: pairsOf,
+  reaches: listMatrixPairs,
   refuse(params, topology) {
     const unknown =
-      refuseNodes(params.from, topology, ['from']) ?? refuseNodes(params.to, topology, ['to']);
+      validateNodeNames(params.from, topology, ['from']) ??
+      validateNodeNames(params.to, topology, ['to']);
     if (unknown !== undefined) return unknown;
-    const pairs = pairsOf('', params);
-    if (pairs.length === 0 || pairs.length > MOST_PAIRS) {
+    const pairs = listMatrixPairs('', params);
+    if (pairs.length === 0 || pairs.length > MAX_PAIRS) {
       return {
         message: `these nodes form ${pairs.length} pairs`,
-        expected: `1 to ${MOST_PAIRS}`,
+        expected: `1 to ${MAX_PAIRS}`,
         path: ['from'],
       };
     }
-    if (pairs.length * params.rate > MOST_PACKETS_PER_S) {
+    if (pairs.length * params.rate > MAX_PACKETS_PER_S) {
       const message = `${pairs.length} pairs at ${params.rate}/s send ${pairs.length * params.rate} packets per second`;
-      return { message, expected: `at most ${MOST_PACKETS_PER_S}`, path: ['rate'] };
+      return { message, expected: `at most ${MAX_PACKETS_PER_S}`, path: ['rate'] };
     }
     const receivers = [...new Set(pairs.map(({ to }) => to))];
-    const stranger = Object.keys(params.addresses).find((node) => !receivers.includes(node));
-    if (stranger !== undefined) {
+    const unknownNode = Object.keys(params.addresses).find((node) => !receivers.includes(node));
+    if (unknownNode !== undefined) {
       return {
-        ...notInLab('node', stranger, receivers),
-        message: `'${stranger}' is not a receiver in this matrix`,
-        path: ['addresses', stranger],
+        ...rejectUnknownName('node', unknownNode, receivers),
+        message: `'${unknownNode}' is not a receiver in this matrix`,
+        path: ['addresses', unknownNode],
       };
     }
     for (const pair of pairs) {
-      const refusal = refusePackets(flowOf(pair, params), topology);
-      if (refusal === undefined) continue;
-      return refusal.path?.[0] === 'address'
-        ? { ...refusal, path: ['addresses', pair.to] }
-        : refusal;
+      const problem = validatePacketParams(toFlowParams(pair, params), topology);
+      if (problem === undefined) continue;
+      return problem.path?.[0] === 'address'
+        ? { ...problem, path: ['addresses', pair.to] }
+        : problem;
     }
     return undefined;
   },

@@ -1,24 +1,24 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { WatchContext } from '../../observe/watch.ts';
-import type { AccountSink, PacketAccount } from './packet-account.ts';
+import type { PacketTrackerSink, PacketTracker } from './packet-account.ts';
 
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** What is sent is reported by the half second. */
-const REPORTED_WITHIN_NS = 1_000_000_000;
+const MAX_REPORT_DELAY_NS = 1_000_000_000;
 
 /** Until it is known what became of all that was sent before `toNs`: no later than a timeout after that. */
-export async function untilDecided(
-  account: Pick<PacketAccount, 'isDecidedTo' | 'timeoutNs'>,
+export async function waitUntilDecided(
+  tracker: Pick<PacketTracker, 'isDecidedTo' | 'timeoutNs'>,
   toNs: number,
-  { room, signal }: Pick<WatchContext, 'room' | 'signal'>,
+  { linkNamespace, signal }: Pick<WatchContext, 'linkNamespace' | 'signal'>,
 ): Promise<void> {
-  const lastNs = toNs + account.timeoutNs + REPORTED_WITHIN_NS;
-  while (!account.isDecidedTo(toNs) && room.now() < lastNs)
-    await wait(LOOK_EVERY_MS, undefined, { signal });
+  const deadlineNs = toNs + tracker.timeoutNs + MAX_REPORT_DELAY_NS;
+  while (!tracker.isDecidedTo(toNs) && linkNamespace.now() < deadlineNs)
+    await wait(POLL_INTERVAL_MS, undefined, { signal });
 }
 
 /** Gives what an account finds out as signals and records of a probe; `delayName`: 'rtt', 'delay', 'latency'. */
-export function sinkOf(context: WatchContext, delayName: string): AccountSink {
+export function createTrackerSink(context: WatchContext, delayName: string): PacketTrackerSink {
   const { id, set } = context;
   return {
     ok(value, sentNs, knownNs) {

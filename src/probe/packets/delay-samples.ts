@@ -40,13 +40,13 @@ export function encodeDelays(packets: readonly PacketDelay[]): EncodedDelays {
   for (const { offsetNs, delayNs } of packets) {
     const startUs = Math.floor(Math.round(offsetNs / 1e3) / slotUs) * slotUs;
     const counts = slots.get(startUs) ?? new Map<number, number>();
-    const bucket = delayNs === null ? LOST : bucketOf(delayNs);
+    const bucket = delayNs === null ? LOST : toBucket(delayNs);
     slots.set(startUs, counts.set(bucket, (counts.get(bucket) ?? 0) + 1));
   }
   const runs: { readonly text: string; repeats: number }[] = [];
   let previousUs = 0;
   for (const [startUs, counts] of slots) {
-    const text = `${startUs - previousUs}:${histogramText(counts)}`;
+    const text = `${startUs - previousUs}:${formatHistogram(counts)}`;
     previousUs = startUs;
     const last = runs.at(-1);
     if (last?.text === text) last.repeats += 1;
@@ -56,7 +56,7 @@ export function encodeDelays(packets: readonly PacketDelay[]): EncodedDelays {
   return { delays: delays.join(' '), ...(isGrouped && { delaySlotNs: SLOT_US * 1e3 }) };
 }
 
-function histogramText(counts: ReadonlyMap<number, number>): string {
+function formatHistogram(counts: ReadonlyMap<number, number>): string {
   let previous = 0;
   const entries = [...counts]
     .sort(([a], [b]) => a - b)
@@ -79,7 +79,7 @@ export function decodeDelays(
   const samples: DelaySample[] = [];
   let offsetNs = 0;
   for (const slot of delays === '' ? [] : delays.split(' ')) {
-    const [, gapUs, histogram = '', repeats = '1'] = parse(
+    const [, gapUs, histogram = '', repeats = '1'] = matchOrThrow(
       /^(-?\d+):([^*]+)(?:\*(\d{1,5}))?$/,
       slot,
     );
@@ -87,7 +87,11 @@ export function decodeDelays(
     for (let i = 0; i < Number(repeats); i += 1) {
       offsetNs += Number(gapUs) * 1e3;
       for (const { bucket, count } of entries) {
-        samples.push({ offsetNs, count, delayNs: bucket === LOST ? null : delayOf(bucket, range) });
+        samples.push({
+          offsetNs,
+          count,
+          delayNs: bucket === LOST ? null : toDelayNs(bucket, range),
+        });
       }
     }
   }
@@ -99,13 +103,13 @@ function parseHistogram(
 ): readonly { readonly bucket: number; readonly count: number }[] {
   let bucket = 0;
   return text.split(',').map((entry) => {
-    const [, step, count = '1'] = parse(/^(-|\d+)(?:x(\d+))?$/, entry);
+    const [, step, count = '1'] = matchOrThrow(/^(-|\d+)(?:x(\d+))?$/, entry);
     if (step !== '-') bucket += Number(step);
     return { bucket: step === '-' ? LOST : bucket, count: Number(count) };
   });
 }
 
-function parse(syntax: RegExp, text: string): RegExpExecArray {
+function matchOrThrow(syntax: RegExp, text: string): RegExpExecArray {
   const match = syntax.exec(text);
   if (match === null) throw new Error(`the event log has malformed packet delays: '${text}'`);
   return match;
@@ -117,16 +121,16 @@ export function delayErrorNs(delayNs: number): number {
 }
 
 /** Rounds to whole microseconds first, so that timestamp noise does not make equal slots differ. */
-function bucketOf(delayNs: number): number {
+function toBucket(delayNs: number): number {
   const delayUs = Math.max(0, Math.round(delayNs / 1e3));
   return Math.round(Math.log1p(delayUs) / Math.log1p(BUCKET_GROWTH));
 }
 
-function delayOf(
+function toDelayNs(
   bucket: number,
   { delayMinNs, delayMaxNs }: Parameters<typeof decodeDelays>[1],
 ): number {
-  if (delayMaxNs !== null && bucket === bucketOf(delayMaxNs)) return delayMaxNs;
-  if (delayMinNs !== null && bucket === bucketOf(delayMinNs)) return delayMinNs;
+  if (delayMaxNs !== null && bucket === toBucket(delayMaxNs)) return delayMaxNs;
+  if (delayMinNs !== null && bucket === toBucket(delayMinNs)) return delayMinNs;
   return Math.round(((1 + BUCKET_GROWTH) ** bucket - 1) * 1e3);
 }

@@ -1,6 +1,6 @@
 import { NS_PER_S } from '../../scenario/units.ts';
 import { encodeDelays, type EncodedDelays, type PacketDelay } from './delay-samples.ts';
-import { PacketRing, PACKET } from './packet-ring.ts';
+import { PacketRing, PACKET_STATE } from './packet-ring.ts';
 
 /** What became of packets since the last report; the room's 'stream' reports are of this shape. Lab ns. */
 export interface PacketBatch {
@@ -16,7 +16,7 @@ export interface PacketBatch {
   readonly completeToNs: number;
 }
 
-export interface AccountOptions {
+export interface PacketTrackerOptions {
   /** a packet that takes longer is lost */
   readonly timeoutNs: number;
   /** ok while lost / sent over the window is below it */
@@ -43,7 +43,7 @@ export interface PacketSecond {
 }
 
 /** `sentNs`: from when it is so (a time of sending); `knownNs`: when that was known. A null value is unknown. */
-export interface AccountSink {
+export interface PacketTrackerSink {
   ok(value: boolean | null, sentNs: number, knownNs: number): void;
   answered(value: boolean | null, sentNs: number, knownNs: number): void;
   /** the fate of each packet of this second is known (`late` is not yet complete) */
@@ -75,9 +75,9 @@ const LATE_TIMEOUTS = 2;
  * when it could not be sent, or has not arrived within the timeout. Duplicates count once. Work is per batch, over
  * typed arrays; memory is what the window, the timeout and the open seconds need.
  */
-export class PacketAccount {
-  readonly #options: AccountOptions;
-  readonly #sink: AccountSink;
+export class PacketTracker {
+  readonly #options: PacketTrackerOptions;
+  readonly #sink: PacketTrackerSink;
   readonly #packets: PacketRing = new PacketRing();
   #seconds: OpenSecond[] = [];
   /** the first packet whose fate is not known */
@@ -93,7 +93,7 @@ export class PacketAccount {
   #lastOk: boolean | null = null;
   #lastAnswered: boolean | null = null;
 
-  constructor(options: AccountOptions, sink: AccountSink) {
+  constructor(options: PacketTrackerOptions, sink: PacketTrackerSink) {
     this.#options = options;
     this.#sink = sink;
     this.#windowFull = options.windowNs === 0;
@@ -118,8 +118,8 @@ export class PacketAccount {
     }
     for (const sequence of batch.unknown ?? []) this.#setUnknown(sequence);
     for (const { sequence } of batch.sendErrors) {
-      if (this.#packets.stateOf(sequence) !== PACKET.unknown)
-        this.#packets.setState(sequence, PACKET.lost);
+      if (this.#packets.getState(sequence) !== PACKET_STATE.unknown)
+        this.#packets.setState(sequence, PACKET_STATE.lost);
     }
     for (let i = 0; i < batch.receivedSequence.length; i += 1) {
       this.#receive(batch.receivedSequence[i] ?? 0, batch.receivedNs[i] ?? 0);
@@ -127,13 +127,13 @@ export class PacketAccount {
     this.#completeToNs = batch.completeToNs;
     this.#decide(batch.completeToNs);
     this.#reportSeconds(batch.completeToNs);
-    this.#forget();
+    this.#dropOldPackets();
   }
 
   /** Is it known what became of every packet that was sent before? */
   isDecidedTo(ns: number): boolean {
     if (this.#completeToNs < ns) return false;
-    return this.#cursor === this.#packets.end || this.#packets.sentNsOf(this.#cursor) >= ns;
+    return this.#cursor === this.#packets.end || this.#packets.getSentNs(this.#cursor) >= ns;
   }
 
   /**
@@ -142,22 +142,22 @@ export class PacketAccount {
    */
   finish(nowNs: number): void {
     for (; this.#cursor < this.#packets.end; this.#cursor += 1) {
-      if (this.#packets.stateOf(this.#cursor) !== PACKET.pending) {
-        this.#judge(this.#cursor, nowNs);
+      if (this.#packets.getState(this.#cursor) !== PACKET_STATE.pending) {
+        this.#evaluate(this.#cursor, nowNs);
         continue;
       }
-      const second = this.#secondOf(this.#packets.sentNsOf(this.#cursor));
+      const second = this.#findSecond(this.#packets.getSentNs(this.#cursor));
       if (second !== undefined) second.sent -= 1;
-      this.#packets.setState(this.#cursor, PACKET.none);
+      this.#packets.setState(this.#cursor, PACKET_STATE.none);
     }
     for (const second of this.#seconds) this.#close(second, nowNs);
     this.#seconds = [];
   }
 
   #setUnknown(sequence: number): void {
-    if (this.#packets.stateOf(sequence) !== PACKET.pending) return;
-    this.#packets.setState(sequence, PACKET.unknown);
-    const second = this.#secondOf(this.#packets.sentNsOf(sequence));
+    if (this.#packets.getState(sequence) !== PACKET_STATE.pending) return;
+    this.#packets.setState(sequence, PACKET_STATE.unknown);
+    const second = this.#findSecond(this.#packets.getSentNs(sequence));
     if (second === undefined) return;
     second.sent -= 1;
     second.unknown += 1;
@@ -167,26 +167,26 @@ export class PacketAccount {
     const packets = this.#packets;
     const delays: PacketDelay[] = [];
     for (let sequence = second.firstSequence; sequence < second.endSequence; sequence += 1) {
-      const state = packets.stateOf(sequence);
-      if (state === PACKET.none || state === PACKET.unknown) continue;
+      const state = packets.getState(sequence);
+      if (state === PACKET_STATE.none || state === PACKET_STATE.unknown) continue;
       delays.push({
-        offsetNs: packets.sentNsOf(sequence) - second.startNs,
-        delayNs: state === PACKET.received ? packets.delayNsOf(sequence) : null,
+        offsetNs: packets.getSentNs(sequence) - second.startNs,
+        delayNs: state === PACKET_STATE.received ? packets.getDelayNs(sequence) : null,
       });
     }
-    this.#sink.closed(summary(second), knownNs, encodeDelays(delays));
+    this.#sink.closed(summarize(second), knownNs, encodeDelays(delays));
   }
 
   #receive(sequence: number, receivedNs: number): void {
     const packets = this.#packets;
-    const state = packets.stateOf(sequence);
-    if (state !== PACKET.pending && state !== PACKET.lost) return; // forgotten, or a duplicate
-    const sentNs = packets.sentNsOf(sequence);
+    const state = packets.getState(sequence);
+    if (state !== PACKET_STATE.pending && state !== PACKET_STATE.lost) return; // forgotten, or a duplicate
+    const sentNs = packets.getSentNs(sequence);
     const delayNs = receivedNs - sentNs;
-    const second = this.#secondOf(sentNs);
+    const second = this.#findSecond(sentNs);
     if (second === undefined) return;
-    if (state === PACKET.lost || delayNs > this.#options.timeoutNs) {
-      packets.setState(sequence, PACKET.late);
+    if (state === PACKET_STATE.lost || delayNs > this.#options.timeoutNs) {
+      packets.setState(sequence, PACKET_STATE.late);
       second.late += 1;
       return;
     }
@@ -200,43 +200,43 @@ export class PacketAccount {
   #decide(completeToNs: number): void {
     const packets = this.#packets;
     for (; this.#cursor < packets.end; this.#cursor += 1) {
-      if (packets.stateOf(this.#cursor) === PACKET.pending) {
-        const dueNs = packets.sentNsOf(this.#cursor) + this.#options.timeoutNs;
+      if (packets.getState(this.#cursor) === PACKET_STATE.pending) {
+        const dueNs = packets.getSentNs(this.#cursor) + this.#options.timeoutNs;
         if (completeToNs <= dueNs) return;
-        packets.setState(this.#cursor, PACKET.lost);
+        packets.setState(this.#cursor, PACKET_STATE.lost);
       }
-      this.#judge(this.#cursor, completeToNs);
+      this.#evaluate(this.#cursor, completeToNs);
     }
   }
 
-  #judge(sequence: number, knownNs: number): void {
-    const state = this.#packets.stateOf(sequence);
-    const answered = state === PACKET.unknown ? null : state === PACKET.received;
-    const sentNs = this.#packets.sentNsOf(sequence);
+  #evaluate(sequence: number, knownNs: number): void {
+    const state = this.#packets.getState(sequence);
+    const answered = state === PACKET_STATE.unknown ? null : state === PACKET_STATE.received;
+    const sentNs = this.#packets.getSentNs(sequence);
     if (answered !== this.#lastAnswered) {
       this.#lastAnswered = answered;
       this.#sink.answered(answered, sentNs, knownNs);
     }
-    const ok = this.#options.windowNs === 0 ? answered : this.#windowIsOk(sentNs, answered);
+    const ok = this.#options.windowNs === 0 ? answered : this.#advanceWindow(sentNs, answered);
     if (!this.#windowFull || ok === this.#lastOk) return;
     this.#lastOk = ok;
     this.#sink.ok(ok, sentNs, knownNs);
   }
 
   /** Moves the window so that it ends with this packet. Before the first window is full there is no verdict. */
-  #windowIsOk(sentNs: number, answered: boolean | null): boolean | null {
+  #advanceWindow(sentNs: number, answered: boolean | null): boolean | null {
     const packets = this.#packets;
     this.#windowSent += 1;
     if (answered === null) this.#windowUnknown += 1;
     else if (!answered) this.#windowLost += 1;
-    while (packets.sentNsOf(this.#windowFirst) <= sentNs - this.#options.windowNs) {
-      const state = packets.stateOf(this.#windowFirst);
+    while (packets.getSentNs(this.#windowFirst) <= sentNs - this.#options.windowNs) {
+      const state = packets.getState(this.#windowFirst);
       this.#windowFull = true;
       this.#windowFirst += 1;
-      if (state === PACKET.none) continue; // taken out of the account by finish()
+      if (state === PACKET_STATE.none) continue; // taken out of the account by finish()
       this.#windowSent -= 1;
-      if (state === PACKET.unknown) this.#windowUnknown -= 1;
-      else if (state !== PACKET.received) this.#windowLost -= 1;
+      if (state === PACKET_STATE.unknown) this.#windowUnknown -= 1;
+      else if (state !== PACKET_STATE.received) this.#windowLost -= 1;
     }
     const isOk = (lost: number): boolean => lost / this.#windowSent < this.#options.lossBelow;
     // The result is known only if the packets without a result cannot change it.
@@ -247,12 +247,12 @@ export class PacketAccount {
   #reportSeconds(completeToNs: number): void {
     const { end } = this.#packets;
     const openFromNs =
-      this.#cursor < end ? this.#startOf(this.#packets.sentNsOf(this.#cursor)) : Infinity;
+      this.#cursor < end ? this.#secondStartNs(this.#packets.getSentNs(this.#cursor)) : Infinity;
     for (const second of this.#seconds) {
       const endNs = second.startNs + NS_PER_S;
       if (second.decided || completeToNs < endNs || openFromNs < endNs) continue;
       second.decided = true;
-      this.#sink.decided(summary(second), completeToNs);
+      this.#sink.decided(summarize(second), completeToNs);
     }
     const graceNs = NS_PER_S + LATE_TIMEOUTS * this.#options.timeoutNs;
     for (;;) {
@@ -263,38 +263,41 @@ export class PacketAccount {
     }
   }
 
-  #forget(): void {
+  #dropOldPackets(): void {
     const oldestNs = this.#seconds[0]?.startNs ?? Infinity;
     const packets = this.#packets;
-    const needed = this.#options.windowNs === 0 ? this.#cursor : this.#windowFirst;
-    while (packets.first < needed && this.#startOf(packets.sentNsOf(packets.first)) < oldestNs) {
+    const firstNeeded = this.#options.windowNs === 0 ? this.#cursor : this.#windowFirst;
+    while (
+      packets.first < firstNeeded &&
+      this.#secondStartNs(packets.getSentNs(packets.first)) < oldestNs
+    ) {
       packets.dropFirst();
     }
   }
 
   /** The second of this moment; seconds in which nothing was sent are there too. */
   #openSecond(sentNs: number): OpenSecond {
-    const startNs = this.#startOf(sentNs);
+    const startNs = this.#secondStartNs(sentNs);
     const last = this.#seconds.at(-1);
     if (last?.startNs === startNs) return last;
     let nextNs = last === undefined ? startNs : last.startNs + NS_PER_S;
-    for (; nextNs <= startNs; nextNs += NS_PER_S) this.#seconds.push(emptySecond(nextNs));
+    for (; nextNs <= startNs; nextNs += NS_PER_S) this.#seconds.push(createEmptySecond(nextNs));
     return this.#seconds.at(-1)!;
   }
 
-  #secondOf(sentNs: number): OpenSecond | undefined {
+  #findSecond(sentNs: number): OpenSecond | undefined {
     const firstNs = this.#seconds[0]?.startNs ?? 0;
-    return this.#seconds[(this.#startOf(sentNs) - firstNs) / NS_PER_S];
+    return this.#seconds[(this.#secondStartNs(sentNs) - firstNs) / NS_PER_S];
   }
 
   /** Of the second that a packet counts in. */
-  #startOf(sentNs: number): number {
+  #secondStartNs(sentNs: number): number {
     const dueNs = sentNs + (this.#options.earlyNs ?? 0);
     return Math.floor(dueNs / NS_PER_S) * NS_PER_S;
   }
 }
 
-function emptySecond(startNs: number): OpenSecond {
+function createEmptySecond(startNs: number): OpenSecond {
   const counts = { sent: 0, received: 0, late: 0, unknown: 0, delaySumNs: 0 };
   const range = { firstSequence: 0, endSequence: 0 };
   return {
@@ -307,9 +310,9 @@ function emptySecond(startNs: number): OpenSecond {
   };
 }
 
-function summary(second: OpenSecond): PacketSecond {
+function summarize(second: OpenSecond): PacketSecond {
   const { startNs, sent, received, late, unknown, delayMinNs, delayMaxNs, delaySumNs } = second;
-  const none = received === 0;
+  const isEmpty = received === 0;
   return {
     startNs,
     endNs: startNs + NS_PER_S,
@@ -317,8 +320,8 @@ function summary(second: OpenSecond): PacketSecond {
     received,
     late,
     ...(unknown > 0 && { unknown }),
-    delayMinNs: none ? null : delayMinNs,
-    delayMeanNs: none ? null : Math.round(delaySumNs / received),
-    delayMaxNs: none ? null : delayMaxNs,
+    delayMinNs: isEmpty ? null : delayMinNs,
+    delayMeanNs: isEmpty ? null : Math.round(delaySumNs / received),
+    delayMaxNs: isEmpty ? null : delayMaxNs,
   };
 }

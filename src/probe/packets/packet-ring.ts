@@ -1,4 +1,4 @@
-export const PACKET = {
+export const PACKET_STATE = {
   /** no such packet (not yet sent, or forgotten) */
   none: 0,
   pending: 1,
@@ -10,15 +10,15 @@ export const PACKET = {
   unknown: 5,
 } as const;
 
-export type PacketState = (typeof PACKET)[keyof typeof PACKET];
+export type PacketState = (typeof PACKET_STATE)[keyof typeof PACKET_STATE];
 
-const FIRST_CAPACITY = 1024;
+const INITIAL_CAPACITY = 1024;
 
 /** Consecutive packets by sequence number: a ring over typed arrays that grows when it must. */
 export class PacketRing {
-  #sentNs: Float64Array = new Float64Array(FIRST_CAPACITY);
-  #delayNs: Float64Array = new Float64Array(FIRST_CAPACITY);
-  #states: Uint8Array = new Uint8Array(FIRST_CAPACITY);
+  #sentNs: Float64Array = new Float64Array(INITIAL_CAPACITY);
+  #delayNs: Float64Array = new Float64Array(INITIAL_CAPACITY);
+  #states: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
   #first = 0;
   #end = 0;
 
@@ -34,9 +34,9 @@ export class PacketRing {
 
   push(sentNs: number): void {
     if (this.#end - this.#first === this.#states.length) this.#grow();
-    const at = this.#end % this.#states.length;
-    this.#sentNs[at] = sentNs;
-    this.#states[at] = PACKET.pending;
+    const index = this.#end % this.#states.length;
+    this.#sentNs[index] = sentNs;
+    this.#states[index] = PACKET_STATE.pending;
     this.#end += 1;
   }
 
@@ -44,8 +44,8 @@ export class PacketRing {
     this.#first += 1;
   }
 
-  stateOf(sequence: number): PacketState {
-    if (sequence < this.#first || sequence >= this.#end) return PACKET.none;
+  getState(sequence: number): PacketState {
+    if (sequence < this.#first || sequence >= this.#end) return PACKET_STATE.none;
     return this.#states[sequence % this.#states.length] as PacketState;
   }
 
@@ -54,17 +54,17 @@ export class PacketRing {
     this.#states[sequence % this.#states.length] = state;
   }
 
-  sentNsOf(sequence: number): number {
+  getSentNs(sequence: number): number {
     return this.#sentNs[sequence % this.#sentNs.length] ?? 0;
   }
 
   setReceived(sequence: number, delayNs: number): void {
-    this.setState(sequence, PACKET.received);
+    this.setState(sequence, PACKET_STATE.received);
     this.#delayNs[sequence % this.#delayNs.length] = delayNs;
   }
 
   /** Valid for received packets only. */
-  delayNsOf(sequence: number): number {
+  getDelayNs(sequence: number): number {
     return this.#delayNs[sequence % this.#delayNs.length] ?? 0;
   }
 
@@ -74,9 +74,9 @@ export class PacketRing {
     const delayNs = new Float64Array(capacity);
     const states = new Uint8Array(capacity);
     for (let sequence = this.#first; sequence < this.#end; sequence += 1) {
-      sentNs[sequence % capacity] = this.sentNsOf(sequence);
-      delayNs[sequence % capacity] = this.delayNsOf(sequence);
-      states[sequence % capacity] = this.stateOf(sequence);
+      sentNs[sequence % capacity] = this.getSentNs(sequence);
+      delayNs[sequence % capacity] = this.getDelayNs(sequence);
+      states[sequence % capacity] = this.getState(sequence);
     }
     this.#sentNs = sentNs;
     this.#delayNs = delayNs;

@@ -8,10 +8,10 @@ import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { StreamSpec, TraceSpec } from '../../wire/room.ts';
 import type { ProbeOk } from '../probe.ts';
-import { sinkOf, untilDecided } from './account-run.ts';
-import { PacketAccount } from './packet-account.ts';
+import { createTrackerSink, waitUntilDecided } from './account-run.ts';
+import { PacketTracker } from './packet-account.ts';
 import { PacketOrder } from './packet-order.ts';
-import { SMALLEST_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
+import { MIN_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
 
 /** The packets and sockets of a probe; the room's worker sends and receives, it knows no protocol. */
 export interface PacketStream {
@@ -34,14 +34,14 @@ export interface PacketStream {
 }
 
 /** Time stamps are the kernel's, so a late drain costs nothing but that signals are known later. */
-const DRAIN_EVERY_NS = 500_000_000;
+const DRAIN_INTERVAL_NS = 500_000_000;
 /** Only root may have a larger receive buffer than net.core.rmem_max, which by default holds twice as many small packets. */
-const DRAIN_EVERY_PACKETS = 250;
-const FIRST_AFTER_NS = 50_000_000;
+const MAX_PACKETS_PER_DRAIN = 250;
+const MIN_START_DELAY_NS = 50_000_000;
 /** how often a node that has started again is asked for a route */
-const RECONNECT_EVERY_NS = 50_000_000;
+const RECONNECT_INTERVAL_NS = 50_000_000;
 /** a worker that does not answer is no reason to hang: its own failure ends the run */
-const FINAL_REPORT_MS = 2_000;
+const FINAL_REPORT_TIMEOUT_MS = 2_000;
 /** Send errors that say nothing about the network. A full queue (EAGAIN, ENOBUFS) or a missing route is packet loss. */
 const LOCAL_ERRORS: ReadonlyMap<number, string> = new Map(
   (['EBADF', 'EFAULT', 'ENOMEM', 'ENOTSOCK'] as const).map((name) => [constants.errno[name], name]),
@@ -54,9 +54,9 @@ export function startPackets(
   stream: PacketStream,
 ): Watch {
   const { id, room } = context;
-  const account = new PacketAccount(
+  const tracker = new PacketTracker(
     { timeoutNs: params.timeout, lossBelow: ok.lossBelow, windowNs: ok.windowNs },
-    sinkOf(context, stream.delayName),
+    createTrackerSink(context, stream.delayName),
   );
   const order = new PacketOrder();
   const sending: { begun: boolean; stopped: boolean } = { begun: false, stopped: false };
@@ -64,18 +64,18 @@ export function startPackets(
     if (sending.begun || sending.stopped || !stream.connect()) return;
     sending.begun = true;
     context.emit(room.now(), { type: 'flow-started', probe: id, address: stream.to });
-    room.startStream(specOf(params, stream, id, room.now()));
+    room.startStream(toStreamSpec(params, stream, id, room.now()));
   };
   begin();
   // nothing is known of a probe that has no route yet
   if (!sending.begun) context.every(NS_PER_S, begin);
-  const stopFollowing = followNode(stream, context);
-  const ending = new AbortController();
+  const stopReconnecting = reconnectAfterRestart(stream, context);
+  const lastReport = new AbortController();
   return {
     onReport(report) {
       if (report.type !== 'stream' || report.id !== id) return;
       const unsent = report.sendErrors.filter(({ errno }) => LOCAL_ERRORS.has(errno));
-      account.add({ ...report, unknown: unsent.map(({ sequence }) => sequence) });
+      tracker.add({ ...report, unknown: unsent.map(({ sequence }) => sequence) });
       if (unsent[0] !== undefined) {
         context.emit(report.completeToNs, {
           type: 'request-failed',
@@ -89,10 +89,10 @@ export function startPackets(
       if (disorder !== undefined) {
         context.emit(report.completeToNs, { type: 'flow-disordered', probe: id, ...disorder });
       }
-      if (report.isLast) ending.abort();
+      if (report.isLast) lastReport.abort();
     },
     async known(toNs) {
-      if (sending.begun) await untilDecided(account, toNs, context);
+      if (sending.begun) await waitUntilDecided(tracker, toNs, context);
     },
     explain: () => (sending.begun ? [] : [`${stream.from.name} has no route to ${stream.to}`]),
     async stop() {
@@ -100,17 +100,18 @@ export function startPackets(
       const nowNs = room.now();
       room.stopStream(id);
       // it is reported once more, up to the end; after that the worker has no use for its sockets
-      const { signal } = ending;
-      if (sending.begun) await wait(FINAL_REPORT_MS, undefined, { signal }).catch(() => undefined);
-      account.finish(nowNs);
-      stopFollowing?.();
+      const { signal } = lastReport;
+      if (sending.begun)
+        await wait(FINAL_REPORT_TIMEOUT_MS, undefined, { signal }).catch(() => undefined);
+      tracker.finish(nowNs);
+      stopReconnecting?.();
       for (const socket of new Set([stream.sender, ...stream.receivers])) socket.close();
     },
   };
 }
 
 /** A node that starts again in another namespace has new sockets, which know no destination; routes take their time. */
-function followNode(
+function reconnectAfterRestart(
   { from, connect }: PacketStream,
   context: WatchContext,
 ): (() => void) | undefined {
@@ -120,7 +121,7 @@ function followNode(
     isConnected = false;
     if (isWatched) return;
     isWatched = true;
-    context.every(RECONNECT_EVERY_NS, () => {
+    context.every(RECONNECT_INTERVAL_NS, () => {
       isConnected ||= connect();
     });
   });
@@ -130,7 +131,7 @@ function followNode(
   };
 }
 
-function specOf(
+function toStreamSpec(
   params: PacketProbeParams,
   stream: PacketStream,
   id: string,
@@ -144,12 +145,12 @@ function specOf(
     receiveFds: receivers.map(({ fd }) => fd),
     // all probes of one rate send at one instant, on the grid of whole seconds: the worker wakes once for all of them
     // (in the embedded kernel a wake-up costs more than a packet)
-    firstAtNs: Math.ceil((nowNs + FIRST_AFTER_NS) / NS_PER_S) * NS_PER_S,
+    firstAtNs: Math.ceil((nowNs + MIN_START_DELAY_NS) / NS_PER_S) * NS_PER_S,
     intervalNs,
     packet,
     sendOffset,
     receiveOffset,
-    drainEveryNs: Math.min(DRAIN_EVERY_NS, DRAIN_EVERY_PACKETS * intervalNs),
+    drainEveryNs: Math.min(DRAIN_INTERVAL_NS, MAX_PACKETS_PER_DRAIN * intervalNs),
     trace,
   };
 }
@@ -157,14 +158,14 @@ function specOf(
 const IP_HEADER_BYTES = { ipv4: 20, ipv6: 40 } as const;
 
 /** What is behind the IP header of a packet of the size that is asked for. */
-export function payloadBytes({ size, to }: PacketProbeParams, family: IpFamily): number {
-  const least = SMALLEST_PACKET_BYTES[family];
-  if (size >= least) return size - IP_HEADER_BYTES[family];
+export function getPayloadBytes({ size, to }: PacketProbeParams, family: IpFamily): number {
+  const minBytes = MIN_PACKET_BYTES[family];
+  if (size >= minBytes) return size - IP_HEADER_BYTES[family];
   throw new ChaosError(
     'lab-failed',
-    `'${to}' has an IPv6 address, and IPv6 probe packets need at least ${least} bytes`,
+    `'${to}' has an IPv6 address, and IPv6 probe packets need at least ${minBytes} bytes`,
     {
-      hint: `set 'size' to ${least}B or more in the probe`,
+      hint: `set 'size' to ${minBytes}B or more in the probe`,
     },
   );
 }

@@ -1,22 +1,22 @@
 import type { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import type { Directions } from '../../observe/direction.ts';
+import type { SignalPreferences } from '../../observe/direction.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
-import type { Refusal } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/refusal.ts';
 import { NS_PER_S, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
-import { endsShape, familyAsked, refuseEnds } from '../ends.ts';
+import { endpointsShape, getRequestedFamily, validateEndpoints } from '../ends.ts';
 
 /** What the packet probes (icmp, udp) have in common. */
 /** IP header, ICMP or UDP header (8), our sequence number (4) */
-export const SMALLEST_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
+export const MIN_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
 
 /** The keys of both kinds, as written in YAML (`ok` is the plan's, not the kind's). */
 export const packetProbeShape = {
-  ...endsShape,
+  ...endpointsShape,
   rate: rate({ min: 1, max: 10_000 })
     .default(100)
     .describe('packets per second, 1/s to 10000/s (default 100/s)'),
-  size: size({ min: SMALLEST_PACKET_BYTES.ipv4, max: 9000 })
+  size: size({ min: MIN_PACKET_BYTES.ipv4, max: 9000 })
     .default(84)
     .describe('IP packet size including headers, 32B (52B for IPv6) to 9000B (default 84B)'),
   timeout: duration({ min: 1_000_000, max: 60 * NS_PER_S })
@@ -27,7 +27,7 @@ export const packetProbeShape = {
 export type PacketProbeParams = Readonly<z.output<z.ZodObject<typeof packetProbeShape>>>;
 
 /** What an account finds out (`sinkOf` in account-run.ts), and what it means to people. */
-export interface AccountTexts {
+export interface TrackerSignalDescriptions {
   readonly ok: string;
   readonly answered: string;
   readonly loss: string;
@@ -35,21 +35,21 @@ export interface AccountTexts {
   readonly delay: readonly [name: string, mean: string, most: string];
 }
 
-export function accountSignals(
+export function trackerSignals(
   id: string,
   perSecond: number,
-  { ok, answered, loss, delay: [delay, mean, most] }: AccountTexts,
+  { ok, answered, loss, delay: [delay, mean, max] }: TrackerSignalDescriptions,
 ): readonly SignalSpec[] {
   const resolutionNs = Math.ceil(NS_PER_S / perSecond);
-  const ofEach = { valueType: 'boolean', unit: '', resolutionNs } as const;
-  const ofSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
-  const inTime = { ...ofSecond, valueType: 'duration', unit: 'ms' } as const;
+  const perPacket = { valueType: 'boolean', unit: '', resolutionNs } as const;
+  const eachSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
+  const delaySpec = { ...eachSecond, valueType: 'duration', unit: 'ms' } as const;
   return [
-    { ...ofEach, path: `${id}.ok`, about: ok },
-    { ...ofEach, path: `${id}.answered`, about: answered },
-    { ...ofSecond, path: `${id}.loss`, about: loss, valueType: 'ratio', unit: '%' },
-    { ...inTime, path: `${id}.${delay}`, about: mean },
-    { ...inTime, path: `${id}.${delay}-max`, about: most },
+    { ...perPacket, path: `${id}.ok`, about: ok },
+    { ...perPacket, path: `${id}.answered`, about: answered },
+    { ...eachSecond, path: `${id}.loss`, about: loss, valueType: 'ratio', unit: '%' },
+    { ...delaySpec, path: `${id}.${delay}`, about: mean },
+    { ...delaySpec, path: `${id}.${delay}-max`, about: max },
   ];
 }
 
@@ -60,7 +60,7 @@ export function packetSignals(
   delay: string,
   about: string,
 ): readonly SignalSpec[] {
-  return accountSignals(id, perSecond, {
+  return trackerSignals(id, perSecond, {
     ok: `the loss from ${from} to ${to} is within the limit set by 'ok'`,
     answered: 'the packet sent at this moment arrived within the timeout',
     loss: 'loss among the packets sent in the last second',
@@ -68,15 +68,22 @@ export function packetSignals(
   });
 }
 
-export function refusePackets(params: PacketProbeParams, topology: Topology): Refusal | undefined {
-  const refusal = refuseEnds(params, topology);
-  if (refusal !== undefined) return refusal;
-  const least = SMALLEST_PACKET_BYTES[familyAsked(params) ?? 'ipv4'];
-  if (params.size >= least) return undefined;
-  const shown = formatQuantity({ dimension: 'size', value: least });
-  const message = `'size' must be at least ${shown} for IPv6, to fit the headers and a sequence number`;
+export function validatePacketParams(
+  params: PacketProbeParams,
+  topology: Topology,
+): ParamRejection | undefined {
+  const problem = validateEndpoints(params, topology);
+  if (problem !== undefined) return problem;
+  const minBytes = MIN_PACKET_BYTES[getRequestedFamily(params) ?? 'ipv4'];
+  if (params.size >= minBytes) return undefined;
+  const formatted = formatQuantity({ dimension: 'size', value: minBytes });
+  const message = `'size' must be at least ${formatted} for IPv6, to fit the headers and a sequence number`;
   return { message, path: ['size'] };
 }
 
 /** The signals that probes of packets and of requests have in common. */
-export const PACKET_DIRECTIONS: Directions = { ok: 'higher', answered: 'higher', loss: 'lower' };
+export const PACKET_DIRECTIONS: SignalPreferences = {
+  ok: 'higher',
+  answered: 'higher',
+  loss: 'lower',
+};

@@ -1,22 +1,22 @@
 import { groupBy } from '../../group-by.ts';
-import { endpointName, linksNamed, type Topology } from '../../lab/topology.ts';
-import { wireEnds } from '../../observe/lab-view.ts';
-import type { LinkSeen, SetSignal } from '../../observe/seen.ts';
-import { instance } from '../../observe/signal-path.ts';
+import { endpointName, findLinksByName, type Topology } from '../../lab/topology.ts';
+import { createLinkEndsLookup } from '../../observe/lab-view.ts';
+import type { LinkObservation, SetSignal } from '../../observe/seen.ts';
+import { instancePath } from '../../observe/signal-path.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { StreamReport } from '../../wire/room.ts';
-import { Journey, type JourneyLab } from './journey.ts';
-import { receiversOf, type PathParams } from './path.ts';
-import { wayText } from './way-format.ts';
+import { PacketJourney, type JourneyContext } from './journey.ts';
+import { getReceivers, type PathParams } from './path.ts';
+import { formatLinkPath } from './way-format.ts';
 
 /** IFLA_BRPORT_STATE */
 const FORWARDING = 3;
 
-interface Packet {
+interface TracedPacket {
   readonly sentNs: number;
   /** it never left its node */
   isUnsent?: true;
-  isWayTold?: true;
+  isPathPublished?: true;
   received?: {
     readonly node: string;
     readonly atNs: number;
@@ -25,20 +25,20 @@ interface Packet {
 }
 
 /** Turns the reports of a traced stream into signals, packet by packet in the order of sending. */
-export class PathAccount {
+export class PathTracker {
   readonly #id: string;
   readonly #timeoutNs: number;
   readonly #set: SetSignal;
   readonly #receivers: readonly string[];
-  readonly #fewestHops: ReadonlyMap<string, number>;
+  readonly #minHops: ReadonlyMap<string, number>;
   /** ids of the links of `over`, by the names that they have there */
-  readonly #counted: ReadonlyMap<string, string | undefined>;
-  readonly #lab: JourneyLab;
+  readonly #countedLinks: ReadonlyMap<string, string | undefined>;
+  readonly #journeyContext: JourneyContext;
   /** by port: when it began and ceased to block */
   readonly #blocking = new Map<string, { readonly tNs: number; readonly isBlocked: boolean }[]>();
   /** Both by sequence number, from `#firstOpen` on. A packet may be seen before its sending is reported. */
-  readonly #packets = new Map<number, Packet>();
-  readonly #journeys = new Map<number, Journey>();
+  readonly #packets = new Map<number, TracedPacket>();
+  readonly #journeys = new Map<number, PacketJourney>();
   #firstOpen = 0;
   #blindToNs = -Infinity;
 
@@ -46,24 +46,26 @@ export class PathAccount {
     this.#id = id;
     this.#timeoutNs = params.timeout;
     this.#set = set;
-    this.#receivers = receiversOf(params);
-    this.#fewestHops = fewestHops(params.from, topology);
-    this.#counted = new Map(params.over?.map((name) => [name, linksNamed(name, topology)[0]?.id]));
-    this.#lab = {
+    this.#receivers = getReceivers(params);
+    this.#minHops = computeMinHops(params.from, topology);
+    this.#countedLinks = new Map(
+      params.over?.map((name) => [name, findLinksByName(name, topology)[0]?.id]),
+    );
+    this.#journeyContext = {
       sender: params.from,
-      endsOf: wireEnds(topology),
+      getEnds: createLinkEndsLookup(topology),
       wasBlocked: (port, atNs) =>
         this.#blocking.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)?.isBlocked ??
         false,
     };
   }
 
-  link(seen: LinkSeen): void {
-    const port = endpointName(seen);
+  link(event: LinkObservation): void {
+    const port = endpointName(event);
     const changes = this.#blocking.get(port) ?? [];
-    const isBlocked = seen.portState !== null && seen.portState !== FORWARDING;
+    const isBlocked = event.portState !== null && event.portState !== FORWARDING;
     if (isBlocked === (changes.at(-1)?.isBlocked ?? false)) return;
-    changes.push({ tNs: seen.tNs, isBlocked });
+    changes.push({ tNs: event.tNs, isBlocked });
     this.#blocking.set(port, changes);
   }
 
@@ -73,46 +75,47 @@ export class PathAccount {
       this.#packets.set(firstSequence + k, { sentNs });
     this.#blindToNs = trace?.blindToNs ?? Infinity;
     for (const sighting of trace?.sightings ?? []) {
-      if (sighting.sequence >= this.#firstOpen) this.#journeyOf(sighting.sequence).add(sighting);
+      if (sighting.sequence >= this.#firstOpen) this.#getJourney(sighting.sequence).add(sighting);
     }
     for (const [k, sequence] of report.receivedSequence.entries()) {
       this.#receive(sequence, this.#receivers[report.receivedBy[k]!]!, report.receivedNs[k]!);
     }
     const unsent = report.sendErrors.map(({ sequence }) => this.#packets.get(sequence));
     for (const packet of unsent) if (packet !== undefined) packet.isUnsent = true;
-    this.#tellWays(report);
-    this.#tellLooping(report);
+    this.#publishPaths(report);
+    this.#publishLooping(report);
   }
 
-  #isOver({ isUnsent, sentNs }: Packet, nowNs: number): boolean {
+  #isExpired({ isUnsent, sentNs }: TracedPacket, nowNs: number): boolean {
     return isUnsent ?? nowNs > sentNs + this.#timeoutNs;
   }
 
-  #tellWays({ completeToNs, isLast }: StreamReport): void {
+  #publishPaths({ completeToNs, isLast }: StreamReport): void {
     for (const packet of this.#packets.values()) {
-      if (packet.isWayTold) continue;
-      if (packet.received === undefined && !isLast && !this.#isOver(packet, completeToNs)) return;
-      this.#tellWay(packet, completeToNs);
-      packet.isWayTold = true;
+      if (packet.isPathPublished) continue;
+      if (packet.received === undefined && !isLast && !this.#isExpired(packet, completeToNs))
+        return;
+      this.#publishPath(packet, completeToNs);
+      packet.isPathPublished = true;
     }
   }
 
   /** Other copies of a flooded packet may loop after the first one has arrived, so they are followed until the timeout. */
-  #tellLooping({ completeToNs, isLast }: StreamReport): void {
+  #publishLooping({ completeToNs, isLast }: StreamReport): void {
     for (const [sequence, packet] of this.#packets) {
       const { sentNs, received } = packet;
-      const journey = this.#journeyOf(sequence);
+      const journey = this.#getJourney(sequence);
       const { hasLooped } = journey;
       const isDecided =
-        this.#isOver(packet, completeToNs) ||
+        this.#isExpired(packet, completeToNs) ||
         (received !== undefined && (hasLooped === true || journey.copies === received.way?.length));
       if (!isDecided && !isLast) return;
       if (isDecided || received !== undefined) {
-        const isUnseen =
+        const hasBlindSpot =
           sentNs <= this.#blindToNs ||
           (received !== undefined && !journey.hasReached(received.node, received.atNs)) ||
           (!isDecided && journey.isInFlight);
-        const looping = hasLooped === false && isUnseen ? null : hasLooped;
+        const looping = hasLooped === false && hasBlindSpot ? null : hasLooped;
         this.#set(`${this.#id}.looping`, looping, Math.max(completeToNs, sentNs), sentNs);
       }
       this.#packets.delete(sequence);
@@ -121,8 +124,8 @@ export class PathAccount {
     }
   }
 
-  #journeyOf(sequence: number): Journey {
-    const journey = this.#journeys.get(sequence) ?? new Journey(this.#lab);
+  #getJourney(sequence: number): PacketJourney {
+    const journey = this.#journeys.get(sequence) ?? new PacketJourney(this.#journeyContext);
     this.#journeys.set(sequence, journey);
     return journey;
   }
@@ -132,37 +135,38 @@ export class PathAccount {
     const packet = this.#packets.get(sequence);
     if (packet === undefined || atNs > packet.sentNs + this.#timeoutNs) return;
     if (packet.received !== undefined && packet.received.atNs <= atNs) return;
-    const way =
-      packet.sentNs <= this.#blindToNs ? null : this.#journeyOf(sequence).wayTo(node, atNs);
-    packet.received = { node, atNs, way };
+    const path =
+      packet.sentNs <= this.#blindToNs ? null : this.#getJourney(sequence).findPathTo(node, atNs);
+    packet.received = { node, atNs, way: path };
   }
 
-  #tellWay({ sentNs, received }: Packet, knownNs: number): void {
+  #publishPath({ sentNs, received }: TracedPacket, knownNs: number): void {
     const set = (name: string, value: SignalValue): void => {
       this.#set(`${this.#id}.${name}`, value, Math.max(knownNs, sentNs), sentNs);
     };
     if (received === undefined) return;
-    const { node, way } = received;
+    const { node, way: path } = received;
     if (this.#receivers.length > 1) set('receiver', node);
-    set('way', way && wayText(way));
-    set('hops', way && way.length);
-    set('detour', way && way.length - this.#fewestHops.get(node)!);
-    for (const [name, id] of this.#counted) {
-      set(instance('over', name), way && way.filter((link) => link === id).length);
+    set('way', path && formatLinkPath(path));
+    set('hops', path && path.length);
+    set('detour', path && path.length - this.#minHops.get(node)!);
+    for (const [name, id] of this.#countedLinks) {
+      set(instancePath('over', name), path && path.filter((link) => link === id).length);
     }
   }
 }
 
 /** To each node that wires lead to, breadth first. */
-function fewestHops(from: string, { links }: Topology): ReadonlyMap<string, number> {
-  const wires = links.flatMap(({ a, b }) => [
+function computeMinHops(from: string, { links }: Topology): ReadonlyMap<string, number> {
+  const directedLinks = links.flatMap(({ a, b }) => [
     { near: a.node, far: b.node },
     { near: b.node, far: a.node },
   ]);
-  const leaving = groupBy(wires, ({ near }) => near);
+  const outgoing = groupBy(directedLinks, ({ near: source }) => source);
   const hops = new Map([[from, 0]]);
   for (const [node, count] of hops) {
-    for (const { far } of leaving.get(node) ?? []) if (!hops.has(far)) hops.set(far, count + 1);
+    for (const { far: destination } of outgoing.get(node) ?? [])
+      if (!hops.has(destination)) hops.set(destination, count + 1);
   }
   return hops;
 }

@@ -2,16 +2,16 @@ import { TRAILER } from '../../wire/room.ts';
 import { startPackets } from '../packets/packets-run.ts';
 import type { StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-run.ts';
-import { PathAccount } from './path-account.ts';
-import { flowTo, receiversOf, type PathParams } from './path.ts';
+import { PathTracker } from './path-account.ts';
+import { toUdpParams, getReceivers, type PathParams } from './path.ts';
 
 /** in the IP header */
 const TTL_OFFSET = { ipv4: 8, ipv6: 7 } as const;
 
 export const startPath: StartProbe<PathParams> = (params, ok, context) => {
   const { id, lab, set } = context;
-  const receivers = receiversOf(params);
-  const flow = flowTo(receivers[0]!, params);
+  const receivers = getReceivers(params);
+  const flow = toUdpParams(receivers[0]!, params);
   const stream = openUdpStream(flow, receivers, context);
   const sequenceOffset = stream.packet.length - TRAILER.sequence;
   const packets = startPackets(flow, ok, context, {
@@ -20,12 +20,12 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
     receiveOffset: sequenceOffset,
     trace: { ttlFromEnd: flow.size - TTL_OFFSET[stream.family] },
   });
-  const account = new PathAccount(id, params, lab.topology, set);
+  const tracker = new PathTracker(id, params, lab.topology, set);
   return {
     ...packets,
     onReport(report) {
-      if (report.type === 'link') account.link(report);
-      else if (report.type === 'stream' && report.id === id) account.add(report);
+      if (report.type === 'link') tracker.link(report);
+      else if (report.type === 'stream' && report.id === id) tracker.add(report);
       packets.onReport?.(report);
     },
   };

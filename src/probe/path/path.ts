@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { refuseLinks, refuseNodes } from '../../observe/lab-view.ts';
-import { names } from '../../observe/parameters.ts';
-import { instance } from '../../observe/signal-path.ts';
+import { validateLinkNames, validateNodeNames } from '../../observe/lab-view.ts';
+import { nameListParam } from '../../observe/parameters.ts';
+import { instancePath } from '../../observe/signal-path.ts';
 import { NS_PER_S, rate } from '../../scenario/units.ts';
-import { shownFlow } from '../ends.ts';
+import { getFlowDisplay } from '../ends.ts';
 import { PACKET_DIRECTIONS, packetSignals } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 import { udp, udpShape, type UdpParams } from '../udp/udp.ts';
 import { pathChain } from './path-chain.ts';
-import { wayFormat } from './way-format.ts';
+import { createPathFormat } from './way-format.ts';
 
 export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
   /** several: they all hold `address`, or may come to hold it */
@@ -20,12 +20,12 @@ export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
 /** Small enough to be captured whole, and never to be fragmented. */
 const PACKET_BYTES = 84;
 
-export function receiversOf({ to }: PathParams): readonly string[] {
+export function getReceivers({ to }: PathParams): readonly string[] {
   return [...new Set([to].flat())];
 }
 
 /** The same flow to one receiver, as the probe `udp` has it. */
-export function flowTo(to: string, params: PathParams): UdpParams {
+export function toUdpParams(to: string, params: PathParams): UdpParams {
   return { ...params, to, size: PACKET_BYTES };
 }
 
@@ -46,7 +46,7 @@ export const path: ProbeKind<PathParams> = {
     rate: rate({ min: 1, max: 1000 })
       .default(100)
       .describe('packets per second, 1/s to 1000/s (default 100/s)'),
-    over: names.describe(
+    over: nameListParam.describe(
       'links on which to count crossings; each link gets an `over` signal (default: none)',
     ),
   }),
@@ -61,18 +61,18 @@ export const path: ProbeKind<PathParams> = {
     way: 'depends',
   },
   signals(id, params, topology) {
-    const receivers = receiversOf(params);
+    const receivers = getReceivers(params);
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const state = { valueType: 'state', unit: '', resolutionNs } as const;
     const count = { valueType: 'count', unit: 'hops', resolutionNs } as const;
     const last = 'the last received packet';
     return [
-      ...packetSignals(id, flowTo(receivers.join(' or '), params), 'delay', 'one-way delay'),
+      ...packetSignals(id, toUdpParams(receivers.join(' or '), params), 'delay', 'one-way delay'),
       {
         ...state,
         path: `${id}.way`,
         about: `the links that ${last} crossed, in order, joined by ' > '`,
-        format: wayFormat(params.from, receivers, topology),
+        format: createPathFormat(params.from, receivers, topology),
       },
       { ...count, path: `${id}.hops`, about: `number of links that ${last} crossed` },
       {
@@ -100,21 +100,24 @@ export const path: ProbeKind<PathParams> = {
       },
       ...[...new Set(params.over)].map((link) => ({
         ...count,
-        path: instance(`${id}.over`, link),
+        path: instancePath(`${id}.over`, link),
         about: `number of times that ${last} crossed this link, in either direction`,
         unit: 'crossings',
       })),
     ];
   },
   shows(id, params) {
-    const [first, ...others] = receiversOf(params);
-    return shownFlow(id, { from: params.from, to: others.length === 0 ? first! : params.address! });
+    const [first, ...others] = getReceivers(params);
+    return getFlowDisplay(id, {
+      from: params.from,
+      to: others.length === 0 ? first! : params.address!,
+    });
   },
   refuse(params, topology) {
     if (topology.attached !== undefined) {
       return `the path probe is not supported in an existing lab, because chaos cannot trace packets on links that it did not create; use 'udp'`;
     }
-    const receivers = receiversOf(params);
+    const receivers = getReceivers(params);
     if (receivers.length > 1 && params.address === undefined) {
       return {
         message: `'to' has several nodes; set 'address' to the address that they share`,
@@ -122,9 +125,11 @@ export const path: ProbeKind<PathParams> = {
       };
     }
     return (
-      (typeof params.to === 'string' ? undefined : refuseNodes(params.to, topology, ['to'])) ??
-      receivers.map((to) => udp.refuse?.(flowTo(to, params), topology)).find(Boolean) ??
-      refuseLinks(params.over, topology, ['over'])
+      (typeof params.to === 'string'
+        ? undefined
+        : validateNodeNames(params.to, topology, ['to'])) ??
+      receivers.map((to) => udp.refuse?.(toUdpParams(to, params), topology)).find(Boolean) ??
+      validateLinkNames(params.over, topology, ['over'])
     );
   },
   chain: pathChain,

@@ -1,18 +1,18 @@
 import { groupBy } from '../../group-by.ts';
-import { linksNamed, type Topology, type TopologyLink } from '../../lab/topology.ts';
+import { findLinksByName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 
 const SEPARATOR = ' > ';
 const ABOUT = `link names joined by '${SEPARATOR}'`;
 
 /** The value of the signal `way` for these link ids. */
-export function wayText(ids: readonly string[]): string {
+export function formatLinkPath(ids: readonly string[]): string {
   return ids.join(SEPARATOR);
 }
 
 /** A way is an unbroken sequence of links from the sender to a receiver. It may pass a link more than once. */
-export function wayFormat(
+export function createPathFormat(
   sender: string,
   receivers: readonly string[],
   topology: Topology,
@@ -20,41 +20,41 @@ export function wayFormat(
   return {
     about: ABOUT,
     problemOf(text) {
-      const reason = whyImpossible(text, sender, receivers, topology);
+      const reason = explainInvalidPath(text, sender, receivers, topology);
       if (reason === undefined) return undefined;
       return {
         message: `'${text}' is not a possible path: ${reason}`,
         expected: `${ABOUT}, from ${sender} to ${receivers.join(' or ')}`,
-        near: nearestWay(text, sender, receivers, topology),
+        near: suggestPath(text, sender, receivers, topology),
       };
     },
   };
 }
 
-function whyImpossible(
+function explainInvalidPath(
   text: string,
   sender: string,
   receivers: readonly string[],
   topology: Topology,
 ): string | undefined {
-  const names = namesIn(text);
+  const names = parseLinkNames(text);
   let node = sender;
   for (const name of names) {
     const link = topology.links.find(({ id }) => id === name);
     if (link === undefined) {
-      const [aliased, other] = linksNamed(name, topology);
+      const [aliased, other] = findLinksByName(name, topology);
       return aliased === undefined || other !== undefined
         ? `there is no link '${name}' in the lab`
         : `the signal uses the link name '${aliased.id}' instead of '${name}'`;
     }
     if (!touches(link, node)) return `the link '${name}' is not connected to ${node}`;
-    node = farNode(link, node);
+    node = oppositeNode(link, node);
   }
   if (names.length === 0 || !receivers.includes(node)) return `it ends at ${node}`;
-  return wayText(names) === text ? undefined : `link names must be joined by '${SEPARATOR}'`;
+  return formatLinkPath(names) === text ? undefined : `link names must be joined by '${SEPARATOR}'`;
 }
 
-function namesIn(text: string): readonly string[] {
+function parseLinkNames(text: string): readonly string[] {
   return text
     .split('>')
     .map((name) => name.trim())
@@ -62,44 +62,44 @@ function namesIn(text: string): readonly string[] {
 }
 
 /** The shortest way over the links that the text most likely means, in its order or in reverse. */
-function nearestWay(
+function suggestPath(
   text: string,
   sender: string,
   receivers: readonly string[],
   topology: Topology,
 ): string | undefined {
   const ids = topology.links.map(({ id }) => id);
-  const meant = namesIn(text).flatMap((name) => {
-    const near = nearName(name, ids);
-    return linksNamed(name, topology)[0] ?? topology.links.find(({ id }) => id === near) ?? [];
+  const intendedLinks = parseLinkNames(text).flatMap((name) => {
+    const near = suggestName(name, ids);
+    return findLinksByName(name, topology)[0] ?? topology.links.find(({ id }) => id === near) ?? [];
   });
-  const [shortest] = [meant, meant.toReversed()]
-    .map((links) => wayOver(links, sender, receivers, topology))
-    .filter((way) => way !== undefined)
+  const [shortest] = [intendedLinks, intendedLinks.toReversed()]
+    .map((links) => findPathVia(links, sender, receivers, topology))
+    .filter((path) => path !== undefined)
     .sort((a, b) => a.length - b.length);
-  return shortest && wayText(shortest.map(({ id }) => id));
+  return shortest && formatLinkPath(shortest.map(({ id }) => id));
 }
 
-function wayOver(
+function findPathVia(
   links: readonly TopologyLink[],
   sender: string,
   receivers: readonly string[],
   topology: Topology,
 ): readonly TopologyLink[] | undefined {
-  const way: TopologyLink[] = [];
+  const path: TopologyLink[] = [];
   let node = sender;
   for (const link of links) {
-    const approach = shortestPath(node, [link.a.node, link.b.node], topology);
+    const approach = findShortestPath(node, [link.a.node, link.b.node], topology);
     if (approach === undefined) return undefined;
-    way.push(...approach.links, link);
-    node = farNode(link, approach.end);
+    path.push(...approach.links, link);
+    node = oppositeNode(link, approach.end);
   }
-  const rest = shortestPath(node, receivers, topology);
-  return rest && [...way, ...rest.links];
+  const rest = findShortestPath(node, receivers, topology);
+  return rest && [...path, ...rest.links];
 }
 
 /** Searches breadth first for the nearest of `targets`. */
-function shortestPath(
+function findShortestPath(
   from: string,
   targets: readonly string[],
   topology: Topology,
@@ -112,8 +112,8 @@ function shortestPath(
   for (const [node, links] of paths) {
     if (targets.includes(node)) return { end: node, links };
     for (const { link } of linksAt.get(node) ?? []) {
-      const far = farNode(link, node);
-      if (!paths.has(far)) paths.set(far, [...links, link]);
+      const neighbor = oppositeNode(link, node);
+      if (!paths.has(neighbor)) paths.set(neighbor, [...links, link]);
     }
   }
   return undefined;
@@ -123,6 +123,6 @@ function touches({ a, b }: TopologyLink, node: string): boolean {
   return a.node === node || b.node === node;
 }
 
-function farNode({ a, b }: TopologyLink, node: string): string {
+function oppositeNode({ a, b }: TopologyLink, node: string): string {
   return a.node === node ? b.node : a.node;
 }

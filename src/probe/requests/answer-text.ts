@@ -2,7 +2,7 @@
  * What a service answers, as text: in the encoding that it names, or in UTF-8. An answer that is no UTF-8 is shown by its bytes
  * (Latin-1), as protocols that are not text have them.
  */
-export class AnswerText {
+export class ResponseText {
   /** False if the service names an unknown encoding. The text is then read as UTF-8. */
   readonly hasKnownCharset: boolean;
   readonly #decoder: InstanceType<typeof TextDecoder>;
@@ -11,7 +11,7 @@ export class AnswerText {
 
   /** @param contentType of HTTP: 'text/html; charset=iso-8859-1' */
   constructor(contentType = '') {
-    const decoder = decoderOf(/;\s*charset="?([^";\s]+)/iu.exec(contentType)?.[1]);
+    const decoder = createDecoder(/;\s*charset="?([^";\s]+)/iu.exec(contentType)?.[1]);
     this.hasKnownCharset = decoder !== undefined;
     this.#decoder = decoder ?? new TextDecoder('utf-8', { fatal: true });
   }
@@ -31,7 +31,7 @@ export class AnswerText {
   }
 }
 
-function decoderOf(charset = 'utf-8'): InstanceType<typeof TextDecoder> | undefined {
+function createDecoder(charset = 'utf-8'): InstanceType<typeof TextDecoder> | undefined {
   try {
     return new TextDecoder(charset, { fatal: true });
   } catch {

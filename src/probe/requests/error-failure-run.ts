@@ -1,25 +1,25 @@
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import { SystemCallError } from '../../host/libc.ts';
-import { isCoded, networkProblemOf } from '../../host/stream-socket.ts';
+import { hasErrorCode, classifyNetworkError } from '../../host/stream-socket.ts';
 import type { RequestFailure } from './failure.ts';
 
 /**
  * Classifies an error of a request. Only errors that the network or the peer can cause are failed requests.
  * @param hadResult whether an earlier request of the probe succeeded or failed
  */
-export function failureOfError(error: unknown, hadResult: boolean): RequestFailure {
+export function classifyRequestError(error: unknown, hadResult: boolean): RequestFailure {
   // A fault can remove the source address. An address that never worked is a mistake in the scenario.
   if (!hadResult && error instanceof SystemCallError && error.code === 'EADDRNOTAVAIL') {
     return { problem: 'not-started', detail: "the node does not have the address in 'source'" };
   }
-  const problem = networkProblemOf(error);
+  const problem = classifyNetworkError(error);
   if (problem !== undefined) return { problem };
   // The codes of Node's HTTP parser start with HPE_.
-  if (isCoded(error) && error.code.startsWith('HPE_')) {
+  if (hasErrorCode(error) && error.code.startsWith('HPE_')) {
     return {
       problem: 'not-understood',
       detail: `the response is not valid HTTP/1.x (${error.code})`,
     };
   }
-  return { problem: 'local-error', detail: `local error: ${messageOf(error)}` };
+  return { problem: 'local-error', detail: `local error: ${errorMessage(error)}` };
 }

@@ -1,5 +1,5 @@
 /** Why a request failed. The request was made, so the failure is a measurement. */
-export const PROBLEMS = [
+export const FAILURE_PROBLEMS = [
   'refused',
   'unreachable',
   'timeout',
@@ -19,11 +19,11 @@ export const UNKNOWN_PROBLEMS = [
   'local-error',
 ] as const;
 
-export type Problem = (typeof PROBLEMS)[number] | (typeof UNKNOWN_PROBLEMS)[number];
+export type RequestProblem = (typeof FAILURE_PROBLEMS)[number] | (typeof UNKNOWN_PROBLEMS)[number];
 
 /** A request that did not succeed. */
 export interface RequestFailure {
-  readonly problem: Problem;
+  readonly problem: RequestProblem;
   /** The reason, for users: 'exit code 3, expected 0'. */
   readonly detail?: string | undefined;
   readonly exitCode?: number | undefined;
@@ -49,7 +49,7 @@ export function exactTail(text: string): string | undefined {
 }
 
 /** One line that continues "a request ...": 'failed: exit code 3, expected 0; last output: "no quorum"' */
-export function failureText({
+export function formatRequestFailure({
   problem,
   detail,
   output,

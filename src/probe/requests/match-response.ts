@@ -3,7 +3,7 @@ import { exactTail, outputTail, type RequestFailure } from './failure.ts';
 /** The `http` and `tcp` probes match at most this much of a response. */
 export const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
 
-export function fits(response: string, expected: string | undefined): boolean {
+export function matchesExpected(response: string, expected: string | undefined): boolean {
   return expected === undefined || new RegExp(expected, 'u').test(response);
 }
 
@@ -12,7 +12,7 @@ export function matchResponse(
   response: string,
   expected: string | undefined,
 ): RequestFailure | null {
-  if (fits(response, expected)) return null;
+  if (matchesExpected(response, expected)) return null;
   return {
     problem: 'answer',
     detail: `no match for /${expected ?? ''}/`,

@@ -1,5 +1,5 @@
 import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
-import { failureText } from './failure.ts';
+import { formatRequestFailure } from './failure.ts';
 
 /** Explanations for the values of `problem` that do not speak for themselves. */
 const DETAILS: ReadonlyMap<unknown, string> = new Map([
@@ -12,6 +12,6 @@ export function requestsChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes('problem', ({ to }) =>
     to === 'none'
       ? 'a request succeeded again'
-      : `a request ${failureText({ problem: String(to), detail: DETAILS.get(to) })}`,
+      : `a request ${formatRequestFailure({ problem: String(to), detail: DETAILS.get(to) })}`,
   );
 }

@@ -1,73 +1,80 @@
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { ProbeOk } from '../probe.ts';
-import { failureOfError } from './error-failure-run.ts';
+import { classifyRequestError } from './error-failure-run.ts';
 import { FailureLog } from './failure-log.ts';
-import { failureText, isUnknownProblem, type Problem, type RequestFailure } from './failure.ts';
-import { RequestAccount } from './request-account-run.ts';
+import {
+  formatRequestFailure,
+  isUnknownProblem,
+  type RequestProblem,
+  type RequestFailure,
+} from './failure.ts';
+import { RequestTracker } from './request-account-run.ts';
 import type { RequestParams } from './requests.ts';
 
 /**
  * Makes one request, and resolves to null if it succeeded. It may throw the errors of its connection.
  * The signal is aborted at the timeout. After that, only the output of a failure is used.
  */
-export type Ask = (signal: AbortSignal) => Promise<RequestFailure | Problem | null>;
+export type SendRequest = (signal: AbortSignal) => Promise<RequestFailure | RequestProblem | null>;
 
 /** Ask at a fixed rate on the lab clock, whatever becomes of the requests before; `close` ends what they stand on. */
 export function startRequests(
   params: RequestParams,
   ok: ProbeOk,
   context: WatchContext,
-  { ask, close }: { readonly ask: Ask; readonly close?: () => void },
+  { ask: sendOne, close }: { readonly ask: SendRequest; readonly close?: () => void },
 ): Watch {
   const { id, room } = context;
-  const open = new Set<AbortController>();
+  const pending = new Set<AbortController>();
   let isStopped = false;
   const results = new RequestResults(context);
-  const account = new RequestAccount(params, ok, context);
+  const tracker = new RequestTracker(params, ok, context);
   const attempt = async (signal: AbortSignal): Promise<RequestFailure | null> => {
     try {
-      const result = await ask(signal);
+      const result = await sendOne(signal);
       return typeof result === 'string' ? { problem: result } : result;
     } catch (error) {
-      return failureOfError(error, results.hasResult);
+      return classifyRequestError(error, results.hasResult);
     }
   };
   const send = async (): Promise<void> => {
     const sentNs = room.now();
-    const sequence = account.begin();
+    const sequence = tracker.begin();
     const controller = new AbortController();
     const { signal } = controller;
-    open.add(controller);
+    pending.add(controller);
     const timer = setTimeout(() => {
       if (!isStopped) results.add({ problem: 'timeout' }, sentNs);
       controller.abort();
     }, params.timeout / 1e6);
     const failure = await attempt(signal);
     clearTimeout(timer);
-    open.delete(controller);
+    pending.delete(controller);
     if (isStopped) return;
     // The account detects timeouts itself, and counts a response that arrives late.
-    if (failure === null) account.answered(sequence);
+    if (failure === null) tracker.answered(sequence);
     if (signal.aborted) {
       if (failure?.output !== undefined) results.addTimeoutOutput(failure.output, sentNs);
       return;
     }
-    if (isUnknownProblem(failure?.problem)) account.unknown(sequence);
-    else if (failure !== null) account.refused(sequence);
+    if (isUnknownProblem(failure?.problem)) tracker.unknown(sequence);
+    else if (failure !== null) tracker.failed(sequence);
     results.add(failure, sentNs);
   };
-  atRate(params.rate, context, () => {
+  scheduleAtRate(params.rate, context, () => {
     if (!isStopped) void send();
   });
   return {
-    known: (toNs) => account.known(toNs),
+    known: (toNs) => tracker.known(toNs),
     explain: () =>
-      results.last === null ? [] : [`the last request of ${id} ${failureText(results.last)}`],
+      results.last === null
+        ? []
+        : [`the last request of ${id} ${formatRequestFailure(results.last)}`],
     stop() {
       isStopped = true;
-      for (const controller of open) controller.abort();
-      account.finish();
+      for (const controller of pending) controller.abort();
+      tracker.finish();
       close?.();
       return Promise.resolve();
     },
@@ -130,7 +137,7 @@ class RequestResults {
 }
 
 /** On the grid of whole seconds, as packets are. */
-export function atRate(rate: number, context: WatchContext, body: () => void): void {
-  const firstNs = Math.ceil(context.room.now() / NS_PER_S) * NS_PER_S;
-  context.every(Math.round(NS_PER_S / rate), body, firstNs);
+export function scheduleAtRate(rate: number, context: WatchContext, callback: () => void): void {
+  const firstNs = Math.ceil(context.linkNamespace.now() / NS_PER_S) * NS_PER_S;
+  context.every(Math.round(NS_PER_S / rate), callback, firstNs);
 }

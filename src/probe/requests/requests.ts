@@ -1,9 +1,13 @@
 import { z } from 'zod';
-import type { Directions } from '../../observe/direction.ts';
+import type { SignalPreferences } from '../../observe/direction.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../scenario/units.ts';
-import { PACKET_DIRECTIONS, accountSignals, type AccountTexts } from '../packets/packets.ts';
-import { PROBLEMS, UNKNOWN_PROBLEMS } from './failure.ts';
+import {
+  PACKET_DIRECTIONS,
+  trackerSignals,
+  type TrackerSignalDescriptions,
+} from '../packets/packets.ts';
+import { FAILURE_PROBLEMS, UNKNOWN_PROBLEMS } from './failure.ts';
 
 /** What the probes that ask and wait for an answer (command, http, tcp) have in common. */
 export interface RequestParams {
@@ -29,11 +33,11 @@ export function requestShape(defaults: { readonly rate: number; readonly timeout
   };
 }
 
-export const pattern: z.ZodType<string> = z.string().refine(isPattern, {
+export const regexSchema: z.ZodType<string> = z.string().refine(isValidRegex, {
   error: 'expected a regular expression such as "ready|primary"',
 });
 
-function isPattern(text: string): boolean {
+function isValidRegex(text: string): boolean {
   try {
     new RegExp(text, 'u');
     return true;
@@ -43,12 +47,15 @@ function isPattern(text: string): boolean {
 }
 
 /** What an account of requests finds out; `failed`: 'that failed' */
-export function answerSignals(
+export function responseSignals(
   id: string,
   { rate: perSecond }: RequestParams,
-  { failed, ...about }: Pick<AccountTexts, 'ok' | 'answered'> & { readonly failed: string },
+  {
+    failed,
+    ...about
+  }: Pick<TrackerSignalDescriptions, 'ok' | 'answered'> & { readonly failed: string },
 ): readonly SignalSpec[] {
-  return accountSignals(id, perSecond, {
+  return trackerSignals(id, perSecond, {
     ...about,
     loss: `percentage of the requests sent in the last second ${failed} (below 1/s, the last second that had a request)`,
     delay: [
@@ -63,17 +70,17 @@ export function answerSignals(
 export function requestSignals(
   id: string,
   params: RequestParams & { readonly session?: boolean },
-  what: string,
+  subject: string,
 ): readonly SignalSpec[] {
   const resolutionNs = Math.ceil(NS_PER_S / params.rate);
   const state = { valueType: 'state', unit: '', resolutionNs } as const;
   const count = { valueType: 'count', resolutionNs } as const;
-  const ofSession: readonly SignalSpec[] = [
+  const sessionSignals: readonly SignalSpec[] = [
     {
       ...state,
       path: `${id}.session`,
       about: 'state of the connection: open, or how it was lost; the probe then reconnects',
-      states: ['connecting', 'open', ...PROBLEMS],
+      states: ['connecting', 'open', ...FAILURE_PROBLEMS],
     },
     {
       ...count,
@@ -83,8 +90,8 @@ export function requestSignals(
     },
   ];
   return [
-    ...answerSignals(id, params, {
-      ok: `${what}: the failure rate is within the limit set by 'ok'`,
+    ...responseSignals(id, params, {
+      ok: `${subject}: the failure rate is within the limit set by 'ok'`,
       answered: 'the request sent at this moment succeeded within the timeout',
       failed: 'that failed',
     }),
@@ -99,20 +106,20 @@ export function requestSignals(
       ...state,
       path: `${id}.problem`,
       about: "why the last request failed or has no result; 'none' if it succeeded",
-      states: ['none', ...PROBLEMS, ...UNKNOWN_PROBLEMS],
+      states: ['none', ...FAILURE_PROBLEMS, ...UNKNOWN_PROBLEMS],
     },
-    ...(params.session === true ? ofSession : []),
+    ...(params.session === true ? sessionSignals : []),
   ];
 }
 
-export const sessionKey: z.ZodType<boolean> = z
+export const sessionSchema: z.ZodType<boolean> = z
   .boolean()
   .default(false)
   .describe(
     'send all requests over one long-lived connection (default: a new connection for each request)',
   );
 
-export const REQUEST_DIRECTIONS: Directions = {
+export const REQUEST_DIRECTIONS: SignalPreferences = {
   ...PACKET_DIRECTIONS,
   latency: 'lower',
   'latency-max': 'lower',

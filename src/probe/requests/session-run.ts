@@ -1,21 +1,21 @@
 import type { Socket } from 'node:net';
-import { problemOf } from '../../host/stream-socket.ts';
-import { isOff, type StartedNode } from '../../lab/lab.ts';
+import { classifyConnectionError } from '../../host/stream-socket.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
-import type { Problem } from './failure.ts';
-import type { Ask } from './requests-run.ts';
+import type { RequestProblem } from './failure.ts';
+import type { SendRequest } from './requests-run.ts';
 
 /**
  * One connection for all requests, one after the other; lost, it is opened anew with the next one. Tells whether it is open,
  * and how it was lost: `<id>.session` and `<id>.lost`.
  */
-export class Session {
+export class ProbeSession {
   readonly #context: WatchContext;
   readonly #from: StartedNode;
   readonly #connect: () => Socket;
   #socket: Socket | null = null;
   /** The connection that was open when the client's node last went down. */
-  #poweredOff: Socket | null = null;
+  #socketAtPowerOff: Socket | null = null;
   #isWaiting = false;
   #isClosed = false;
   #lost = 0;
@@ -25,7 +25,8 @@ export class Session {
     this.#from = from;
     this.#connect = connect;
     context.onLabEvent((event) => {
-      if (event.type === 'node-down' && event.node === from.name) this.#poweredOff = this.#socket;
+      if (event.type === 'node-down' && event.node === from.name)
+        this.#socketAtPowerOff = this.#socket;
     });
   }
 
@@ -37,32 +38,35 @@ export class Session {
   open(): Socket {
     const socket = this.#connect();
     this.#socket = socket;
-    let problem: Problem = 'closed';
+    let problem: RequestProblem = 'closed';
     let isOpen = false;
-    this.#tell('session', 'connecting');
+    this.#publish('session', 'connecting');
     socket.once('connect', () => {
       isOpen = true;
-      this.#tell('session', 'open');
+      this.#publish('session', 'open');
       // of a session that nobody could ever open it is not known whether it would have been lost
-      this.#tell('lost', this.#lost);
+      this.#publish('lost', this.#lost);
     });
     socket.once('error', (error) => {
-      problem = problemOf(error);
+      problem = classifyConnectionError(error);
     });
     socket.once('close', () => {
       if (this.#socket === socket) this.#socket = null;
       if (this.#isClosed) return;
-      if (isOpen) this.#tell('lost', (this.#lost += 1));
-      this.#tell('session', problem);
+      if (isOpen) this.#publish('lost', (this.#lost += 1));
+      this.#publish('session', problem);
     });
     return socket;
   }
 
   /** An answer is waited for as long as the connection lives: TCP sends again what was lost. */
-  inTurn(ask: Ask): Ask {
+  serialize(send: SendRequest): SendRequest {
     return async (signal) => {
       // The node may have been off only between two requests.
-      if (isOff(this.#from) || (this.#socket !== null && this.#socket === this.#poweredOff)) {
+      if (
+        isPoweredOff(this.#from) ||
+        (this.#socket !== null && this.#socket === this.#socketAtPowerOff)
+      ) {
         this.#socket?.destroy();
         return 'closed';
       }
@@ -73,7 +77,7 @@ export class Session {
         if (this.#socket?.connecting === true) this.#socket.destroy();
       });
       try {
-        return await ask(signal);
+        return await send(signal);
       } finally {
         this.#isWaiting = false;
       }
@@ -85,7 +89,7 @@ export class Session {
     this.#socket?.destroy();
   }
 
-  #tell(name: string, value: string | number): void {
+  #publish(name: string, value: string | number): void {
     const { id, room, set } = this.#context;
     set(`${id}.${name}`, value, room.now());
   }

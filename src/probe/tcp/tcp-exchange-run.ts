@@ -1,27 +1,27 @@
 import type { Socket } from 'node:net';
-import { AnswerText } from '../requests/answer-text.ts';
+import { ResponseText } from '../requests/answer-text.ts';
 import { exactTail, type RequestFailure } from '../requests/failure.ts';
-import { fits, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
+import { matchesExpected, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
 import type { TcpParams } from './tcp.ts';
 
 /**
  * Sends one request on a connection that is open or connecting. Without `expect`, a connection is enough.
  * @param waitMs how long after this call a match may still wait for the server to close the connection
  */
-export function exchangeOn(
+export function runTcpExchange(
   socket: Socket,
   { send = '', expect }: Pick<TcpParams, 'send' | 'expect'>,
   waitMs: number,
 ): Promise<RequestFailure | null> {
   return new Promise((resolve, reject) => {
-    const answer = new AnswerText();
+    const response = new ResponseText();
     let bytes = 0;
     /** The response matches so far, but more data could undo the match. */
     let isPending = false;
     let isWaitOver = false;
     const timer = setTimeout(() => {
       isWaitOver = true;
-      if (isPending) finish(undecided(answer.text, expect));
+      if (isPending) finish(undecidedFailure(response.text, expect));
     }, waitMs);
     const finish = (failure: RequestFailure | null): void => {
       clearTimeout(timer);
@@ -30,21 +30,21 @@ export function exchangeOn(
     };
     const onError = (error: Error): void => {
       clearTimeout(timer);
-      if (isPending) finish(undecided(answer.text, expect));
+      if (isPending) finish(undecidedFailure(response.text, expect));
       else reject(error);
     };
     const onClose = (): void => {
-      finish(isPending ? null : { problem: 'closed', output: exactTail(answer.text) });
+      finish(isPending ? null : { problem: 'closed', output: exactTail(response.text) });
     };
     const onData = (data: Buffer): void => {
-      answer.add(data);
+      response.add(data);
       bytes += data.length;
-      const isMatch = fits(answer.text, expect);
-      isPending = isMatch && dependsOnEnd(answer.text, expect);
+      const isMatch = matchesExpected(response.text, expect);
+      isPending = isMatch && dependsOnEnd(response.text, expect);
       if (isMatch && !isPending) finish(null);
       else if (bytes > MAX_RESPONSE_BYTES)
-        finish(matchTruncated(answer.text, expect, MAX_RESPONSE_BYTES));
-      else if (isPending && isWaitOver) finish(undecided(answer.text, expect));
+        finish(matchTruncated(response.text, expect, MAX_RESPONSE_BYTES));
+      else if (isPending && isWaitOver) finish(undecidedFailure(response.text, expect));
     };
     const begin = (): void => {
       if (send !== '') socket.write(send);
@@ -63,13 +63,13 @@ function dependsOnEnd(text: string, expect = ''): boolean {
   // Escapes and character classes are single tokens, so `\$` and `[$]` are not anchors.
   const tokens: readonly string[] = expect.match(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?[=!]|./gs) ?? [];
   if (tokens.includes('(?!')) return true;
-  if (text.endsWith('\n') || !['$', '\\b', '\\B'].some((each) => tokens.includes(each)))
+  if (text.endsWith('\n') || !['$', '\\b', '\\B'].some((anchor) => tokens.includes(anchor)))
     return false;
   const match = new RegExp(expect, 'u').exec(text);
   return tokens.includes('(?=') || match === null || match.index + match[0].length === text.length;
 }
 
-function undecided(text: string, expect = ''): RequestFailure {
+function undecidedFailure(text: string, expect = ''): RequestFailure {
   return {
     problem: 'truncated',
     detail: `/${expect}/ matches only if the response is complete, but the server did not close the connection. Match the last characters of the response instead of using $, \\b or (?!`,

@@ -1,26 +1,26 @@
 import type { Socket } from 'node:net';
-import { connectFrom, serveEcho } from '../../host/stream-socket.ts';
-import { hash, pathOf } from '../ends-run.ts';
-import { onFreePort, portsFrom } from '../ports-run.ts';
+import { connectTcpFrom, serveEcho } from '../../host/stream-socket.ts';
+import { fnv1a, resolveSocketPath } from '../ends-run.ts';
+import { bindFreePort, listCandidatePorts } from '../ports-run.ts';
 import type { StartProbe } from '../probe.ts';
-import { startRequests, type Ask } from '../requests/requests-run.ts';
-import { Session } from '../requests/session-run.ts';
-import { exchangeOn } from './tcp-exchange-run.ts';
+import { startRequests, type SendRequest } from '../requests/requests-run.ts';
+import { ProbeSession } from '../requests/session-run.ts';
+import { runTcpExchange } from './tcp-exchange-run.ts';
 import type { TcpParams } from './tcp.ts';
 
 const PORTS = { first: 30_000, count: 2_000 };
 /** what our own server is sent, and sends back */
-const HELLO = { send: 'chaos\n', expect: 'chaos\n' } as const;
+const ECHO_EXCHANGE = { send: 'chaos\n', expect: 'chaos\n' } as const;
 /** The wait for the end of a response stops before the timeout, which would count as a failure. */
 const WAIT_RATIO = 0.9;
 
 export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   const { lab, id } = context;
-  const path = pathOf(lab, params, 0);
+  const path = resolveSocketPath(lab, params, 0);
   const from = lab.node(params.from);
   const { port, server } =
     params.port === undefined
-      ? onFreePort(params.to, portsFrom(hash(id), PORTS), (port) => ({
+      ? bindFreePort(params.to, listCandidatePorts(fnv1a(id), PORTS), (port) => ({
           port,
           server: serveEcho(lab.node(params.to), path.target.family, port),
         }))
@@ -31,18 +31,20 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
       if (event.type === 'node-down' && event.node === params.to) server.resetConnections();
     });
   }
-  const exchange = server === undefined ? params : HELLO;
+  const exchange = server === undefined ? params : ECHO_EXCHANGE;
   // The server does not close a session after a response, so there is nothing to wait for.
   const waitMs = params.session ? 0 : (WAIT_RATIO * params.timeout) / 1e6;
-  const connect = (): Socket => connectFrom(from, { ...path, port });
-  const askOnce: Ask = async (signal) => {
+  const connect = (): Socket => connectTcpFrom(from, { ...path, port });
+  const sendOnNewConnection: SendRequest = async (signal) => {
     const socket = connect();
     signal.addEventListener('abort', () => socket.destroy());
-    return exchangeOn(socket, exchange, waitMs).finally(() => socket.destroy());
+    return runTcpExchange(socket, exchange, waitMs).finally(() => socket.destroy());
   };
-  const session = params.session ? new Session(context, from, connect) : undefined;
+  const session = params.session ? new ProbeSession(context, from, connect) : undefined;
   return startRequests(params, ok, context, {
-    ask: session?.inTurn(() => exchangeOn(session.socket, exchange, waitMs)) ?? askOnce,
+    ask:
+      session?.serialize(() => runTcpExchange(session.socket, exchange, waitMs)) ??
+      sendOnNewConnection,
     close() {
       session?.close();
       server?.close();

@@ -1,28 +1,28 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endsShape, isAddress, refuseEnds, shownFlow } from '../ends.ts';
+import { endpointsShape, isAddress, validateEndpoints, getFlowDisplay } from '../ends.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_DIRECTIONS,
-  pattern,
+  regexSchema,
   requestShape,
   requestSignals,
-  sessionKey,
+  sessionSchema,
 } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
 const schema = z.strictObject({
-  ...endsShape,
+  ...endpointsShape,
   port: count({ min: 1, max: 65535 })
     .optional()
     .describe('port of a service on the destination (default: chaos starts its own echo server)'),
   send: z.string().optional().describe('data to send to the service, such as `"PING\\r\\n"`'),
-  expect: pattern
+  expect: regexSchema
     .optional()
     .describe(
       'regular expression that the response must match (default: a successful connection is enough)',
     ),
-  session: sessionKey,
+  session: sessionSchema,
   ...requestShape({ rate: 10, timeout: 1e9 }),
 });
 
@@ -40,7 +40,7 @@ export const tcp: ProbeKind<TcpParams> = {
     const port = params.port === undefined ? '' : ` port ${String(params.port)}`;
     return requestSignals(id, params, `connections to ${params.to}${port}`);
   },
-  shows: shownFlow,
+  shows: getFlowDisplay,
   refuse(params, topology) {
     const { to, port, send, expect, session } = params;
     if (port === undefined && isAddress(to)) {
@@ -54,7 +54,7 @@ export const tcp: ProbeKind<TcpParams> = {
     if (session && port !== undefined && (send === undefined || expect === undefined)) {
       return { message: `'session' with 'port' needs both 'send' and 'expect'`, path: ['session'] };
     }
-    return refuseEnds(params, topology);
+    return validateEndpoints(params, topology);
   },
   chain: requestsChain,
   load: async () => (await import('./tcp-run.ts')).startTcp,

@@ -1,5 +1,5 @@
 import {
-  connectTo,
+  connectDatagramSocket,
   openUdpReceiver,
   openUdpSender,
   type NodeSocket,
@@ -7,9 +7,9 @@ import {
 import type { IpFamily } from '../../ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
-import { hash, pathOf } from '../ends-run.ts';
-import { payloadBytes, startPackets, type PacketStream } from '../packets/packets-run.ts';
-import { onFreePort, portsFrom } from '../ports-run.ts';
+import { fnv1a, resolveSocketPath } from '../ends-run.ts';
+import { getPayloadBytes, startPackets, type PacketStream } from '../packets/packets-run.ts';
+import { bindFreePort, listCandidatePorts } from '../ports-run.ts';
 import type { StartProbe } from '../probe.ts';
 import type { UdpParams } from './udp.ts';
 
@@ -27,17 +27,17 @@ export function openUdpStream(
   receivers: readonly string[],
   { lab, id }: WatchContext,
 ): PacketStream & { readonly family: IpFamily } {
-  const path = pathOf(lab, params, 0);
+  const path = resolveSocketPath(lab, params, 0);
   const { family, address } = path.target;
-  const ports = params.port === undefined ? portsFrom(hash(id), PORTS) : [params.port];
+  const ports = params.port === undefined ? listCandidatePorts(fnv1a(id), PORTS) : [params.port];
   const nodes = receivers.map((name) => lab.node(name));
-  const { port, sockets } = onFreePort(receivers.join(', '), ports, (port) => ({
+  const { port, sockets } = bindFreePort(receivers.join(', '), ports, (port) => ({
     port,
     sockets: openReceivers(nodes, port, family),
   }));
   const from = lab.node(params.from);
-  const given = params['source-port'];
-  const sourcePorts = given === undefined ? sourcePortsOf(id) : [given];
+  const configuredPort = params['source-port'];
+  const sourcePorts = configuredPort === undefined ? listSourcePorts(id) : [configuredPort];
   const sender = openUdpSender(from, family);
   return {
     family,
@@ -45,11 +45,11 @@ export function openUdpStream(
     sender,
     to: address,
     connect: () =>
-      onFreePort(from.name, sourcePorts, (sourcePort) =>
-        connectTo(sender.fd, { ...path, port, sourcePort }),
+      bindFreePort(from.name, sourcePorts, (sourcePort) =>
+        connectDatagramSocket(sender.fd, { ...path, port, sourcePort }),
       ),
     receivers: sockets,
-    packet: new Uint8Array(payloadBytes(params, family) - UDP_HEADER_BYTES),
+    packet: new Uint8Array(getPayloadBytes(params, family) - UDP_HEADER_BYTES),
     sendOffset: 0,
     receiveOffset: 0,
     delayName: 'delay',
@@ -57,11 +57,11 @@ export function openUdpStream(
 }
 
 /** The same in every run, so that a flow takes the same way again; those of probes that are called alike are far apart. */
-export function sourcePortsOf(id: string): readonly number[] {
-  let mixed = hash(id);
+export function listSourcePorts(id: string): readonly number[] {
+  let mixed = fnv1a(id);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  return portsFrom((mixed ^ (mixed >>> 16)) >>> 0, SOURCE_PORTS);
+  return listCandidatePorts((mixed ^ (mixed >>> 16)) >>> 0, SOURCE_PORTS);
 }
 
 /** In all of these nodes, or in none. */

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { isAddress, shownFlow } from '../ends.ts';
+import { isAddress, getFlowDisplay } from '../ends.ts';
 import {
   PACKET_DIRECTIONS,
   packetProbeShape,
   packetSignals,
-  refusePackets,
+  validatePacketParams,
 } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 
@@ -31,13 +31,13 @@ export const udp: ProbeKind<UdpParams> = {
   example: 'users-a: { udp: { from: client-a, to: server, rate: 100/s } }',
   better: { ...PACKET_DIRECTIONS, delay: 'lower', 'delay-max': 'lower' },
   signals: (id, params) => packetSignals(id, params, 'delay', 'one-way delay'),
-  shows: shownFlow,
+  shows: getFlowDisplay,
   refuse(params, topology) {
     if (isAddress(params.to)) {
       const message = `'to' must be a node, because chaos opens the receiving socket in it; use 'address' to select the destination address`;
       return { message, path: ['to'] };
     }
-    return refusePackets(params, topology);
+    return validatePacketParams(params, topology);
   },
   load: async () => (await import('./udp-run.ts')).startUdp,
 };

@@ -1,38 +1,38 @@
 // The program that answers calls on a lab host. When its input ends, so does all that it has begun and not detached.
 import { ChaosError } from '../../errors.ts';
-import type { Calls } from '../calls.ts';
-import { Channels, type Channel } from '../channel.ts';
-import { Scratch } from '../scratch.ts';
-import { answers } from './answers.ts';
+import type { RemoteCalls } from '../calls.ts';
+import { ChannelMultiplexer, type Channel } from '../channel.ts';
+import { ScratchDirectory } from '../scratch.ts';
+import { createCallHandlers } from './answers.ts';
 import { HostedRuns } from './hosted-runs.ts';
 
 async function serve(): Promise<void> {
-  using scratch = new Scratch();
+  using scratch = new ScratchDirectory();
   using runs = new HostedRuns(() => scratch.path());
-  const answer = answers(scratch, runs);
-  const channels = new Channels(process.stdout);
-  const atWork = new Set<Promise<unknown>>();
-  const call = async (
+  const handlers = createCallHandlers(scratch, runs);
+  const channels = new ChannelMultiplexer(process.stdout);
+  const pending = new Set<Promise<unknown>>();
+  const handleCall = async (
     name: string,
     request: unknown,
     channel: Channel<unknown, unknown>,
   ): Promise<void> => {
     try {
-      await answer[name as keyof Calls](request as never, channel as never);
+      await handlers[name as keyof RemoteCalls](request as never, channel as never);
       channel.close();
     } catch (error) {
       channel.close(error);
     }
   };
-  const opened = (...what: Parameters<typeof call>): void => {
-    const work = call(...what).finally(() => atWork.delete(work));
-    atWork.add(work);
+  const onOpen = (...args: Parameters<typeof handleCall>): void => {
+    const work = handleCall(...args).finally(() => pending.delete(work));
+    pending.add(work);
   };
   for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => process.stdin.destroy());
   // however the input ends
-  await channels.listen(process.stdin, { opened }).catch(() => undefined);
+  await channels.listen(process.stdin, { onOpen }).catch(() => undefined);
   channels.fail(new ChaosError('interrupted', 'the connection was closed'));
-  await Promise.all(atWork);
+  await Promise.all(pending);
 }
 
 await serve();

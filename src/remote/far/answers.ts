@@ -3,45 +3,47 @@ import { join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import { removeTree } from '../../host/remove-tree.ts';
-import { storedTrees } from '../../image/store.ts';
-import { builtKernels } from '../../kernel/find-kernel.ts';
+import { listUsableImages } from '../../image/store.ts';
+import { listBuiltKernels } from '../../kernel/find-kernel.ts';
 import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
-import { talkTo } from '../../runner/held-lab/lab-client.ts';
-import { findLab } from '../../runner/held-lab/lab-directory.ts';
-import { choosePlace } from '../../runner/place.ts';
+import { connectToLab } from '../../runner/held-lab/lab-client.ts';
+import { findHeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { choosePlacement } from '../../runner/place.ts';
 import { RECORD_FILES } from '../../runner/run-directory.ts';
-import { chooseParts } from '../../runner/run.ts';
-import { machineNow } from '../../runner/turns.ts';
-import { membersAt, receiveArchive, sendArchive } from '../archive.ts';
-import type { Calls, RunNews } from '../calls.ts';
+import { resolveRunSetup } from '../../runner/run.ts';
+import { readMachineCapacity } from '../../runner/turns.ts';
+import { listMembers, receiveArchive, sendArchive } from '../archive.ts';
+import type { RemoteCalls, RunUpdate } from '../calls.ts';
 import type { Channel } from '../channel.ts';
-import { hasUndoJournal, type Scratch } from '../scratch.ts';
-import { runErrand } from './errand.ts';
-import { endOf, type HostedRuns } from './hosted-runs.ts';
+import { hasUndoJournal, type ScratchDirectory } from '../scratch.ts';
+import { spawnRemoteCommand } from './errand.ts';
+import { toRunEnd, type HostedRuns } from './hosted-runs.ts';
 import { findJob, startJob } from './job.ts';
-import { keepKernel } from './keep-kernel.ts';
-import { Orders } from './orders.ts';
+import { installUploadedKernel } from './keep-kernel.ts';
+import { ControlCommands } from './orders.ts';
 
-type Answers = {
-  readonly [N in keyof Calls]: (
-    request: Calls[N]['request'],
-    channel: Channel<Calls[N]['answer'], Calls[N]['more']>,
+type CallHandlers = {
+  readonly [N in keyof RemoteCalls]: (
+    request: RemoteCalls[N]['request'],
+    channel: Channel<RemoteCalls[N]['answer'], RemoteCalls[N]['more']>,
   ) => void | Promise<void>;
 };
 
 /** What the lab host does for each call of one connection. */
-export function answers(scratch: Scratch, runs: HostedRuns): Answers {
+export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns): CallHandlers {
   const environment = process.env;
   const fetched = new Set<string>();
   return {
     facts(_, channel) {
-      const kernels = [...builtKernels('lab'), ...builtKernels('full')].map(({ digest }) => digest);
+      const kernels = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(
+        ({ digest }) => digest,
+      );
       const trees = {
-        host: storedTrees(environment, 'host'),
-        embedded: storedTrees(environment, 'embedded'),
+        host: listUsableImages(environment, 'host'),
+        embedded: listUsableImages(environment, 'embedded'),
       };
-      channel.send({ machine: machineNow(), trees, kernels });
+      channel.send({ machine: readMachineCapacity(), trees, kernels });
     },
 
     async runningLab(lab, channel) {
@@ -55,50 +57,51 @@ export function answers(scratch: Scratch, runs: HostedRuns): Answers {
       channel.send(directory);
     },
 
-    kernel: async (directory, channel) => channel.send((await keepKernel(directory)) ?? null),
+    kernel: async (directory, channel) =>
+      channel.send((await installUploadedKernel(directory)) ?? null),
 
     async images(archive, channel) {
-      const { signal } = new Orders(channel).interrupts;
+      const { signal } = new ControlCommands(channel).interrupts;
       const { importImages } = await import('../../image/manage.ts');
       await importImages(archive, undefined, { environment, signal, progress: () => undefined });
       rmSync(archive);
       channel.send(null);
     },
 
-    async place({ plan, place: asked, noFaults }, channel) {
-      const place = await choosePlace(plan, asked, noFaults, environment);
+    async place({ plan, place: request, noFaults }, channel) {
+      const place = await choosePlacement(plan, request, noFaults, environment);
       checkFaultNeeds(plan, place);
       channel.send(place);
     },
 
-    async parts(asked, channel) {
-      const { interrupts } = new Orders(channel);
-      const say = (text: string): void => channel.send({ type: 'line', text });
+    async parts(request, channel) {
+      const { interrupts } = new ControlCommands(channel);
+      const print = (text: string): void => channel.send({ type: 'line', text });
       channel.send({
         type: 'parts',
-        parts: await chooseParts(asked, { environment, interrupts, say }),
+        parts: await resolveRunSetup(request, { environment, interrupts, log: print }),
       });
     },
 
-    async run({ asked, reports }, channel) {
-      const orders = new Orders(channel);
-      const tell = (news: RunNews): void => channel.send(news);
-      const finished = await runs.run(asked, reports, {
-        tell,
-        orders,
-        interrupts: orders.interrupts,
+    async run({ asked: request, reports }, channel) {
+      const commands = new ControlCommands(channel);
+      const emit = (update: RunUpdate): void => channel.send(update);
+      const finished = await runs.run(request, reports, {
+        emit,
+        commands,
+        interrupts: commands.interrupts,
       });
-      tell(endOf(finished, reports !== null));
+      emit(toRunEnd(finished, reports !== null));
     },
 
     async fetch(directory, channel) {
       if (!exists(directory))
         throw new ChaosError('cannot-run-here', `${directory} has been removed`);
-      const members = RECORD_FILES.flatMap((name) => [...membersAt(join(directory, name), name)]);
+      const members = RECORD_FILES.flatMap((name) => [...listMembers(join(directory, name), name)]);
       await sendArchive(channel, members);
       await channel.next();
       fetched.add(directory);
-      if (!scratch.has(directory)) await compressEvents(directory);
+      if (!scratch.contains(directory)) await compressEvents(directory);
       else if (!hasUndoJournal(directory)) removeTree(directory);
     },
 
@@ -108,15 +111,15 @@ export function answers(scratch: Scratch, runs: HostedRuns): Answers {
     async attach(id, channel) {
       const found = findJob(id);
       channel.send(found.job);
-      for (const place of found.job.order.keys()) {
-        channel.send(found.runAt(place));
+      for (const index of found.job.order.keys()) {
+        channel.send(found.readRun(index));
         await channel.drained();
       }
     },
 
     async follow({ id, run, attempt }, channel) {
-      for await (const news of findJob(id).newsOf(run, attempt, () => channel.isOpen)) {
-        channel.send(news);
+      for await (const update of findJob(id).followUpdates(run, attempt, () => channel.isOpen)) {
+        channel.send(update);
         await channel.drained();
       }
     },
@@ -126,22 +129,22 @@ export function answers(scratch: Scratch, runs: HostedRuns): Answers {
       channel.send(null);
     },
 
-    forget: async (id, channel) => channel.send(await findJob(id).forget(fetched)),
+    forget: async (id, channel) => channel.send(await findJob(id).removeIfDone(fetched)),
 
     async talk(lab, channel) {
-      const conversation = await talkTo(findLab(environment, lab ?? undefined));
-      const requests = async (): Promise<void> => {
-        for await (const request of channel) conversation.send(request);
+      const conversation = await connectToLab(findHeldLab(environment, lab ?? undefined));
+      const forwardRequests = async (): Promise<void> => {
+        for await (const labRequest of channel) conversation.send(labRequest);
       };
-      const replies = async (): Promise<void> => {
+      const forwardReplies = async (): Promise<void> => {
         for await (const reply of conversation.replies) {
           channel.send(reply);
           await channel.drained();
         }
       };
-      await Promise.race([requests(), replies()]).finally(() => conversation.close());
+      await Promise.race([forwardRequests(), forwardReplies()]).finally(() => conversation.close());
     },
 
-    errand: runErrand,
+    errand: spawnRemoteCommand,
   };
 }

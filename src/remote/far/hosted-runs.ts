@@ -5,20 +5,20 @@ import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
 import { removeTree } from '../../host/remove-tree.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { silent, type Progress } from '../../runner/caller.ts';
+import { silentProgress, type RunProgress } from '../../runner/caller.ts';
 import type { Interrupts } from '../../runner/interrupts.ts';
-import { newDirectoryUnder, timeForName } from '../../runner/run-directory.ts';
-import { run, type AskedRun, type FinishedRun } from '../../runner/run.ts';
-import { writeIndex } from '../../runner/write-index.ts';
-import type { Reports, RunEnd, RunNews } from '../calls.ts';
-import { sentError } from '../sent-error.ts';
-import type { Orders } from './orders.ts';
+import { createUniqueDirectory, formatDirectoryTimestamp } from '../../runner/run-directory.ts';
+import { executeRun, type RunRequest, type FinishedRun } from '../../runner/run.ts';
+import { writeDashboard } from '../../runner/write-index.ts';
+import type { RemoteReportsDirectory, RemoteRunEnd, RunUpdate } from '../calls.ts';
+import { serializeError } from '../sent-error.ts';
+import type { ControlCommands } from './orders.ts';
 
-export interface Audience {
-  readonly tell: (news: RunNews) => void;
+export interface RunSubscriber {
+  readonly emit: (update: RunUpdate) => void;
   readonly interrupts: Interrupts;
   /** undefined: nobody is there to give any */
-  readonly orders?: Orders;
+  readonly commands?: ControlCommands;
 }
 
 /** Runs that are made for another machine. In the end the page of all runs here has those that are kept. */
@@ -33,38 +33,39 @@ export class HostedRuns implements Disposable {
 
   /** Tells all but its end. */
   async run(
-    asked: AskedRun,
-    reports: Reports,
-    { tell, interrupts, orders }: Audience,
+    request: RunRequest,
+    reports: RemoteReportsDirectory,
+    { emit, interrupts, commands }: RunSubscriber,
   ): Promise<FinishedRun> {
     const parent =
       reports === null ? this.#scratch() : resolve(homedir(), reports.replace(/^~(?=\/|$)/u, '.'));
-    const directory = directoryUnder(parent, asked.name);
-    const say = (text: string): void => tell({ type: 'line', text });
-    const follow = async (prepared: RunFile): Promise<Progress> => {
-      tell({ type: 'prepared', run: prepared, name: basename(directory) });
+    const directory = createRunDirectory(parent, request.name);
+    const print = (text: string): void => emit({ type: 'line', text });
+    const follow = async (prepared: RunFile): Promise<RunProgress> => {
+      emit({ type: 'prepared', run: prepared, name: basename(directory) });
       // an interrupt is thrown by the run
-      if (orders) await once(orders, 'start', { signal: interrupts.signal }).catch(() => undefined);
+      if (commands)
+        await once(commands, 'start', { signal: interrupts.signal }).catch(() => undefined);
       return {
-        ...silent,
-        say,
-        message: (message) => tell({ type: 'engine', message }),
+        ...silentProgress,
+        print,
+        message: (message) => emit({ type: 'engine', message }),
         offerResume(resume) {
-          orders?.on('resume', resume);
-          return () => orders?.off('resume', resume);
+          commands?.on('resume', resume);
+          return () => commands?.off('resume', resume);
         },
       };
     };
     try {
-      const finished = await run(
-        asked,
-        { environment: process.env, interrupts, say },
+      const finished = await executeRun(
+        request,
+        { environment: process.env, interrupts, log: print },
         directory,
         follow,
       );
-      if (finished.unwritten !== undefined)
-        say(
-          `the reports could not be written on the lab host: ${sentError(finished.unwritten).message}`,
+      if (finished.writeError !== undefined)
+        print(
+          `the reports could not be written on the lab host: ${serializeError(finished.writeError).message}`,
         );
       if (reports !== null) this.#kept.add(parent);
       return finished;
@@ -77,19 +78,19 @@ export class HostedRuns implements Disposable {
   [Symbol.dispose](): void {
     for (const parent of this.#kept) {
       try {
-        writeIndex(parent);
+        writeDashboard(parent);
       } catch (error) {
-        process.stderr.write(`the dashboard was not updated: ${sentError(error).message}\n`);
+        process.stderr.write(`the dashboard was not updated: ${serializeError(error).message}\n`);
       }
     }
   }
 }
 
-function directoryUnder(parent: string, name: string): string {
+function createRunDirectory(parent: string, name: string): string {
   try {
-    return newDirectoryUnder(parent, `${timeForName(new Date())}-${name}`);
+    return createUniqueDirectory(parent, `${formatDirectoryTimestamp(new Date())}-${name}`);
   } catch (cause) {
-    const { code, message } = sentError(cause);
+    const { code, message } = serializeError(cause);
     throw new ChaosError(code, message, {
       hint: 'choose another directory with --remote-reports DIR',
       cause,
@@ -97,6 +98,6 @@ function directoryUnder(parent: string, name: string): string {
   }
 }
 
-export function endOf({ directory, report, bug }: FinishedRun, stays: boolean): RunEnd {
-  return { type: 'end', directory, digest: report.digest, isBug: bug !== null, stays };
+export function toRunEnd({ directory, report, bug }: FinishedRun, isKept: boolean): RemoteRunEnd {
+  return { type: 'end', directory, digest: report.digest, isBug: bug !== null, stays: isKept };
 }

@@ -2,35 +2,42 @@
 import { text } from 'node:stream/consumers';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
-import { isSpoiled } from '../../runner/run.ts';
-import { sentError } from '../sent-error.ts';
-import { endOf, HostedRuns } from './hosted-runs.ts';
+import { isInvalidatedByHost } from '../../runner/run.ts';
+import { serializeError } from '../sent-error.ts';
+import { toRunEnd, HostedRuns } from './hosted-runs.ts';
 import { JobDirectory } from './job.ts';
 
-async function work(directory: JobDirectory, interrupts: Interrupts): Promise<void> {
+async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<void> {
   const { order, atOnce, retries, reports } = directory.job;
   using runs = new HostedRuns(() => directory.path);
 
   /** Gives whether the host has spoiled it. */
-  const attempt = async (place: number, count: number): Promise<boolean> => {
-    const end = directory.outcomeOf(place, count);
+  const runAttempt = async (index: number, attemptIndex: number): Promise<boolean> => {
+    const writeOutcome = directory.createOutcomeWriter(index, attemptIndex);
     try {
-      const tell = directory.journalOf(place, count);
-      const finished = await runs.run(directory.runAt(place).asked, reports, { tell, interrupts });
+      const emit = directory.createUpdateWriter(index, attemptIndex);
+      const finished = await runs.run(directory.readRun(index).asked, reports, {
+        emit,
+        interrupts,
+      });
       if (order.length > 1) await compressEvents(finished.directory);
-      end(endOf(finished, true));
-      return isSpoiled(finished);
+      writeOutcome(toRunEnd(finished, true));
+      return isInvalidatedByHost(finished);
     } catch (error) {
-      end({ type: 'error', error: sentError(error) });
+      writeOutcome({ type: 'error', error: serializeError(error) });
       return false;
     }
   };
 
   const waiting = order.values();
   const worker = async (): Promise<void> => {
-    for (const place of waiting) {
-      for (let count = 0; count <= retries && interrupts.seen === undefined; count++) {
-        if (!(await attempt(place, count))) break;
+    for (const index of waiting) {
+      for (
+        let attemptIndex = 0;
+        attemptIndex <= retries && interrupts.received === undefined;
+        attemptIndex++
+      ) {
+        if (!(await runAttempt(index, attemptIndex))) break;
       }
     }
   };
@@ -42,5 +49,5 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.on(signal, () => interrupts.interrupt(signal));
 process.stdout.write('started\n');
 await text(process.stdin);
-await work(new JobDirectory(process.argv[2] ?? ''), interrupts);
+await runJob(new JobDirectory(process.argv[2] ?? ''), interrupts);
 process.exit();

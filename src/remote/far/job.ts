@@ -11,33 +11,38 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../../errors.ts';
-import { exists, ifThere } from '../../host/absent.ts';
+import { exists, readOrDefault } from '../../host/absent.ts';
 import { isLocked } from '../../host/file-lock.ts';
-import { isFull, writeNamed } from '../../host/full-disk.ts';
-import { namesIn } from '../../host/names-in.ts';
-import { isAlive, readProcess, type ProcessSeen } from '../../host/processes.ts';
-import { nearName } from '../../scenario/near-name.ts';
-import type { Job, JobRun, RunEnd, RunNews } from '../calls.ts';
-import { linesOf } from '../lines.ts';
-import { JOB_FILE, lockOf, scratchDirectories, type Scratch } from '../scratch.ts';
-import { receivedError, type SentError } from '../sent-error.ts';
+import { isDiskFull, writeFileWithPathInError } from '../../host/full-disk.ts';
+import { listDirectory } from '../../host/names-in.ts';
+import { isAlive, readProcess, type ProcessInfo } from '../../host/processes.ts';
+import { suggestName } from '../../scenario/near-name.ts';
+import type { JobSpec, JobRunSpec, RemoteRunEnd, RunUpdate } from '../calls.ts';
+import { splitStreamLines } from '../lines.ts';
+import {
+  JOB_FILE,
+  scratchLockPath,
+  listScratchDirectories,
+  type ScratchDirectory,
+} from '../scratch.ts';
+import { deserializeError, type SerializedError } from '../sent-error.ts';
 
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** After its last run a job writes the page of all runs. */
-const END_PATIENCE_MS = 10_000;
+const EXIT_TIMEOUT_MS = 10_000;
 
-type Outcome = RunEnd | { readonly type: 'error'; readonly error: SentError };
+type AttemptOutcome = RemoteRunEnd | { readonly type: 'error'; readonly error: SerializedError };
 
 interface JobFile {
-  readonly job: Job;
+  readonly job: JobSpec;
   /** the process that does its runs */
-  readonly worker: Pick<ProcessSeen, 'pid' | 'startTicks'>;
+  readonly worker: Pick<ProcessInfo, 'pid' | 'startTicks'>;
 }
 
 /** A detached job as its directory has it: job.json, N.json for each run, and of each attempt its news and its outcome. */
 export class JobDirectory {
   readonly path: string;
-  readonly job: Job;
+  readonly job: JobSpec;
   readonly #worker: JobFile['worker'];
 
   constructor(path: string) {
@@ -47,54 +52,54 @@ export class JobDirectory {
     this.#worker = worker;
   }
 
-  get goesOn(): boolean {
+  get isRunning(): boolean {
     // the lock knows of a restart of the machine, after which the numbers may be those of another process
-    return isAlive(this.#worker) && isLocked(lockOf(this.path));
+    return isAlive(this.#worker) && isLocked(scratchLockPath(this.path));
   }
 
-  runAt(place: number): JobRun {
-    return this.#read(`${place}.json`);
+  readRun(index: number): JobRunSpec {
+    return this.#read(`${index}.json`);
   }
 
   /** Gives what writes news down. A full disk ends them, and not the run, which has its own words for that. */
-  journalOf(place: number, attempt: number): (news: RunNews) => void {
-    let hasRoom = true;
-    return (news) => {
+  createUpdateWriter(index: number, attempt: number): (update: RunUpdate) => void {
+    let hasSpace = true;
+    return (update) => {
       try {
-        if (hasRoom)
+        if (hasSpace)
           appendFileSync(
-            join(this.path, `${place}-${attempt}.news`),
-            `${JSON.stringify([Date.now(), news])}\n`,
+            join(this.path, `${index}-${attempt}.news`),
+            `${JSON.stringify([Date.now(), update])}\n`,
           );
       } catch (error) {
-        if (!isFull(error) || news.type === 'prepared') throw error;
-        hasRoom = false;
+        if (!isDiskFull(error) || update.type === 'prepared') throw error;
+        hasSpace = false;
       }
     };
   }
 
   /** Gives what writes it down, into space that is taken now: that the disk was full must not be lost for that reason. */
-  outcomeOf(place: number, attempt: number): (outcome: Outcome) => void {
-    const path = join(this.path, `${place}-${attempt}.outcome`);
-    writeNamed(`${path}.new`, ' '.repeat(8192));
+  createOutcomeWriter(index: number, attempt: number): (outcome: AttemptOutcome) => void {
+    const path = join(this.path, `${index}-${attempt}.outcome`);
+    writeFileWithPathInError(`${path}.new`, ' '.repeat(8192));
     return (outcome) => {
-      writeNamed(`${path}.new`, JSON.stringify(outcome), { flag: 'r+' });
+      writeFileWithPathInError(`${path}.new`, JSON.stringify(outcome), { flag: 'r+' });
       renameSync(`${path}.new`, path);
     };
   }
 
   /** From the start of a run to its end, which is waited for. */
-  async *newsOf(
-    place: number,
+  async *followUpdates(
+    index: number,
     attempt: number,
     isWanted: () => boolean,
-  ): AsyncGenerator<RunNews, void> {
-    const name = `${place}-${attempt}`;
+  ): AsyncGenerator<RunUpdate, void> {
+    const name = `${index}-${attempt}`;
     const hasOutcome = (): boolean => exists(join(this.path, `${name}.outcome`));
-    const grows = (): boolean => isWanted() && !hasOutcome() && this.goesOn;
-    for await (const line of linesOf(tail(join(this.path, `${name}.news`), grows))) {
-      const [atMs, news] = JSON.parse(line) as [number, RunNews];
-      yield { ...news, ageMs: Date.now() - atMs };
+    const isGrowing = (): boolean => isWanted() && !hasOutcome() && this.isRunning;
+    for await (const line of splitStreamLines(tail(join(this.path, `${name}.news`), isGrowing))) {
+      const [atMs, update] = JSON.parse(line) as [number, RunUpdate];
+      yield { ...update, ageMs: Date.now() - atMs };
     }
     if (!hasOutcome()) {
       throw new ChaosError(
@@ -105,31 +110,31 @@ export class JobDirectory {
         },
       );
     }
-    const outcome = this.#read<Outcome>(`${name}.outcome`);
-    if (outcome.type === 'error') throw receivedError(outcome.error);
+    const outcome = this.#read<AttemptOutcome>(`${name}.outcome`);
+    if (outcome.type === 'error') throw deserializeError(outcome.error);
     yield outcome;
   }
 
   interrupt(): void {
-    if (this.goesOn) process.kill(this.#worker.pid, 'SIGINT');
+    if (this.isRunning) process.kill(this.#worker.pid, 'SIGINT');
   }
 
   /** Unless it goes on, or a run of it is not among those that were fetched. */
-  async forget(fetched: ReadonlySet<string>): Promise<boolean> {
-    const untilMs = performance.now() + END_PATIENCE_MS;
-    while (fetched.size > 0 && this.goesOn && performance.now() < untilMs)
-      await sleep(LOOK_EVERY_MS);
-    if (this.goesOn) return false;
-    const isWaiting = namesIn(this.path)
+  async removeIfDone(fetched: ReadonlySet<string>): Promise<boolean> {
+    const deadlineMs = performance.now() + EXIT_TIMEOUT_MS;
+    while (fetched.size > 0 && this.isRunning && performance.now() < deadlineMs)
+      await sleep(POLL_INTERVAL_MS);
+    if (this.isRunning) return false;
+    const hasUnfetchedRun = listDirectory(this.path)
       .filter((name) => name.endsWith('.outcome'))
-      .map((name) => this.#read<Outcome>(name))
+      .map((name) => this.#read<AttemptOutcome>(name))
       .some(
         (outcome) =>
           outcome.type === 'end' && !fetched.has(outcome.directory) && exists(outcome.directory),
       );
     // what is left is scratch
-    if (!isWaiting) rmSync(join(this.path, JOB_FILE), { force: true });
-    return !isWaiting;
+    if (!hasUnfetchedRun) rmSync(join(this.path, JOB_FILE), { force: true });
+    return !hasUnfetchedRun;
   }
 
   #read<T>(name: string): T {
@@ -137,9 +142,9 @@ export class JobDirectory {
   }
 }
 
-async function* tail(path: string, grows: () => boolean): AsyncGenerator<Buffer, void> {
-  for (let start = 0; ; await sleep(LOOK_EVERY_MS)) {
-    const isLast = !grows();
+async function* tail(path: string, isGrowing: () => boolean): AsyncGenerator<Buffer, void> {
+  for (let start = 0; ; await sleep(POLL_INTERVAL_MS)) {
+    const isLast = !isGrowing();
     const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
     if (size > start) yield* createReadStream(path, { start, end: size - 1 });
     start = size;
@@ -147,15 +152,15 @@ async function* tail(path: string, grows: () => boolean): AsyncGenerator<Buffer,
   }
 }
 
-function allJobs(): readonly JobDirectory[] {
-  return scratchDirectories()
-    .flatMap((path) => ifThere([], () => new JobDirectory(path)))
+function listJobs(): readonly JobDirectory[] {
+  return listScratchDirectories()
+    .flatMap((path) => readOrDefault([], () => new JobDirectory(path)))
     .sort((a, b) => a.job.id.localeCompare(b.job.id));
 }
 
 /** @param id null: the only one */
 export function findJob(id: string | null): JobDirectory {
-  const jobs = allJobs();
+  const jobs = listJobs();
   const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
   if (found !== undefined) return found;
   if (jobs.length === 0) {
@@ -164,13 +169,13 @@ export function findJob(id: string | null): JobDirectory {
     });
   }
   const list = jobs
-    .map(({ job, goesOn }) => `${job.id} (${goesOn ? 'running' : 'ended'})`)
+    .map(({ job, isRunning }) => `${job.id} (${isRunning ? 'running' : 'ended'})`)
     .join(', ');
   if (id === null)
     throw new ChaosError('usage', `there are several detached jobs: ${list}`, {
       hint: 'chaos attach ID',
     });
-  const near = nearName(
+  const near = suggestName(
     id,
     jobs.map(({ job }) => job.id),
   );
@@ -181,13 +186,13 @@ export function findJob(id: string | null): JobDirectory {
 
 /** Hand the scratch directory, with the files that were sent, to a process that outlives the connection. Gives the job's id. */
 export async function startJob(
-  asked: Job,
-  nextRun: () => Promise<JobRun>,
-  scratch: Scratch,
+  spec: JobSpec,
+  nextRun: () => Promise<JobRunSpec>,
+  scratch: ScratchDirectory,
 ): Promise<string> {
   const path = scratch.path();
-  for (const place of asked.order.keys()) {
-    writeNamed(join(path, `${place}.json`), JSON.stringify(await nextRun()));
+  for (const index of spec.order.keys()) {
+    writeFileWithPathInError(join(path, `${index}.json`), JSON.stringify(await nextRun()));
   }
   const program = fileURLToPath(new URL('./job-main.js', import.meta.url));
   const child = spawn(process.execPath, [program, path], {
@@ -202,8 +207,8 @@ export async function startJob(
     });
     const { pid, startTicks } = readProcess(child.pid!)!;
     // two commands of one second differ in it
-    const job = { ...asked, id: `${asked.id}-${path.slice(-4)}` };
-    writeNamed(
+    const job = { ...spec, id: `${spec.id}-${path.slice(-4)}` };
+    writeFileWithPathInError(
       join(path, 'job.new'),
       JSON.stringify({ job, worker: { pid, startTicks } } satisfies JobFile),
     );

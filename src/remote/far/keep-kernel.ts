@@ -2,25 +2,25 @@ import { copyFileSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeCacheDirectory } from '../../host/cache-directory.ts';
 import { bootCheck } from '../../kernel/boot-check.ts';
-import { kernelOf, type KernelInfo } from '../../kernel/find-kernel.ts';
+import { toEmbeddedKernel, type KernelInfo } from '../../kernel/find-kernel.ts';
 import { kernelCache } from '../../kernel/places.ts';
 
 /**
  * Put a kernel that was built elsewhere into this user's cache.
  * @returns why it does not start here, as with an older C library: it would be in the way of one that does
  */
-export async function keepKernel(directory: string): Promise<string | undefined> {
+export async function installUploadedKernel(directory: string): Promise<string | undefined> {
   const info = JSON.parse(readFileSync(join(directory, 'info.json'), 'utf8')) as KernelInfo;
-  const { path, digest } = kernelOf(info, directory);
+  const { path, digest } = toEmbeddedKernel(info, directory);
   const { problem } = await bootCheck(path);
   if (problem !== undefined) return problem;
-  const place = join(kernelCache(), digest);
-  makeCacheDirectory(place);
+  const target = join(kernelCache(), digest);
+  makeCacheDirectory(target);
   // by info.json it is found
   for (const name of ['linux', 'info.json']) {
-    const unfinished = join(place, `${name}.${process.pid}`);
-    copyFileSync(join(directory, name), unfinished);
-    renameSync(unfinished, join(place, name));
+    const temporary = join(target, `${name}.${process.pid}`);
+    copyFileSync(join(directory, name), temporary);
+    renameSync(temporary, join(target, name));
   }
   return undefined;
 }

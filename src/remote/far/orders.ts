@@ -1,23 +1,23 @@
 import { EventEmitter } from 'node:events';
 import { Interrupts } from '../../runner/interrupts.ts';
-import type { Order } from '../calls.ts';
+import type { ControlCommand } from '../calls.ts';
 
 /** What home says while something goes on. The end of its channel is a SIGTERM: nobody waits for the work any more. */
-export class Orders extends EventEmitter<{ start: []; resume: [] }> {
+export class ControlCommands extends EventEmitter<{ start: []; resume: [] }> {
   readonly interrupts: Interrupts = new Interrupts();
 
-  constructor(channel: AsyncIterable<Order>) {
+  constructor(channel: AsyncIterable<ControlCommand>) {
     super();
     const end = (): void => {
-      if (this.interrupts.seen === undefined) this.interrupts.interrupt('SIGTERM');
+      if (this.interrupts.received === undefined) this.interrupts.interrupt('SIGTERM');
     };
-    this.#hear(channel).then(end, end);
+    this.#listen(channel).then(end, end);
   }
 
-  async #hear(channel: AsyncIterable<Order>): Promise<void> {
-    for await (const order of channel) {
-      if (order === 'start' || order === 'resume') this.emit(order);
-      else this.interrupts.interrupt(order);
+  async #listen(channel: AsyncIterable<ControlCommand>): Promise<void> {
+    for await (const command of channel) {
+      if (command === 'start' || command === 'resume') this.emit(command);
+      else this.interrupts.interrupt(command);
     }
   }
 }

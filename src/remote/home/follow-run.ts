@@ -1,58 +1,62 @@
 import { join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import type { Caller, Follow } from '../../runner/caller.ts';
-import { judge } from '../../runner/judge.ts';
+import type { Caller, ProgressFactory } from '../../runner/caller.ts';
+import { evaluateRunDirectory } from '../../runner/judge.ts';
 import {
   prepareRunDirectory,
   RECORD_FILES,
-  takeRunDirectory,
+  acquireRunDirectory,
   writeRunFile,
 } from '../../runner/run-directory.ts';
-import { withReports, type FinishedRun } from '../../runner/run.ts';
+import { finishWithReports, type FinishedRun } from '../../runner/run.ts';
 import { receiveArchive } from '../archive.ts';
-import type { Order, RunEnd, RunNews } from '../calls.ts';
+import type { ControlCommand, RemoteRunEnd, RunUpdate } from '../calls.ts';
 import type { Channel } from '../channel.ts';
-import type { Connection } from './connection.ts';
+import type { LabHostConnection } from './connection.ts';
 
-type News = Channel<Order, RunNews>;
-type Prepared = Extract<RunNews, { type: 'prepared' }>;
+type RunChannel = Channel<ControlCommand, RunUpdate>;
+type PreparedUpdate = Extract<RunUpdate, { type: 'prepared' }>;
 
 /**
  * What `run` is at home for a run on a lab host: it is shown as it goes on, its logs are fetched, and verdict and reports are made of
  * them here. Where they do not come whole, nothing of the run is in its directory.
  */
-export async function followRun(
-  connection: Connection,
-  news: News,
+export async function followRemoteRun(
+  connection: LabHostConnection,
+  updates: RunChannel,
   {
     caller,
     out,
     follow,
-  }: { readonly caller: Caller; readonly out: string | undefined; readonly follow: Follow },
+  }: {
+    readonly caller: Caller;
+    readonly out: string | undefined;
+    readonly follow: ProgressFactory;
+  },
 ): Promise<FinishedRun> {
-  let first = await news.next();
-  for (; first.type !== 'prepared'; first = await news.next()) {
-    if (first.type === 'line') caller.say(first.text);
+  let first = await updates.next();
+  for (; first.type !== 'prepared'; first = await updates.next()) {
+    if (first.type === 'line') caller.log(first.text);
   }
   // tables are called after it
-  plainName(first.run.plan.name);
-  using taken = takeRunDirectory(out, plainName(first.name), caller.environment);
-  const directory = prepareRunDirectory(taken.path);
-  let end: RunEnd | undefined;
+  requirePlainName(first.run.plan.name);
+  using reserved = acquireRunDirectory(out, requirePlainName(first.name), caller.environment);
+  const directory = prepareRunDirectory(reserved.path);
+  let end: RemoteRunEnd | undefined;
   try {
     writeRunFile(directory, first.run);
-    end = await show(news, first, follow, connection.on);
+    end = await showProgress(updates, first, follow, connection.commandSuffix);
     return await fetchRun(connection, end, directory);
   } catch (error) {
     prepareRunDirectory(directory);
     if (end?.stays === true)
-      caller.say(`the run was not downloaded; it is in ${connection.name}:${end.directory}`);
+      caller.log(`the run was not downloaded; it is in ${connection.name}:${end.directory}`);
     throw error;
   }
 }
 
 /** A name that the lab host gives to something that is made here. */
-export function plainName(name: string): string {
+export function requirePlainName(name: string): string {
   if (/^[^./][^/]*$/u.test(name)) return name;
   throw new ChaosError(
     'cannot-run-here',
@@ -60,25 +64,32 @@ export function plainName(name: string): string {
   );
 }
 
-async function show(news: News, prepared: Prepared, follow: Follow, on: string): Promise<RunEnd> {
+async function showProgress(
+  updates: RunChannel,
+  prepared: PreparedUpdate,
+  follow: ProgressFactory,
+  commandSuffix: string,
+): Promise<RemoteRunEnd> {
   let behindMs = prepared.ageMs ?? 0;
   using progress = await follow(prepared.run, () => performance.now() - behindMs);
-  using _offer = { [Symbol.dispose]: progress.offerResume(() => news.send('resume')) };
-  news.send('start');
+  using _offer = { [Symbol.dispose]: progress.offerResume(() => updates.send('resume')) };
+  updates.send('start');
   for (;;) {
-    const next = await news.next();
+    const next = await updates.next();
     behindMs = next.ageMs ?? 0;
     if (next.type === 'end') return next;
-    if (next.type === 'line') progress.say(next.text);
+    if (next.type === 'line') progress.print(next.text);
     if (next.type === 'engine') {
-      progress.message(next.message.type === 'lab-open' ? { ...next.message, on } : next.message);
+      progress.message(
+        next.message.type === 'lab-open' ? { ...next.message, on: commandSuffix } : next.message,
+      );
     }
   }
 }
 
 async function fetchRun(
-  connection: Connection,
-  end: RunEnd,
+  connection: LabHostConnection,
+  end: RemoteRunEnd,
   directory: string,
 ): Promise<FinishedRun> {
   using channel = connection.open('fetch', end.directory);
@@ -89,16 +100,16 @@ async function fetchRun(
     // no program of the lab host gets the rights of this user
     modeMask: 0o1777,
   });
-  const judged = judge(directory, { isOver: true });
-  if (judged.report.digest !== end.digest) {
+  const evaluated = evaluateRunDirectory(directory, { isOver: true });
+  if (evaluated.report.digest !== end.digest) {
     throw new ChaosError(
       'cannot-run-here',
-      `the downloaded event log of ${connection.name}:${end.directory} does not match the run: its checksum is ${judged.report.digest}, expected ${end.digest}`,
+      `the downloaded event log of ${connection.name}:${end.directory} does not match the run: its checksum is ${evaluated.report.digest}, expected ${end.digest}`,
     );
   }
   channel.send('arrived');
   return {
-    ...withReports(directory, judged),
+    ...finishWithReports(directory, evaluated),
     bug: end.isBug ? join(directory, 'engine-output.log') : null,
   };
 }

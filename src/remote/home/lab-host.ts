@@ -1,47 +1,47 @@
 import assert from 'node:assert/strict';
 import { ChaosError } from '../../errors.ts';
-import { readLabLock, withAdded, writeLabLock } from '../../image/lab-lock.ts';
-import { storedTrees } from '../../image/store.ts';
-import type { ImageTree } from '../../image/tree.ts';
+import { readLabLock, addToLabLock, writeLabLock } from '../../image/lab-lock.ts';
+import { listUsableImages } from '../../image/store.ts';
+import type { ImageManifest } from '../../image/tree.ts';
 import type { Topology } from '../../lab/topology.ts';
-import type { Caller, Follow } from '../../runner/caller.ts';
-import type { LabConversation } from '../../runner/held-lab/lab-client.ts';
-import type { LabPlace, LabText } from '../../runner/read/read-lab.ts';
+import type { Caller, ProgressFactory } from '../../runner/caller.ts';
+import type { LabConnection } from '../../runner/held-lab/lab-client.ts';
+import type { TargetMachine, LoadedLab } from '../../runner/read/read-lab.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
-import type { AskedRun, FinishedRun, Runner, RunParts } from '../../runner/run.ts';
-import type { Machine } from '../../runner/turns.ts';
-import type { HostFacts, Reports } from '../calls.ts';
-import { Connection } from './connection.ts';
-import { followRun } from './follow-run.ts';
-import { Installer } from './installer.ts';
-import { SentLabs } from './sent-labs.ts';
+import type { RunRequest, FinishedRun, Runner, RunSetup } from '../../runner/run.ts';
+import type { MachineCapacity } from '../../runner/turns.ts';
+import type { LabHostFacts, RemoteReportsDirectory } from '../calls.ts';
+import { LabHostConnection } from './connection.ts';
+import { followRemoteRun } from './follow-run.ts';
+import { LabHostInstaller } from './installer.ts';
+import { LabUploader } from './sent-labs.ts';
 import type { ConnectOptions } from './start-far-end.ts';
 
 export interface LabHostOptions extends ConnectOptions {
-  readonly reports: Reports;
+  readonly reports: RemoteReportsDirectory;
 }
 
 /** Another machine for the labs of a command. Files are read, runs judged and people spoken to here. */
-export class LabHost implements LabPlace, Runner, AsyncDisposable {
-  readonly connection: Connection;
+export class LabHost implements TargetMachine, Runner, AsyncDisposable {
+  readonly connection: LabHostConnection;
   readonly lost: AbortSignal;
-  readonly reports: Reports;
-  readonly trees: readonly ImageTree[];
-  readonly #facts: HostFacts;
-  readonly #labs: SentLabs;
-  readonly #installer: Installer | undefined;
+  readonly reports: RemoteReportsDirectory;
+  readonly trees: readonly ImageManifest[];
+  readonly #facts: LabHostFacts;
+  readonly #labs: LabUploader;
+  readonly #installer: LabHostInstaller | undefined;
 
   /** One that cannot be reached is `lost` from the start: runs that were asked of it are then told like all that have no result. */
-  static async connect(options: LabHostOptions, say: (line: string) => void): Promise<LabHost> {
-    const connection = new Connection(options, say);
+  static async connect(options: LabHostOptions, print: (line: string) => void): Promise<LabHost> {
+    const connection = new LabHostConnection(options, print);
     try {
-      const host = new LabHost(connection, await connection.ask('facts', null), options);
-      await host.#installer?.bringKernels(say);
+      const host = new LabHost(connection, await connection.call('facts', null), options);
+      await host.#installer?.installKernels(print);
       return host;
     } catch (error) {
-      connection.hangUp(error as Error);
+      connection.disconnect(error as Error);
       if (!(error instanceof ChaosError) || error.code !== 'cannot-run-here') throw error;
-      const trees = { host: [], embedded: storedTrees(process.env) };
+      const trees = { host: [], embedded: listUsableImages(process.env) };
       return new LabHost(
         connection,
         { machine: { cores: 1, freeMb: 0 }, trees, kernels: [] },
@@ -51,86 +51,93 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
   }
 
   private constructor(
-    connection: Connection,
-    facts: HostFacts,
+    connection: LabHostConnection,
+    facts: LabHostFacts,
     { install, reports }: LabHostOptions,
   ) {
     this.connection = connection;
     this.lost = connection.lost;
     this.reports = reports;
-    this.trees = [...facts.trees.embedded, ...(install ? storedTrees(process.env) : [])];
+    this.trees = [...facts.trees.embedded, ...(install ? listUsableImages(process.env) : [])];
     this.#facts = facts;
-    this.#labs = new SentLabs(connection);
-    this.#installer = install ? new Installer(connection, facts) : undefined;
+    this.#labs = new LabUploader(connection);
+    this.#installer = install ? new LabHostInstaller(connection, facts) : undefined;
   }
 
-  machine(): Machine {
+  machine(): MachineCapacity {
     return this.#facts.machine;
   }
 
   async readRunningLab(
     name: string,
     environment: Readonly<Record<string, string>>,
-  ): Promise<LabText> {
-    const lab = await this.connection.ask('runningLab', { name, environment });
+  ): Promise<LoadedLab> {
+    const lab = await this.connection.call('runningLab', { name, environment });
     // what any other lab binds is sent from here
     assert(lab.topology.attached !== undefined);
     return lab;
   }
 
   /** With `--install`, those that are here and not there. */
-  async bringImages(
+  async installImages(
     topology: Topology,
-    { driver, kernel }: Pick<RunParts, 'driver' | 'kernel'>,
+    { driver, kernel }: Pick<RunSetup, 'driver' | 'kernel'>,
     caller: Caller,
   ): Promise<void> {
     if (driver !== 'netns' || topology.attached !== undefined) return;
-    await this.#installer?.bringImages(topology, kernel, caller);
+    await this.#installer?.installImages(topology, kernel, caller);
   }
 
   /** Have there all that a run needs of this machine. Gives it as the lab host is to be asked for it. */
-  async sendRun(asked: AskedRun, caller: Caller): Promise<AskedRun> {
-    const { topology, home } = await this.#labs.send(asked.plan.topology, caller.interrupts.signal);
-    const { driver, docker, kernel, clock } = asked.place;
-    const sent = {
-      ...asked,
-      plan: { ...asked.plan, topology },
+  async sendRun(request: RunRequest, caller: Caller): Promise<RunRequest> {
+    const { topology, home } = await this.#labs.upload(
+      request.plan.topology,
+      caller.interrupts.signal,
+    );
+    const { driver, docker, kernel, clock } = request.place;
+    const remoteRequest = {
+      ...request,
+      plan: { ...request.plan, topology },
       place: { driver, docker, kernel, clock },
-      command: [...asked.command, ...this.connection.argv],
+      command: [...request.command, ...this.connection.argv],
       home,
     };
     if (this.#installer)
-      await this.bringImages(topology, await this.connection.ask('place', sent), caller);
-    return sent;
+      await this.installImages(
+        topology,
+        await this.connection.call('place', remoteRequest),
+        caller,
+      );
+    return remoteRequest;
   }
 
-  async chooseParts(asked: AskedRun, caller: Caller): Promise<RunParts> {
-    using channel = this.connection.open('parts', await this.sendRun(asked, caller));
-    using _forwarded = this.connection.forward(caller.interrupts, channel);
+  async resolveSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
+    using channel = this.connection.open('parts', await this.sendRun(request, caller));
+    using _forwarded = this.connection.forwardInterrupts(caller.interrupts, channel);
     for (;;) {
-      const answer = await channel.next();
-      if (answer.type === 'parts') return answer.parts;
-      caller.say(answer.text);
+      const response = await channel.next();
+      if (response.type === 'parts') return response.parts;
+      caller.log(response.text);
     }
   }
 
   async run(
-    asked: AskedRun,
+    request: RunRequest,
     caller: Caller,
     out: string | undefined,
-    follow: Follow,
+    follow: ProgressFactory,
   ): Promise<FinishedRun> {
     const { connection } = this;
-    const reports = asked.isTrial === true ? null : this.reports;
-    using news = connection.open('run', { asked: await this.sendRun(asked, caller), reports });
-    using _forwarded = connection.forward(caller.interrupts, news);
-    const finished = await followRun(connection, news, { caller, out, follow });
-    if (asked.repeats === undefined) lockPackages(asked.plan.topology, finished, caller);
+    const reports = request.isTrial === true ? null : this.reports;
+    using updates = connection.open('run', { asked: await this.sendRun(request, caller), reports });
+    using _forwarded = connection.forwardInterrupts(caller.interrupts, updates);
+    const finished = await followRemoteRun(connection, updates, { caller, out, follow });
+    if (request.repeats === undefined) lockPackages(request.plan.topology, finished, caller);
     return finished;
   }
 
   /** @param lab undefined: the only one that is up */
-  talkTo(lab: string | undefined): LabConversation {
+  talkTo(lab: string | undefined): LabConnection {
     const channel = this.connection.open('talk', lab ?? null);
     return {
       send: (request) => channel.send(request),
@@ -148,13 +155,13 @@ export class LabHost implements LabPlace, Runner, AsyncDisposable {
 function lockPackages(
   { file, nodes, attached }: Topology,
   { directory }: FinishedRun,
-  { say }: Caller,
+  { log: print }: Caller,
 ): void {
   if (attached !== undefined || nodes.every(({ packages }) => packages === undefined)) return;
-  const before = readLabLock(file);
+  const previous = readLabLock(file);
   const lock = Object.values(readRunFile(directory).images?.trees ?? {}).reduce(
-    (known, tree) => withAdded(known, tree, Date.now()),
-    before,
+    (current, tree) => addToLabLock(current, tree, Date.now()),
+    previous,
   );
-  if (lock !== before) writeLabLock(lock, (line) => say(`images: ${line}`));
+  if (lock !== previous) writeLabLock(lock, (line) => print(`images: ${line}`));
 }

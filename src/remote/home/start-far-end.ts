@@ -3,68 +3,70 @@ import { machine, type } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { ChaosError } from '../../errors.ts';
-import { membersAt, packed, type Member } from '../archive.ts';
-import { linesOf } from '../lines.ts';
-import { startByOpenSsh } from '../ssh/by-openssh.ts';
-import { startBySsh2 } from '../ssh/by-ssh2.ts';
-import { hopsTo, type Destination } from '../ssh/hops.ts';
-import { LoginTalk } from '../ssh/login-talk.ts';
-import { refusalOf } from '../ssh/refusals.ts';
-import type { RemoteCommand } from '../ssh/remote-command.ts';
-import { membersOfBuild, thisBuild } from './this-build.ts';
+import { listMembers, packMembers, type ArchiveMember } from '../archive.ts';
+import { splitStreamLines } from '../lines.ts';
+import { startWithOpenSsh } from '../ssh/by-openssh.ts';
+import { startWithSsh2 } from '../ssh/by-ssh2.ts';
+import { resolveHops, type SshDestination } from '../ssh/hops.ts';
+import { LoginOutput } from '../ssh/login-talk.ts';
+import { diagnoseSshFailure } from '../ssh/refusals.ts';
+import type { SshCommand } from '../ssh/remote-command.ts';
+import { listBuildMembers, getLocalBuild } from './this-build.ts';
 
-export interface ConnectOptions extends Destination {
+export interface ConnectOptions extends SshDestination {
   /** bring what is missing there */
   readonly install: boolean;
   /** after so long without a heartbeat either side takes the other for gone */
   readonly timeoutMs: number;
 }
 
-export interface FarEnd {
-  readonly command: RemoteCommand;
+export interface StartedServer {
+  readonly command: SshCommand;
   /** for people: by what, and which installation answers */
   readonly about: string;
 }
 
 /** What far/start.sh has said, by the first word of each line. */
-type Told = Map<string, string>;
+type StartupReport = Map<string, string>;
 
 const PLATFORM = `${type()} ${machine()}`;
 /** A login may take its time, however short heartbeats are. */
-const LEAST_PATIENCE_MS = 30_000;
+const MIN_LOGIN_TIMEOUT_MS = 30_000;
 
 /**
  * Log in, and start this very build there: all in one connection, so that nobody is asked for a password twice.
  * @throws ChaosError 'cannot-run-here' | 'usage'
  */
-export async function startFarEnd(
+export async function startRemoteServer(
   options: ConnectOptions,
-  say: (line: string) => void,
-): Promise<FarEnd> {
-  const script = startScript(options);
+  print: (line: string) => void,
+): Promise<StartedServer> {
+  const script = buildStartScript(options);
   // the same to every login shell, csh and fish too
   const line = `exec sh -c 'eval "$(timeout 60 head -c ${script.length})"'`;
-  const hops = hopsTo(options);
-  const talk = new LoginTalk(say);
-  const bySsh2 = await startBySsh2(hops, line, talk.hear);
-  const command = typeof bySsh2 === 'string' ? startByOpenSsh(hops, line) : bySsh2;
-  command.errors.setEncoding('utf8').on('data', talk.hear);
+  const hops = resolveHops(options);
+  const loginOutput = new LoginOutput(print);
+  const ssh2Result = await startWithSsh2(hops, line, loginOutput.append);
+  const command = typeof ssh2Result === 'string' ? startWithOpenSsh(hops, line) : ssh2Result;
+  command.errors.setEncoding('utf8').on('data', loginOutput.append);
   // an end that comes too early is explained below
   command.output.on('error', () => undefined).write(script);
-  const told = await followStart(command, options, talk, say);
-  const directory = told.get('starts');
+  const startup = await followStartup(command, options, loginOutput, print);
+  const directory = startup.get('starts');
   if (directory === undefined) {
     await command.ended;
-    throw told.size === 0 ? refusalOf(hops, talk.text) : notStarted(told, talk.text, options);
+    throw startup.size === 0
+      ? diagnoseSshFailure(hops, loginOutput.text)
+      : toStartupError(startup, loginOutput.text, options);
   }
-  command.errors.off('data', talk.hear);
-  const by = typeof bySsh2 === 'string' ? `the system's ssh (${bySsh2})` : 'ssh2';
-  const way = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
-  return { command, about: `${way}, using ${by}; chaos is installed in ${directory}` };
+  command.errors.off('data', loginOutput.append);
+  const transport = typeof ssh2Result === 'string' ? `the system's ssh (${ssh2Result})` : 'ssh2';
+  const route = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
+  return { command, about: `${route}, using ${transport}; chaos is installed in ${directory}` };
 }
 
-function startScript({ install, timeoutMs }: ConnectOptions): Buffer {
-  const settings = `build=${thisBuild().id} platform='${PLATFORM}' install=${install ? 'yes' : 'no'} timeout_s=${timeoutMs / 1000}\n`;
+function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
+  const settings = `build=${getLocalBuild().id} platform='${PLATFORM}' install=${install ? 'yes' : 'no'} timeout_s=${timeoutMs / 1000}\n`;
   return Buffer.concat([
     Buffer.from(settings),
     readFileSync(new URL('../far/start.sh', import.meta.url)),
@@ -72,89 +74,102 @@ function startScript({ install, timeoutMs }: ConnectOptions): Buffer {
 }
 
 /** Until the script starts the keeper, or ends. The keeper sends nothing but beats until it is asked. */
-async function followStart(
-  command: RemoteCommand,
+async function followStartup(
+  command: SshCommand,
   { name, timeoutMs }: ConnectOptions,
-  talk: LoginTalk,
-  say: (line: string) => void,
-): Promise<Told> {
-  const told: Told = new Map();
-  const heard = command.input.pipe(new PassThrough());
-  const patienceMs = Math.max(timeoutMs, LEAST_PATIENCE_MS);
-  const silence = setTimeout(() => {
-    if (command.mayAsk && told.size === 0) return;
-    heard.destroy(
-      new ChaosError('cannot-run-here', `${name} did not respond within ${patienceMs / 1000} s`),
+  loginOutput: LoginOutput,
+  print: (line: string) => void,
+): Promise<StartupReport> {
+  const startup: StartupReport = new Map();
+  const input = command.input.pipe(new PassThrough());
+  const loginTimeoutMs = Math.max(timeoutMs, MIN_LOGIN_TIMEOUT_MS);
+  const timer = setTimeout(() => {
+    if (command.mayPrompt && startup.size === 0) return;
+    input.destroy(
+      new ChaosError(
+        'cannot-run-here',
+        `${name} did not respond within ${loginTimeoutMs / 1000} s`,
+      ),
     );
-  }, patienceMs);
+  }, loginTimeoutMs);
   try {
-    for await (const line of linesOf(heard)) {
-      silence.refresh();
+    for await (const line of splitStreamLines(input)) {
+      timer.refresh();
       const [, word, rest = ''] = /^chaos-host: (\S+) ?(.*)$/u.exec(line) ?? [];
-      if (word !== undefined) told.set(word, rest);
-      else if (line !== '') talk.hear(`${line}\n`);
-      if (word === 'base') talk.loggedIn();
+      if (word !== undefined) startup.set(word, rest);
+      else if (line !== '') loginOutput.append(`${line}\n`);
+      if (word === 'base') loginOutput.loggedIn();
       if (word === 'starts') break;
       if (word !== 'send') continue;
-      say(`${name}: installing ${lacking(told).join(' and ')} in ${told.get('base') ?? ''}`);
-      sendLacking(command, told).catch((error: unknown) => heard.destroy(error as Error));
+      print(
+        `${name}: installing ${listMissing(startup).join(' and ')} in ${startup.get('base') ?? ''}`,
+      );
+      uploadMissing(command, startup).catch((error: unknown) => input.destroy(error as Error));
     }
-    return told;
+    return startup;
   } finally {
-    clearTimeout(silence);
-    command.input.unpipe(heard).resume();
+    clearTimeout(timer);
+    command.input.unpipe(input).resume();
   }
 }
 
-function lacking(told: Told): readonly string[] {
-  const { version, id } = thisBuild();
+function listMissing(startup: StartupReport): readonly string[] {
+  const { version, id } = getLocalBuild();
   return [
-    ...(told.has('lacks-chaos') ? [`chaos ${version} (build ${id})`] : []),
-    ...(told.has('lacks-node') ? ['Node'] : []),
+    ...(startup.has('lacks-chaos') ? [`chaos ${version} (build ${id})`] : []),
+    ...(startup.has('lacks-node') ? ['Node'] : []),
   ];
 }
 
-async function sendLacking({ output }: RemoteCommand, told: Told): Promise<void> {
-  const node = told.has('lacks-node') ? await portableNode() : undefined;
-  function* members(): Generator<Member, void> {
-    if (told.has('lacks-chaos')) yield* membersOfBuild(thisBuild().id);
-    if (node !== undefined) yield* membersAt(node, 'node');
+async function uploadMissing({ output }: SshCommand, startup: StartupReport): Promise<void> {
+  const node = startup.has('lacks-node') ? await findPortableNode() : undefined;
+  function* members(): Generator<ArchiveMember, void> {
+    if (startup.has('lacks-chaos')) yield* listBuildMembers(getLocalBuild().id);
+    if (node !== undefined) yield* listMembers(node, 'node');
   }
-  const send = (piece: Buffer): Promise<unknown> =>
+  const send = (chunk: Buffer): Promise<unknown> =>
     new Promise((resolve) =>
       output.write(
-        Buffer.concat([Buffer.from(String(piece.length).padStart(8, '0')), piece]),
+        Buffer.concat([Buffer.from(String(chunk.length).padStart(8, '0')), chunk]),
         resolve,
       ),
     );
-  for await (const piece of packed(members())) await send(piece);
+  for await (const chunk of packMembers(members())) await send(chunk);
   await send(Buffer.alloc(0));
 }
 
 /** That of the engine is nodejs.org's, and one file; a distribution's may need its libraries. */
-async function portableNode(): Promise<string> {
-  const { engineNode } = await import('../../runner/images/lab-images.ts');
+async function findPortableNode(): Promise<string> {
+  const { findEngineNodeDirectory: engineNode } = await import('../../runner/images/lab-images.ts');
   const directory = engineNode(process.env);
   return realpathSync(directory === undefined ? process.execPath : join(directory, 'node'));
 }
 
-function notStarted(told: Told, said: string, { name, install }: ConnectOptions): ChaosError {
-  const base = told.get('base') ?? '';
-  const platform = told.get('platform');
+function toStartupError(
+  startup: StartupReport,
+  output: string,
+  { name, install }: ConnectOptions,
+): ChaosError {
+  const base = startup.get('base') ?? '';
+  const platform = startup.get('platform');
   if (install && platform === undefined) {
-    const isFull = /No space left|quota exceeded|Wrote only/u.test(said);
-    const why = isFull
+    const isFull = /No space left|quota exceeded|Wrote only/u.test(output);
+    const reason = isFull
       ? 'no space left'
-      : said.trim().split('\n').slice(-3).join('; ') || 'the connection was closed';
-    return new ChaosError('cannot-run-here', `${name}: cannot install chaos in ${base}: ${why}`, {
-      hint: isFull
-        ? 'free some disk space on the lab host: 50 MB for chaos, and another 100 MB for Node'
-        : undefined,
-    });
+      : output.trim().split('\n').slice(-3).join('; ') || 'the connection was closed';
+    return new ChaosError(
+      'cannot-run-here',
+      `${name}: cannot install chaos in ${base}: ${reason}`,
+      {
+        hint: isFull
+          ? 'free some disk space on the lab host: 50 MB for chaos, and another 100 MB for Node'
+          : undefined,
+      },
+    );
   }
-  const { version, id } = thisBuild();
-  const [chaos, node] = [told.get('lacks-chaos'), told.get('lacks-node')];
-  const has = [
+  const { version, id } = getLocalBuild();
+  const [chaos, node] = [startup.get('lacks-chaos'), startup.get('lacks-node')];
+  const findings = [
     ...(chaos === undefined
       ? []
       : [
@@ -172,7 +187,7 @@ function notStarted(told: Told, said: string, { name, install }: ConnectOptions)
   ];
   return new ChaosError(
     'cannot-run-here',
-    `${name}: ${has.join('; ') || 'the connection was closed'}`,
+    `${name}: ${findings.join('; ') || 'the connection was closed'}`,
     {
       hint:
         platform === undefined

@@ -1,13 +1,13 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { dieWithUs } from '../../host/die-with-us.ts';
-import { commandText } from '../../report/figures.ts';
-import { connectTimeoutSeconds, type Hop } from './hops.ts';
-import type { RemoteCommand } from './remote-command.ts';
+import { dieWithParent } from '../../host/die-with-us.ts';
+import { formatShellCommand } from '../../report/figures.ts';
+import { connectTimeoutSeconds, type SshHop } from './hops.ts';
+import type { SshCommand } from './remote-command.ts';
 
 /** Whatever the configuration says, which is made for logins. */
-const OPTIONS = [
+const FORCED_OPTIONS = [
   'StrictHostKeyChecking=yes',
   'NoHostAuthenticationForLocalhost=no',
   'LogLevel=INFO',
@@ -20,14 +20,17 @@ const OPTIONS = [
 ];
 
 /** It asks for passwords at our terminal, and so gets its keys; ssh leaves alone the signals that it finds ignored. */
-const DEAF_TO_KEYS = ['sh', '-c', 'trap "" INT QUIT TSTP; exec "$@"', 'sh'];
+const IGNORE_TERMINAL_SIGNALS = ['sh', '-c', 'trap "" INT QUIT TSTP; exec "$@"', 'sh'];
 
 /** Start a command by the system's `ssh`. That it got no connection shows by its end. */
-export function startByOpenSsh(hops: readonly Hop[], command: string): RemoteCommand {
+export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshCommand {
   // by SIGTERM it sets the terminal back, should it be asking
-  const [program, ...argv] = dieWithUs([...DEAF_TO_KEYS, ...sshTo(hops, ['-T']), command], 'TERM');
+  const [program, ...argv] = dieWithParent(
+    [...IGNORE_TERMINAL_SIGNALS, ...buildSshCommand(hops, ['-T']), command],
+    'TERM',
+  );
   // a client of a master listens to Ctrl-C in any case, and needs no terminal
-  const detached = hasMaster(hops);
+  const detached = hasControlMaster(hops);
   const child = spawn(program, argv, { detached });
   const ended = once(child, 'close');
   return {
@@ -35,32 +38,32 @@ export function startByOpenSsh(hops: readonly Hop[], command: string): RemoteCom
     output: child.stdin,
     errors: child.stderr,
     ended,
-    mayAsk: !detached && hasSomebodyToAsk(),
+    mayPrompt: !detached && canPromptUser(),
   };
 }
 
 /** Not ProxyJump, which would not give our options to jump hosts. */
-function sshTo(hops: readonly Hop[], flags: readonly string[]): readonly string[] {
+function buildSshCommand(hops: readonly SshHop[], flags: readonly string[]): readonly string[] {
   const hop = hops.at(-1)!;
   // behind another host the time would run while its password is typed
   const isDirect = hops.length === 1 && hop.values('proxycommand').length === 0;
   const options = [
-    ...OPTIONS,
+    ...FORCED_OPTIONS,
     ...(isDirect ? [`ConnectTimeout=${connectTimeoutSeconds(hop)}`] : []),
   ];
   if (hops.length > 1) {
-    const jump = sshTo(hops.slice(0, -1), ['-W', `[${hop.host}]:${hop.port}`]);
-    options.push(`ProxyCommand=${commandText(jump).replaceAll('%', '%%')}`);
+    const jump = buildSshCommand(hops.slice(0, -1), ['-W', `[${hop.host}]:${hop.port}`]);
+    options.push(`ProxyCommand=${formatShellCommand(jump).replaceAll('%', '%%')}`);
   }
   return ['ssh', ...flags, ...options.flatMap((option) => ['-o', option]), ...hop.argv];
 }
 
-function hasMaster(hops: readonly Hop[]): boolean {
-  const [, ...argv] = sshTo(hops, ['-O', 'check']);
+function hasControlMaster(hops: readonly SshHop[]): boolean {
+  const [, ...argv] = buildSshCommand(hops, ['-O', 'check']);
   return spawnSync('ssh', argv).status === 0;
 }
 
-function hasSomebodyToAsk(): boolean {
+function canPromptUser(): boolean {
   try {
     closeSync(openSync('/dev/tty', 'r'));
     return true;

@@ -1,16 +1,16 @@
 import ssh2, { type Algorithms, type Client, type ClientChannel, type ConnectConfig } from 'ssh2';
-import { ChaosError, messageOf } from '../../errors.ts';
-import { connectTimeoutSeconds, type Hop } from './hops.ts';
-import { identitiesFor } from './identities.ts';
-import { knownKeys, type KnownKey } from './known-hosts.ts';
-import { notReached } from './refusals.ts';
-import type { RemoteCommand } from './remote-command.ts';
+import { ChaosError, errorMessage } from '../../errors.ts';
+import { connectTimeoutSeconds, type SshHop } from './hops.ts';
+import { listIdentities } from './identities.ts';
+import { findKnownKeys, type KnownKey } from './known-hosts.ts';
+import { unreachableError } from './refusals.ts';
+import type { SshCommand } from './remote-command.ts';
 
 /** An agent may ask before it signs: as long as sshd waits for that (LoginGraceTime). */
-const LOGIN_MS = 120_000;
+const LOGIN_TIMEOUT_MS = 120_000;
 
 /** What ssh2 would silently do without. */
-const OF_OPENSSH_ALONE = [
+const OPENSSH_ONLY_KEYWORDS = [
   'ProxyCommand',
   'ControlPath',
   'CertificateFile',
@@ -27,48 +27,52 @@ const OF_OPENSSH_ALONE = [
  * @returns otherwise why not: OpenSSH has more ways, and the last word on host keys
  * @throws ChaosError 'cannot-run-here' where the network does not lead there
  */
-export async function startBySsh2(
-  hops: readonly Hop[],
+export async function startWithSsh2(
+  hops: readonly SshHop[],
   command: string,
   onBanner: (text: string) => void,
-): Promise<RemoteCommand | string> {
+): Promise<SshCommand | string> {
   const clients: Client[] = [];
   try {
-    const ways = await Promise.all(hops.map(async (hop) => ({ hop, config: await configOf(hop) })));
-    for (const { hop, config } of ways) {
-      const before = clients.at(-1);
+    const hopConfigs = await Promise.all(
+      hops.map(async (hop) => ({ hop, config: await toConnectConfig(hop) })),
+    );
+    for (const { hop, config } of hopConfigs) {
+      const previous = clients.at(-1);
       const sock =
-        before &&
-        (await opened(hop, (done) => before.forwardOut('127.0.0.1', 0, hop.host, hop.port, done)));
+        previous &&
+        (await openChannel(hop, (done) =>
+          previous.forwardOut('127.0.0.1', 0, hop.host, hop.port, done),
+        ));
       const client = new ssh2.Client();
       clients.push(client);
       await logIn(client.on('banner', onBanner), hop, { ...config, ...(sock && { sock }) });
     }
-    const channel = await opened(hops.at(-1)!, (done) => clients.at(-1)?.exec(command, done));
+    const channel = await openChannel(hops.at(-1)!, (done) => clients.at(-1)?.exec(command, done));
     const ended = new Promise((resolve) => channel.once('close', resolve));
-    return { input: channel, output: channel, errors: channel.stderr, ended, mayAsk: false };
+    return { input: channel, output: channel, errors: channel.stderr, ended, mayPrompt: false };
   } catch (error) {
     for (const client of clients.toReversed()) client.end();
     if (error instanceof ChaosError) throw error;
     const { level = '' } = error as { level?: string };
     const hop = hops[clients.length - 1];
     if (hop !== undefined && ['client-socket', 'client-dns', 'client-timeout'].includes(level)) {
-      throw notReached(hop, messageOf(error));
+      throw unreachableError(hop, errorMessage(error));
     }
-    return messageOf(error);
+    return errorMessage(error);
   }
 }
 
-async function configOf(hop: Hop): Promise<ConnectConfig> {
-  const keyword = OF_OPENSSH_ALONE.find((each) =>
-    hop.values(each.toLowerCase()).some((value) => value !== 'none'),
+async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
+  const keyword = OPENSSH_ONLY_KEYWORDS.find((name) =>
+    hop.values(name.toLowerCase()).some((value) => value !== 'none'),
   );
   if (keyword !== undefined) throw new Error(`${hop.name} uses ${keyword}`);
-  const known = knownKeys(hop);
+  const known = findKnownKeys(hop);
   if (known.length === 0 || known.some(({ type }) => type.startsWith('@'))) {
     throw new Error(`known_hosts has no key for ${hop.name}, or its entry has an @ marker`);
   }
-  const identities = await identitiesFor(hop);
+  const identities = await listIdentities(hop);
   if (identities.length === 0) throw new Error(`no usable private key for ${hop.name}`);
   const [family] = hop.values('addressfamily');
   return {
@@ -77,8 +81,8 @@ async function configOf(hop: Hop): Promise<ConnectConfig> {
     username: hop.user,
     forceIPv4: family === 'inet',
     forceIPv6: family === 'inet6',
-    readyTimeout: LOGIN_MS,
-    algorithms: algorithmsOf(hop, known),
+    readyTimeout: LOGIN_TIMEOUT_MS,
+    algorithms: selectAlgorithms(hop, known),
     // without it ssh2 takes any key
     hostVerifier: (key: Buffer) => known.some(({ base64 }) => base64 === key.toString('base64')),
     authHandler: identities,
@@ -86,7 +90,7 @@ async function configOf(hop: Hop): Promise<ConnectConfig> {
 }
 
 /** Those of ssh2 that the user's configuration allows; of a host's several keys one that is known. */
-function algorithmsOf(hop: Hop, known: readonly KnownKey[]): Algorithms {
+function selectAlgorithms(hop: SshHop, known: readonly KnownKey[]): Algorithms {
   const allowed = (keyword: string): string[] =>
     hop.values(keyword).flatMap((list) => list.split(','));
   // ssh2 throws for a name that it lacks, and takes patterns, though its types do not say so
@@ -102,9 +106,9 @@ function algorithmsOf(hop: Hop, known: readonly KnownKey[]): Algorithms {
   };
 }
 
-function logIn(client: Client, hop: Hop, config: ConnectConfig): Promise<void> {
+function logIn(client: Client, hop: SshHop, config: ConnectConfig): Promise<void> {
   return new Promise((resolve, reject) => {
-    client.on('handshake', awaitAnswer(hop, reject));
+    client.on('handshake', startConnectTimeout(hop, reject));
     // a later error closes the channel, too
     client.on('ready', resolve).on('error', reject);
     client.on('close', () => reject(new Error('the connection was closed')));
@@ -112,25 +116,25 @@ function logIn(client: Client, hop: Hop, config: ConnectConfig): Promise<void> {
   });
 }
 
-function opened(
-  hop: Hop,
+function openChannel(
+  hop: SshHop,
   open: (done: (error: Error | undefined, channel: ClientChannel) => void) => void,
 ): Promise<ClientChannel> {
   return new Promise((resolve, reject) => {
-    const answered = awaitAnswer(hop, reject);
+    const cancelTimeout = startConnectTimeout(hop, reject);
     open((error, channel) => {
-      answered();
-      if (error) reject(notReached(hop, error.message));
+      cancelTimeout();
+      if (error) reject(unreachableError(hop, error.message));
       else resolve(channel);
     });
   });
 }
 
 /** Gives what is to be called when it has come. */
-function awaitAnswer(hop: Hop, reject: (error: Error) => void): () => void {
+function startConnectTimeout(hop: SshHop, reject: (error: Error) => void): () => void {
   const seconds = connectTimeoutSeconds(hop);
   const timer = setTimeout(
-    () => reject(notReached(hop, `no answer within ${seconds} s`)),
+    () => reject(unreachableError(hop, `no answer within ${seconds} s`)),
     seconds * 1000,
   );
   return () => clearTimeout(timer);

@@ -5,7 +5,7 @@ import { ChaosError } from '../../errors.ts';
 import { groupBy } from '../../group-by.ts';
 
 /** Where a user wants to go. */
-export interface Destination {
+export interface SshDestination {
   /** `[user@]host[:port]`, an alias, or an ssh:// URI */
   readonly name: string;
   /** `ssh -F` */
@@ -13,7 +13,7 @@ export interface Destination {
 }
 
 /** The lab host, or a jump host on the way to it. */
-export interface Hop {
+export interface SshHop {
   /** as it was written */
   readonly name: string;
   /** the last arguments of an `ssh` that goes there */
@@ -25,21 +25,21 @@ export interface Hop {
   values(keyword: string): readonly string[];
 }
 
-const MOST_HOPS = 8;
+const MAX_HOPS = 8;
 
 /** The way there, the lab host last. OpenSSH itself says what its configuration comes to, with Include, Match and wildcards. */
-export function hopsTo({ name, configFile }: Destination): readonly Hop[] {
-  const hops: Hop[] = [];
+export function resolveHops({ name, configFile }: SshDestination): readonly SshHop[] {
+  const hops: SshHop[] = [];
   for (let names = [name]; names.length > 0;) {
-    hops.unshift(...names.map((each) => resolveHop(each, configFile)));
-    if (hops.length > MOST_HOPS) {
-      throw new ChaosError('usage', `the path to ${name} has more than ${MOST_HOPS} SSH hops`, {
+    hops.unshift(...names.map((hopName) => resolveHop(hopName, configFile)));
+    if (hops.length > MAX_HOPS) {
+      throw new ChaosError('usage', `the path to ${name} has more than ${MAX_HOPS} SSH hops`, {
         hint: 'check for a loop: a ProxyJump setting may also match the jump host itself',
       });
     }
     // of a list only the first one is reached by its own ProxyJump
     const first = hops[0]!;
-    names = first.values('proxyjump').flatMap((list) => expanded(list, first).split(','));
+    names = first.values('proxyjump').flatMap((list) => expandSshTokens(list, first).split(','));
   }
   return hops;
 }
@@ -53,7 +53,7 @@ function destinationArguments(name: string): readonly string[] {
   return [hasPort ? `ssh://${name}` : name];
 }
 
-function resolveHop(name: string, configFile: string | undefined): Hop {
+function resolveHop(name: string, configFile: string | undefined): SshHop {
   const argv = [
     ...(configFile === undefined ? [] : ['-F', configFile]),
     ...destinationArguments(name),
@@ -67,10 +67,10 @@ function resolveHop(name: string, configFile: string | undefined): Hop {
     });
   }
   if (status !== 0) {
-    const why = stderr.startsWith('usage:')
+    const reason = stderr.startsWith('usage:')
       ? 'expected [USER@]HOST[:PORT]'
       : stderr.split(/\r?\n/u)[0];
-    throw new ChaosError('usage', `--on ${name}: ${why?.trim() ?? ''}`);
+    throw new ChaosError('usage', `--on ${name}: ${reason?.trim() ?? ''}`);
   }
   const lines = groupBy(stdout.split('\n'), (line) => line.split(' ', 1)[0]);
   const values = (keyword: string): readonly string[] =>
@@ -82,12 +82,12 @@ function resolveHop(name: string, configFile: string | undefined): Hop {
 }
 
 /** OpenSSH itself would wait for minutes. */
-export function connectTimeoutSeconds(hop: Hop): number {
+export function connectTimeoutSeconds(hop: SshHop): number {
   return Number(hop.values('connecttimeout')[0]) || 20;
 }
 
 /** The usual TOKENS of ssh_config(5). With another a key file is not found, and left to OpenSSH. */
-export function expanded(text: string, hop: Hop): string {
+export function expandSshTokens(text: string, hop: SshHop): string {
   const { host, port, user } = hop;
   const { homedir, username } = userInfo();
   const tokens: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import type { Hop } from './hops.ts';
+import type { SshHop } from './hops.ts';
 
 export interface KnownKey {
   /** 'ssh-ed25519'; or a marker: '@revoked', '@cert-authority' */
@@ -8,21 +8,21 @@ export interface KnownKey {
 }
 
 /** What known_hosts calls it. */
-export function knownName(hop: Hop): string {
+export function getKnownHostsName(hop: SshHop): string {
   return (
     hop.values('hostkeyalias')[0] ?? (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`)
   );
 }
 
 /** ssh-keygen finds them, by hashed names and patterns too. */
-export function knownKeys(hop: Hop): readonly KnownKey[] {
+export function findKnownKeys(hop: SshHop): readonly KnownKey[] {
   const files = ['userknownhostsfile', 'globalknownhostsfile']
     .flatMap((keyword) => hop.values(keyword))
     // `ssh -G` quotes no space in a path
     .flatMap((list) => list.split(/ (?=\/)/u));
   return files
     .map((file) =>
-      spawnSync('ssh-keygen', ['-F', knownName(hop), '-f', file], { encoding: 'utf8' }),
+      spawnSync('ssh-keygen', ['-F', getKnownHostsName(hop), '-f', file], { encoding: 'utf8' }),
     )
     .flatMap(({ status, stdout }) => (status === 0 ? stdout.trim().split('\n') : []))
     .filter((line) => !line.startsWith('#'))

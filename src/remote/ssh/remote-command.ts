@@ -1,12 +1,12 @@
 import type { Readable } from 'node:stream';
-import type { Pipes } from '../heartbeat.ts';
+import type { StreamPair } from '../heartbeat.ts';
 
 /** A command on the lab host. Its connection lasts as long as this process. */
-export interface RemoteCommand extends Pipes {
+export interface SshCommand extends StreamPair {
   /** its standard error, with that of `ssh` */
   readonly errors: Readable;
   /** when all that it has said is read */
   readonly ended: Promise<unknown>;
   /** whoever is at the terminal may still be asked for a password, and take their time */
-  readonly mayAsk: boolean;
+  readonly mayPrompt: boolean;
 }

@@ -1,32 +1,32 @@
 import { lastStepAt, type SignalHistory } from '../../check/signal-history.ts';
 import type { Span } from '../../check/truth.ts';
-import { textOfNs } from '../../check/words.ts';
+import { formatNs } from '../../check/words.ts';
 import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';
-import { lostFrames } from './lost-frames.ts';
+import { findLostFrames } from './lost-frames.ts';
 
 /** What the rule of the observer or probe with this id is given of a span of the run. */
-export function chainLog(id: string, span: Span, source: ChainSource): ChainLog {
+export function createChainLog(id: string, span: Span, source: ChainSource): ChainLog {
   const { histories } = source.context;
   return {
-    changes: (name, say) =>
+    changes: (name, describeChange) =>
       [...histories.values()].flatMap((history) => {
-        const keys = keysOf(history.name, `${id}.${name}`);
+        const keys = parseSignalKeys(history.name, `${id}.${name}`);
         if (keys === undefined) return [];
         return [...knownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
-          const text = say({ keys, from, to });
+          const text = describeChange({ keys, from, to });
           if (text === undefined) return [];
-          const doubt =
-            earliestNs < atNs ? ` (or earlier: no data since ${textOfNs(earliestNs)})` : '';
-          return [{ atNs, text: text + doubt }];
+          const caveat =
+            earliestNs < atNs ? ` (or earlier: no data since ${formatNs(earliestNs)})` : '';
+          return [{ atNs, text: text + caveat }];
         });
       }),
-    losses: (protocol, name) => lostFrames(protocol, name, span, source),
+    losses: (protocol, name) => findLostFrames(protocol, name, span, source),
   };
 }
 
 /** undefined: the signal is neither this path nor an instance of it */
-function keysOf(signal: string, path: string): SignalChange['keys'] | undefined {
+function parseSignalKeys(signal: string, path: string): SignalChange['keys'] | undefined {
   if (signal !== path && !signal.startsWith(`${path}[`)) return undefined;
   const [, first = '', , second = ''] = signal.split('"');
   return [first, second];

@@ -2,7 +2,7 @@ import type { CheckContext } from '../../check/check-context.ts';
 import type { RunResult } from '../../check/result.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import type { FrameStory } from '../frames.ts';
+import type { FrameTransit } from '../frames.ts';
 
 /** What chains of events are made from. */
 export interface ChainSource {
@@ -10,5 +10,5 @@ export interface ChainSource {
   readonly events: readonly RunEvent[];
   readonly result: RunResult;
   readonly context: CheckContext;
-  readonly frames: readonly FrameStory[];
+  readonly frames: readonly FrameTransit[];
 }

@@ -1,24 +1,24 @@
 import type { Span } from '../../check/truth.ts';
-import { textOfNs } from '../../check/words.ts';
+import { formatNs } from '../../check/words.ts';
 import { groupBy } from '../../group-by.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
-import { wireEnds } from '../../observe/lab-view.ts';
+import { createLinkEndsLookup } from '../../observe/lab-view.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { WireDirection } from '../../want/want.ts';
-import { UNDELAYED, type FrameStory } from '../frames.ts';
+import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../frames.ts';
 import type { ChainSource } from './chain-source.ts';
 
 /** Protocols are made to bear the loss of one frame. */
-const FEWEST_IN_A_ROW = 2;
+const MIN_CONSECUTIVE_LOSSES = 2;
 
-interface Streak extends WireDirection {
+interface LossStreak extends WireDirection {
   readonly fromNs: number;
   toNs: number;
   count: number;
 }
 
 /** `losses` of ChainLog. */
-export function lostFrames(
+export function findLostFrames(
   protocol: string,
   name: (summary: string) => string | undefined,
   span: Span,
@@ -32,39 +32,42 @@ export function lostFrames(
     return [{ ...frame, plural: vlan === undefined ? plural : `${plural} in ${vlan}` }];
   });
   const series = groupBy(named, ({ link, direction, plural }) => `${link} ${direction} ${plural}`);
-  const endsOf = wireEnds(source.run.plan.topology);
-  const holes = source.events.filter(isHole);
+  const endsOf = createLinkEndsLookup(source.run.plan.topology);
+  const gaps = source.events.filter(isCaptureGap);
   return [...series.values()].flatMap((frames) =>
-    streaksOf(frames, holes).map((streak) => {
+    findLossStreaks(frames, gaps).map((streak) => {
       const { count, link, fromNs, toNs } = streak;
-      const fate = mayHaveWaited(streak, source) ? 'lost or delayed' : 'lost';
+      const outcome = mayBeDelayed(streak, source) ? 'lost or delayed' : 'lost';
       const where = `${link} toward ${endsOf(streak)?.to.node ?? 'its other end'}`;
-      const text = `${count} consecutive ${frames[0]!.plural} ${fate} on ${where}, until ${textOfNs(toNs)}`;
+      const text = `${count} consecutive ${frames[0]!.plural} ${outcome} on ${where}, until ${formatNs(toNs)}`;
       return { atNs: fromNs, untilNs: toNs, text };
     }),
   );
 }
 
 /** Frames are missing from the log, of all wires or of one. */
-type Hole = Extract<RunEvent, { type: 'gap' | 'frames-left-out' }>;
+type CaptureGap = Extract<RunEvent, { type: 'gap' | 'frames-left-out' }>;
 
-function isHole(event: RunEvent): event is Hole {
+function isCaptureGap(event: RunEvent): event is CaptureGap {
   return event.type === 'frames-left-out' || (event.type === 'gap' && event.source === 'capture');
 }
 
 /** A frame whose fate is not known ends a streak, and so does a hole in which one may have passed. */
-function streaksOf(frames: readonly FrameStory[], holes: readonly Hole[]): readonly Streak[] {
+function findLossStreaks(
+  frames: readonly FrameTransit[],
+  gaps: readonly CaptureGap[],
+): readonly LossStreak[] {
   const { link, direction } = frames[0]!;
-  const own = holes.filter(
-    (hole) => hole.type === 'gap' || (hole.link === link && hole.direction === direction),
+  const relevantGaps = gaps.filter(
+    (gap) => gap.type === 'gap' || (gap.link === link && gap.direction === direction),
   );
-  const isWhole = (fromNs: number, toNs: number): boolean =>
-    own.every(({ since, t }) => t < fromNs || since > toNs);
-  const streaks: Streak[] = [];
-  let open: Streak | undefined;
+  const hasNoGap = (fromNs: number, toNs: number): boolean =>
+    relevantGaps.every(({ since, t }) => t < fromNs || since > toNs);
+  const streaks: LossStreak[] = [];
+  let open: LossStreak | undefined;
   for (const { t, leftNs } of frames) {
     if (leftNs !== 'never') open = undefined;
-    else if (open !== undefined && isWhole(open.toNs, t)) {
+    else if (open !== undefined && hasNoGap(open.toNs, t)) {
       open.toNs = t;
       open.count += 1;
     } else {
@@ -72,11 +75,11 @@ function streaksOf(frames: readonly FrameStory[], holes: readonly Hole[]): reado
       streaks.push(open);
     }
   }
-  return streaks.filter(({ count }) => count >= FEWEST_IN_A_ROW);
+  return streaks.filter(({ count }) => count >= MIN_CONSECUTIVE_LOSSES);
 }
 
 /** Frames that say the same cannot be told apart: where they wait in a wire, one that left late passes for a later one. */
-function mayHaveWaited(streak: Streak, { result }: ChainSource): boolean {
+function mayBeDelayed(streak: LossStreak, { result }: ChainSource): boolean {
   // a run that ended early lacks the doses of its last faults
   if (result.endReason !== 'completed') return true;
   return result.dose.faults.some(
@@ -86,7 +89,9 @@ function mayHaveWaited(streak: Streak, { result }: ChainSource): boolean {
       window.toNs >= streak.fromNs &&
       doses.some(
         ({ link, direction, quantity }) =>
-          link === streak.link && direction === streak.direction && !UNDELAYED.includes(quantity),
+          link === streak.link &&
+          direction === streak.direction &&
+          !NON_DELAYING_QUANTITIES.includes(quantity),
       ),
   );
 }

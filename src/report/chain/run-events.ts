@@ -1,10 +1,10 @@
 import type { Span } from '../../check/truth.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
-import { faultName } from '../excerpt.ts';
+import { formatStepSummary } from '../excerpt.ts';
 import type { ChainSource } from './chain-source.ts';
 
 /** When each step acted: its faults were in force, or its command ran. */
-export function actingSpans({
+export function activeStepSpans({
   context: { times },
 }: ChainSource): readonly (Span & { readonly id: string })[] {
   return [...times.steps.values()].flatMap(({ id, active, startNs, endNs }) =>
@@ -15,32 +15,32 @@ export function actingSpans({
 }
 
 /** The edges of steps that acted in a span, with their beginning however long before. */
-export function stepEvents(span: Span, source: ChainSource): readonly ChainEvent[] {
+export function collectStepEvents(span: Span, source: ChainSource): readonly ChainEvent[] {
   const { run, context } = source;
   if (run.noFaults) return [];
   const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
-  return actingSpans(source).flatMap(({ id, fromNs, toNs }) => {
+  return activeStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
     const step = steps.get(id);
     if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
     if (step.act !== undefined)
       return [{ atNs: fromNs, text: `step ${id}: command on ${step.act.node}` }];
     const hasEnded = toNs <= span.toNs && toNs < context.times.endNs;
     return [
-      { atNs: fromNs, untilNs: toNs, text: `step ${faultName(step)}` },
+      { atNs: fromNs, untilNs: toNs, text: `step ${formatStepSummary(step)}` },
       ...(hasEnded ? [{ atNs: toNs, text: `step ${id}: cleared` }] : []),
     ];
   });
 }
 
 /** What no observer is needed for: daemons and nodes that ended or started, and records that were lost. */
-export function labEvents(span: Span, { events }: ChainSource): readonly ChainEvent[] {
+export function collectLabEvents(span: Span, { events }: ChainSource): readonly ChainEvent[] {
   return events.flatMap((event) => {
     const atNs = event.t;
     if (atNs < span.fromNs || atNs > span.toNs) return [];
     switch (event.type) {
       case 'service-exited': {
-        const how = event.signal ?? `exit code ${String(event.code)}`;
-        return [{ atNs, text: `${event.service} on ${event.node} exited (${how})` }];
+        const cause = event.signal ?? `exit code ${String(event.code)}`;
+        return [{ atNs, text: `${event.service} on ${event.node} exited (${cause})` }];
       }
       case 'service-started':
         return [{ atNs, text: `${event.service} on ${event.node} started` }];

@@ -1,36 +1,40 @@
-import type { Direction } from '../../observe/direction.ts';
-import { directionOf } from '../../plan/measure-direction.ts';
+import type { SignalPreference } from '../../observe/direction.ts';
+import { getSignalDirection } from '../../plan/measure-direction.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';
 import type { PageLane } from './page-data.ts';
 
-type Lane = Pick<PageLane, 'name' | 'type' | 'steps'>;
+type LaneValues = Pick<PageLane, 'name' | 'type' | 'steps'>;
 
 /**
  * The values of a lane that mean an outage or another fault, such as `false` for `ping.ok` and `true` for `arp.conflict`.
  * The list is empty if no value is known to be bad.
  */
-export function badValues(lane: Lane, plan: Plan): readonly SignalValue[] {
-  const direction = directionOf(lane.name, plan);
+export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValue[] {
+  const direction = getSignalDirection(lane.name, plan);
   if (lane.type === 'boolean') {
     const good = requiredValue(lane.name, plan) ?? declaredValue(direction);
     return good === undefined ? [] : [!good];
   }
-  const seen = [...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null))];
+  const distinctValues = [
+    ...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null)),
+  ];
   if (direction === 'one') {
     // A lab that is ready with two masters was designed that way.
-    return seen.filter((value) => value !== 1 && (value === 0 || value !== lane.steps[1]));
+    return distinctValues.filter(
+      (value) => value !== 1 && (value === 0 || value !== lane.steps[1]),
+    );
   }
   // Many counts are totals that only grow, so a higher or lower value is not an outage.
   if (typeof direction === 'string') return [];
-  return seen.filter((value) =>
+  return distinctValues.filter((value) =>
     'good' in direction
       ? !direction.good.includes(String(value))
       : direction.bad.includes(String(value)),
   );
 }
 
-function declaredValue(direction: Direction): boolean | undefined {
+function declaredValue(direction: SignalPreference): boolean | undefined {
   return direction === 'higher' || direction === 'lower' ? direction === 'higher' : undefined;
 }
 

@@ -7,7 +7,7 @@
 export const DASHBOARD_META = 'chaos-dashboard';
 
 const GENERATOR = '<meta name="generator" content="chaos">\n';
-const OLD_PATH = new RegExp(`^<meta name="${DASHBOARD_META}" content="[^"]*">\\n`, 'u');
+const EXISTING_META = new RegExp(`^<meta name="${DASHBOARD_META}" content="[^"]*">\\n`, 'u');
 
 /** Returns report.html with the path recorded in its head. Replaces a path that was recorded before. */
 export function withDashboardPath(html: string, path: readonly string[]): string {
@@ -15,7 +15,7 @@ export function withDashboardPath(html: string, path: readonly string[]): string
   if (start < 0) return html;
   const end = start + GENERATOR.length;
   const meta = `<meta name="${DASHBOARD_META}" content="${path.map(encodeURIComponent).join('/')}">\n`;
-  return `${html.slice(0, end)}${meta}${html.slice(end).replace(OLD_PATH, '')}`;
+  return `${html.slice(0, end)}${meta}${html.slice(end).replace(EXISTING_META, '')}`;
 }
 
 /**
@@ -26,16 +26,16 @@ export function dashboardHref(
   recorded: string,
   { protocol, pathname }: { readonly protocol: string; readonly pathname: string },
 ): string | undefined {
-  const path = decodedNames(recorded);
-  const here = decodedNames(pathname).slice(1, -1);
+  const path = decodePathSegments(recorded);
+  const current = decodePathSegments(pathname).slice(1, -1);
   if (path.length < 2) return undefined;
-  const isInPlace = here.slice(-path.length).join('/') === path.join('/');
+  const isInPlace = current.slice(-path.length).join('/') === path.join('/');
   // `chaos serve` serves the dashboard's directory as the root.
-  const isServed = protocol !== 'file:' && here.join('/') === path.slice(1).join('/');
+  const isServed = protocol !== 'file:' && current.join('/') === path.slice(1).join('/');
   return isInPlace || isServed ? `${'../'.repeat(path.length - 1)}index.html` : undefined;
 }
 
-function decodedNames(path: string): readonly string[] {
+function decodePathSegments(path: string): readonly string[] {
   try {
     return path.split('/').map(decodeURIComponent);
   } catch {

@@ -1,18 +1,18 @@
 import type { ReportCheck, ReportSpan } from '../report.ts';
-import type { FurtherViolations } from './page-data.ts';
+import type { OmittedViolations } from './page-data.ts';
 
 /** People go through so many, one by one. */
-const MOST_VIOLATIONS = 500;
+const MAX_VIOLATIONS = 500;
 /** parts of the run that a wide screen shows apart */
 const COLUMNS = 3000;
 
 /** The check as the page has it, and what it leaves out, as spans to be drawn. */
-export function fewViolations(
+export function limitViolations(
   check: ReportCheck,
   run: ReportSpan,
-): { readonly check: ReportCheck; readonly further: FurtherViolations } {
-  const violations = check.violations.slice(0, MOST_VIOLATIONS);
-  const others = check.violations.slice(MOST_VIOLATIONS);
+): { readonly check: ReportCheck; readonly further: OmittedViolations } {
+  const violations = check.violations.slice(0, MAX_VIOLATIONS);
+  const others = check.violations.slice(MAX_VIOLATIONS);
   const columnMs = (run.toMs - run.fromMs) / COLUMNS;
   const spans: ReportSpan[] = [];
   for (const { fromMs, toMs } of others) {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { quotedMarkup } from '../markup.ts';
+import { escapeMarkupAndQuotes } from '../markup.ts';
 
 /** What the build made of a folder `page`: main.tsx and page.css. */
 export interface PageAssets {
@@ -21,12 +21,12 @@ export interface HtmlPage {
  * A page as one file that needs no network and no server. Its own script and style are the only ones that it lets run, by
  * hash; the data is JSON that no parser of HTML can mistake for markup.
  */
-export function htmlPage({ title, data, plain }: HtmlPage, assets: PageAssets): string {
+export function renderHtmlPage({ title, data, plain }: HtmlPage, assets: PageAssets): string {
   const script = assets.script.replaceAll('</script', '<\\/script');
   const policy = [
     "default-src 'none'",
-    `script-src '${hash(script)}'`,
-    `style-src '${hash(assets.style)}'`,
+    `script-src '${cspHash(script)}'`,
+    `style-src '${cspHash(assets.style)}'`,
     'img-src data:',
     ...(assets.asksServer === true ? ["connect-src 'self'"] : []),
     "base-uri 'none'",
@@ -40,26 +40,26 @@ export function htmlPage({ title, data, plain }: HtmlPage, assets: PageAssets): 
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <meta name="generator" content="chaos">
-<title>${quotedMarkup(title)}</title>
+<title>${escapeMarkupAndQuotes(title)}</title>
 <style>${assets.style}</style>
 </head>
 <body>
 <div id="page"><noscript><main class="plain">
 ${plain}
 </main></noscript></div>
-<script id="data" type="application/json">${json(data)}</script>
+<script id="data" type="application/json">${toEmbeddedJson(data)}</script>
 <script>${script}</script>
 </body>
 </html>
 `;
 }
 
-function hash(content: string): string {
+function cspHash(content: string): string {
   return `sha256-${createHash('sha256').update(content).digest('base64')}`;
 }
 
 /** No '<' in it, and none of the two line ends that JSON allows and scripts did not. */
-function json(data: unknown): string {
+function toEmbeddedJson(data: unknown): string {
   return JSON.stringify(data)
     .replaceAll('<', '\\u003c')
     .replaceAll('\u2028', '\\u2028')

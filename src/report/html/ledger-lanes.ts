@@ -1,40 +1,44 @@
 import type { Span } from '../../check/truth.ts';
-import type { LedgerAccount } from '../../ledger/account.ts';
-import type { RecordFate } from '../../ledger/record-fates.ts';
+import type { LedgerStats } from '../../ledger/account.ts';
+import type { RecordOutcome } from '../../ledger/record-fates.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import { countedText } from '../ledger-words.ts';
-import { fewSteps } from './lanes.ts';
+import { formatThousands } from '../ledger-words.ts';
+import { limitSteps } from './lanes.ts';
 import type { PageLane } from './page-data.ts';
 
-const TOLD = { acked: 'acknowledged', failed: 'rejected', unknown: 'unknown' } as const;
+const RESPONSE_LABELS = { acked: 'acknowledged', failed: 'rejected', unknown: 'unknown' } as const;
 
 /** A lane for each client: what it was told of each record, and which of those that it was told are kept are not. */
-export function ledgerLanes(accounts: readonly LedgerAccount[], span: Span): PageLane[] {
-  return accounts.flatMap((account) =>
-    account.clients.map(({ client, told, lost }): PageLane => {
-      const fates = account.fates.filter((fate) => fate.client === client);
+export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): PageLane[] {
+  return tallies.flatMap((tally) =>
+    tally.clients.map(({ client, told: responses, lost }): PageLane => {
+      const outcomes = tally.fates.filter((outcome) => outcome.client === client);
       return {
-        name: `${account.ledger}: ${client}`,
-        owner: account.ledger,
+        name: `${tally.ledger}: ${client}`,
+        owner: tally.ledger,
         about: `the result of each write by ${client}, shown from the start of the write; "lost" means acknowledged, but missing at the end of the run`,
         type: 'state',
         unit: '',
-        summary: `${countedText(told.acked)} acknowledged (${countedText(lost)} lost), ${countedText(told.failed)} rejected, ${countedText(told.unknown)} unknown`,
+        summary: `${formatThousands(responses.acked)} acknowledged (${formatThousands(lost)} lost), ${formatThousands(responses.failed)} rejected, ${formatThousands(responses.unknown)} unknown`,
         asked: true,
         badValues: ['lost'],
         toned: true,
-        steps: fewSteps(stepsOf(fates, account.untilNs, span), span),
+        steps: limitSteps(toLaneSteps(outcomes, tally.untilNs, span), span),
       };
     }),
   );
 }
 
-function stepsOf(fates: readonly RecordFate[], untilNs: number, span: Span): SignalValue[] {
+function toLaneSteps(
+  outcomes: readonly RecordOutcome[],
+  untilNs: number,
+  span: Span,
+): SignalValue[] {
   const steps: SignalValue[] = [span.fromNs / 1e6, null];
-  for (const fate of fates) {
-    const value = fate.class === 'lost' ? 'lost' : TOLD[fate.told];
-    const atMs = Math.max(span.fromNs, fate.invokedNs) / 1e6;
-    if (steps.at(-1) === value || fate.invokedNs > span.toNs) continue;
+  for (const outcome of outcomes) {
+    const value = outcome.class === 'lost' ? 'lost' : RESPONSE_LABELS[outcome.told];
+    const atMs = Math.max(span.fromNs, outcome.invokedNs) / 1e6;
+    if (steps.at(-1) === value || outcome.invokedNs > span.toNs) continue;
     // of what was before the span only the last counts
     if (steps.at(-2) === atMs) steps.splice(-2);
     steps.push(atMs, value);

@@ -1,27 +1,27 @@
-import { wayText } from '../../check/dose-text.ts';
+import { formatLinkDirection } from '../../check/dose-text.ts';
 import type { SignalHistories } from '../../check/signal-history.ts';
-import { countText } from '../../check/words.ts';
+import { formatCount } from '../../check/words.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { failureText } from '../../probe/requests/failure.ts';
-import type { Phase, RunEndReason, RunEvent } from '../../record/events.ts';
-import type { StepEdge } from '../../record/step-events.ts';
+import { formatRequestFailure } from '../../probe/requests/failure.ts';
+import type { RunPhase, RunEndReason, RunEvent } from '../../record/events.ts';
+import type { StepBoundaryEvent } from '../../record/step-events.ts';
 import type { ReportSource } from '../report-json.ts';
-import { frameFate, frameText } from '../frames.ts';
+import { formatFrameOutcome, formatFrame } from '../frames.ts';
 import type { Report } from '../report.ts';
-import { shownValue } from '../signal-summary.ts';
+import { formatHistoryValue } from '../signal-summary.ts';
 import type { PageLane, PageLine } from './page-data.ts';
-import { lastingChanges } from './probe-noise.ts';
+import { findLastingChanges } from './probe-noise.ts';
 
-const MOST_LINES = 20_000;
+const MAX_LINES = 20_000;
 /** this close to a fault's edge or a violation, ms, every line is worth more than far from them */
 const NEAR_MS = 3000;
 /** of a check that is violated all the time */
-const MOST_VIOLATIONS = 300;
+const MAX_VIOLATIONS = 300;
 
 /** what counts frames, before what acts on them: every fault has it */
 const COUNTERS = /counter name "[^"]*"; /gu;
 
-const PHASES: Readonly<Record<Phase, string>> = {
+const PHASE_MESSAGES: Readonly<Record<RunPhase, string>> = {
   'set-up': 'lab is starting',
   ready: 'lab is ready',
   timeline: 'timeline started',
@@ -30,7 +30,7 @@ const PHASES: Readonly<Record<Phase, string>> = {
   'tear-down': 'cleanup started',
 };
 
-const END_REASONS: Readonly<Record<RunEndReason, string>> = {
+const END_MESSAGES: Readonly<Record<RunEndReason, string>> = {
   completed: 'run completed',
   'never-ready': 'run ended: the lab never became ready',
   interrupted: 'run ended: interrupted',
@@ -39,7 +39,7 @@ const END_REASONS: Readonly<Record<RunEndReason, string>> = {
   bug: 'run ended: internal error',
 };
 
-interface LogSource {
+interface EventListSource {
   readonly source: ReportSource;
   readonly histories: SignalHistories;
   readonly report: Report;
@@ -47,42 +47,42 @@ interface LogSource {
 }
 
 /** What happened, line by line: changes of the signals that are shown, faults, phases, and control frames. */
-export function logOf({ source, histories, report, lanes }: LogSource): {
+export function buildEventList({ source, histories, report, lanes }: EventListSource): {
   readonly lines: readonly PageLine[];
   readonly leftOut: number;
 } {
   const shown = new Set(lanes.map(({ name }) => name));
   const { plan } = source.run;
   const { topology } = plan;
-  const context: LineContext = {
+  const context: EventLineContext = {
     ...{ shown, histories, topology },
-    lasting: lastingChanges(histories, plan),
+    lasting: findLastingChanges(histories, plan),
     descriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
     stepBounds: new Set(
       source.events.flatMap((event) =>
         event.type === 'edge' && (event.edge === 'start' || event.edge === 'end')
-          ? boundKey(event)
+          ? boundaryKey(event)
           : [],
       ),
     ),
   };
   const lines: PageLine[] = [];
   for (const event of source.events) {
-    const line = lineOf(event, context);
+    const line = toEventLine(event, context);
     if (line !== undefined) lines.push(line);
   }
-  for (const story of source.frames) {
-    const fate = frameFate(story);
-    const end = fate === '' ? '' : `, ${fate}`;
-    const t = Math.round(story.t / 1e3) / 1e3;
-    lines.push({ t, kind: 'frame', text: `${frameText(story, topology)}${end}` });
+  for (const frame of source.frames) {
+    const outcome = formatFrameOutcome(frame);
+    const end = outcome === '' ? '' : `, ${outcome}`;
+    const t = Math.round(frame.t / 1e3) / 1e3;
+    lines.push({ t, kind: 'frame', text: `${formatFrame(frame, topology)}${end}` });
   }
   for (const line of source.daemonLines?.(report) ?? []) lines.push(line);
   lines.sort((a, b) => a.t - b.t);
-  return kept(lines, report);
+  return limitLines(lines, report);
 }
 
-interface LineContext {
+interface EventLineContext {
   readonly shown: ReadonlySet<string>;
   readonly histories: SignalHistories;
   readonly topology: Topology;
@@ -94,11 +94,11 @@ interface LineContext {
   readonly stepBounds: ReadonlySet<string>;
 }
 
-function boundKey({ step, scheduled }: StepEdge): string {
+function boundaryKey({ step, scheduled }: StepBoundaryEvent): string {
   return `${step} ${String(scheduled)}`;
 }
 
-function stepLine(event: StepEdge, context: LineContext): Omit<PageLine, 't'> {
+function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<PageLine, 't'> {
   const { step, edge, row } = event;
   const description = context.descriptions.get(step) ?? '';
   const text = {
@@ -109,23 +109,23 @@ function stepLine(event: StepEdge, context: LineContext): Omit<PageLine, 't'> {
     row: `step "${step}": trace row ${String(row)} applied`,
   }[edge];
   // A fault that starts or ends together with its step needs no second line.
-  const isImplied = (edge === 'on' || edge === 'off') && context.stepBounds.has(boundKey(event));
+  const isImplied = (edge === 'on' || edge === 'off') && context.stepBounds.has(boundaryKey(event));
   return { kind: isImplied || edge === 'row' ? 'detail' : 'fault', text };
 }
 
-function lineOf(event: RunEvent, context: LineContext): PageLine | undefined {
+function toEventLine(event: RunEvent, context: EventLineContext): PageLine | undefined {
   const { shown, histories, topology } = context;
   const t = Math.round(event.t / 1e3) / 1e3;
   switch (event.type) {
     case 'signal': {
       if (!shown.has(event.signal)) return undefined;
       const at = Math.round((event.since ?? event.t) / 1e3) / 1e3;
-      const value = shownValue(event.value, histories.get(event.signal));
+      const value = formatHistoryValue(event.value, histories.get(event.signal));
       const isNoise = context.lasting.get(event.signal)?.has(event.since ?? event.t) === false;
       return { t: at, kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
     }
     case 'edge':
-      return { t, ...stepLine(event, context) };
+      return { t, ...toStepLine(event, context) };
     case 'triggered':
       return {
         t,
@@ -141,33 +141,33 @@ function lineOf(event: RunEvent, context: LineContext): PageLine | undefined {
     case 'guard':
       return { t, kind: 'fault', text: `guard "${event.guard}" tripped: ${event.text}` };
     case 'act': {
-      const how = event.problem ?? `exit code ${String(event.rc)}`;
+      const status = event.problem ?? `exit code ${String(event.rc)}`;
       return {
         t,
         kind: 'run',
-        text: `step "${event.step}" ran a command on ${event.node}: ${event.argv.join(' ')} (${how})`,
+        text: `step "${event.step}" ran a command on ${event.node}: ${event.argv.join(' ')} (${status})`,
       };
     }
     case 'request-failed':
       // Without details, the change of the signal `problem` says the same.
       if (event.detail === undefined && event.output === undefined) return undefined;
-      return { t, kind: 'signal', text: `${event.probe}: request ${failureText(event)}` };
+      return { t, kind: 'signal', text: `${event.probe}: request ${formatRequestFailure(event)}` };
     case 'skipped':
       return { t, kind: 'fault', text: `step "${event.step}" was skipped: ${event.reason}` };
     case 'in-force': {
-      const way = wayText(event.link, event.direction, topology);
+      const direction = formatLinkDirection(event.link, event.direction, topology);
       const readBack = event.readBack.replaceAll(COUNTERS, '');
       return {
         t,
         kind: 'detail',
-        text: `step "${event.step}": kernel configuration on ${way}: ${readBack}`,
+        text: `step "${event.step}": kernel configuration on ${direction}: ${readBack}`,
       };
     }
     case 'phase':
-      return { t, kind: 'run', text: PHASES[event.phase] };
+      return { t, kind: 'run', text: PHASE_MESSAGES[event.phase] };
     case 'service-exited': {
-      const how = event.signal ?? `exit code ${String(event.code)}`;
-      return { t, kind: 'run', text: `${event.service} on ${event.node} exited (${how})` };
+      const status = event.signal ?? `exit code ${String(event.code)}`;
+      return { t, kind: 'run', text: `${event.service} on ${event.node} exited (${status})` };
     }
     case 'not-back':
       return { t, kind: 'run', text: event.what.join('; ') };
@@ -175,55 +175,58 @@ function lineOf(event: RunEvent, context: LineContext): PageLine | undefined {
       return {
         t,
         kind: 'run',
-        text: `lost ${countText(event.lost, 'record')} from ${event.source}`,
+        text: `lost ${formatCount(event.lost, 'record')} from ${event.source}`,
       };
     case 'recovered':
       return { t, kind: 'run', text: 'lab recovered' };
     case 'not-recovered':
       return { t, kind: 'run', text: 'lab did not recover in time' };
     case 'run-ended':
-      return { t, kind: 'run', text: END_REASONS[event.reason] };
+      return { t, kind: 'run', text: END_MESSAGES[event.reason] };
     default:
       return undefined;
   }
 }
 
 /** Where there are too many, those that are nearest to what went wrong, and to what was done. */
-function kept(
+function limitLines(
   lines: readonly PageLine[],
   report: Report,
 ): { readonly lines: readonly PageLine[]; readonly leftOut: number } {
-  if (lines.length <= MOST_LINES) return { lines, leftOut: 0 };
-  const toNearest = distanceTo(tellingMoments(report));
+  if (lines.length <= MAX_LINES) return { lines, leftOut: 0 };
+  const toNearest = createDistanceLookup(keyTimesMs(report));
   const ranks = Float64Array.from(lines, (line) => {
-    const awayMs = toNearest(line.t);
-    if (line.kind === 'fault' || line.kind === 'run') return awayMs;
+    const distanceMs = toNearest(line.t);
+    if (line.kind === 'fault' || line.kind === 'run') return distanceMs;
     const isBulk = line.kind === 'frame' || line.kind === 'probe';
-    return awayMs + (awayMs <= NEAR_MS ? 1 : isBulk ? 3 : 2) * FAR_MS;
+    return distanceMs + (distanceMs <= NEAR_MS ? 1 : isBulk ? 3 : 2) * RANK_OFFSET_MS;
   });
-  const limit = Float64Array.from(ranks).sort()[MOST_LINES] ?? Infinity;
+  const limit = Float64Array.from(ranks).sort()[MAX_LINES] ?? Infinity;
   const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);
   return { lines: chosen, leftOut: lines.length - chosen.length };
 }
 
 /** longer than any run, ms: what is of another rank is further away than anything of this one */
-const FAR_MS = 1e12;
+const RANK_OFFSET_MS = 1e12;
 
 /** When faults began and ended, and when violations did, in order, ms. */
-function tellingMoments({ faults, checks }: Report): Float64Array {
-  const edges = faults.flatMap(({ startMs, endMs }) => [startMs, endMs]);
+function keyTimesMs({ faults, checks }: Report): Float64Array {
+  const boundaries = faults.flatMap(({ startMs, endMs }) => [startMs, endMs]);
   const violations = checks
     .filter(({ outcome }) => outcome !== 'pass')
-    .flatMap((check) => check.violations.slice(0, MOST_VIOLATIONS))
+    .flatMap((check) => check.violations.slice(0, MAX_VIOLATIONS))
     .flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
-  return Float64Array.from([...edges, ...violations].filter((ms) => ms !== null)).sort();
+  return Float64Array.from([...boundaries, ...violations].filter((ms) => ms !== null)).sort();
 }
 
 /** How far a moment is from the nearest of these; for moments that are asked for in order. */
-function distanceTo(moments: Float64Array): (ms: number) => number {
+function createDistanceLookup(times: Float64Array): (ms: number) => number {
   let next = 0;
   return (ms) => {
-    while (next < moments.length && (moments[next] ?? 0) < ms) next += 1;
-    return Math.min((moments[next] ?? FAR_MS) - ms, ms - (moments[next - 1] ?? -FAR_MS));
+    while (next < times.length && (times[next] ?? 0) < ms) next += 1;
+    return Math.min(
+      (times[next] ?? RANK_OFFSET_MS) - ms,
+      ms - (times[next - 1] ?? -RANK_OFFSET_MS),
+    );
   };
 }

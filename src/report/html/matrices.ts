@@ -1,26 +1,29 @@
 import type { SignalHistories } from '../../check/signal-history.ts';
-import { spansWhere, stretchesOfSignal, totalNs, type Span } from '../../check/truth.ts';
+import { spansWhere, getSignalIntervals, totalNs, type Span } from '../../check/truth.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { probeKind } from '../../probe/registry.ts';
-import { fewSteps, laneSteps } from './lanes.ts';
+import { findProbeKind } from '../../probe/registry.ts';
+import { limitSteps, laneSteps } from './lanes.ts';
 import type { PageMatrix } from './page-data.ts';
 
 /** of all pairs of a matrix together */
-const MOST_STEPS = 200_000;
+const MAX_STEPS = 200_000;
 
 /** One for each probe that says who reaches whom. */
-export function matricesOf(plan: Plan, histories: SignalHistories, span: Span): PageMatrix[] {
+export function buildMatrices(plan: Plan, histories: SignalHistories, span: Span): PageMatrix[] {
   return plan.probes.flatMap(({ id, kind, params }) => {
-    const signals = probeKind(kind)?.reaches?.(id, params);
+    const signals = findProbeKind(kind)?.reaches?.(id, params);
     if (signals === undefined) return [];
     const pairs = signals.map(({ from, to, signal }) => {
       const history = histories.get(signal);
       const steps = history === undefined ? [] : laneSteps(history, span);
-      const cuts = spansWhere(stretchesOfSignal(signal, histories, span), (is) => is === false);
+      const cuts = spansWhere(
+        getSignalIntervals(signal, histories, span),
+        (value) => value === false,
+      );
       return {
         from,
         to,
-        steps: fewSteps(steps, span, MOST_STEPS / signals.length),
+        steps: limitSteps(steps, span, MAX_STEPS / signals.length),
         cutMs: Math.round(totalNs(cuts) / 1e6),
       };
     });

@@ -30,114 +30,120 @@ interface PackedPlot extends Omit<PagePlot, 'series'> {
   readonly series: readonly (Omit<PageSeries, 'fromMs'> & { readonly times: readonly number[] })[];
 }
 
-interface PackedTrack extends Omit<PageTrack, Marks> {
-  readonly times: Readonly<Record<Marks, readonly number[]>>;
+interface PackedTrack extends Omit<PageTrack, TrackMarkKey> {
+  readonly times: Readonly<Record<TrackMarkKey, readonly number[]>>;
 }
 
-type Marks = 'passedMs' | 'lostMs' | 'unknownMs';
+type TrackMarkKey = 'passedMs' | 'lostMs' | 'unknownMs';
 
-export function packed(data: PageData): PackedPageData {
+export function packPageData(data: PageData): PackedPageData {
   return {
     ...data,
-    log: packedLog(data.log),
+    log: packLog(data.log),
     lanes: data.lanes.map(({ steps, ...lane }) => {
-      const { each, which } = indexed(
+      const { each, which } = deduplicate(
         steps.filter((_, i) => i % 2 === 1),
         (value) => value,
       );
       const times = steps.filter((_, i) => i % 2 === 0).map(Number);
-      return { ...lane, values: each, times: deltas(times), which };
+      return { ...lane, values: each, times: encodeDeltas(times), which };
     }),
     plots: data.plots.map((plot) => ({
       ...plot,
-      series: plot.series.map(({ fromMs, ...series }) => ({ ...series, times: deltas(fromMs) })),
+      series: plot.series.map(({ fromMs, ...series }) => ({
+        ...series,
+        times: encodeDeltas(fromMs),
+      })),
     })),
     tracks: data.tracks.map(({ passedMs, lostMs, unknownMs, ...track }) => ({
       ...track,
       times: {
-        passedMs: deltas(passedMs),
-        lostMs: deltas(lostMs),
-        unknownMs: deltas(unknownMs),
+        passedMs: encodeDeltas(passedMs),
+        lostMs: encodeDeltas(lostMs),
+        unknownMs: encodeDeltas(unknownMs),
       },
     })),
   };
 }
 
-export function unpacked(data: PackedPageData): PageData {
+export function unpackPageData(data: PackedPageData): PageData {
   return {
     ...data,
-    log: unpackedLog(data.log),
-    lanes: data.lanes.map(unpackedLane),
+    log: unpackLog(data.log),
+    lanes: data.lanes.map(unpackLane),
     plots: data.plots.map((plot) => ({
       ...plot,
-      series: plot.series.map(({ times, ...series }) => ({ ...series, fromMs: moments(times) })),
+      series: plot.series.map(({ times, ...series }) => ({
+        ...series,
+        fromMs: decodeDeltas(times),
+      })),
     })),
     tracks: data.tracks.map(({ times, ...track }) => ({
       ...track,
-      passedMs: moments(times.passedMs),
-      lostMs: moments(times.lostMs),
-      unknownMs: moments(times.unknownMs),
+      passedMs: decodeDeltas(times.passedMs),
+      lostMs: decodeDeltas(times.lostMs),
+      unknownMs: decodeDeltas(times.unknownMs),
     })),
   };
 }
 
 /** Its steps are made when they are first asked for: hundreds of lanes are below the window when a page opens. */
-function unpackedLane({ values, times, which, ...lane }: PackedLane): PageLane {
+function unpackLane({ values, times, which, ...lane }: PackedLane): PageLane {
   let steps: PageLane['steps'][number][] | undefined;
   return {
     ...lane,
     get steps() {
       if (steps !== undefined) return steps;
-      const made: PageLane['steps'][number][] = [];
-      moments(times).forEach((ms, i) => made.push(ms, values[which[i] ?? 0] ?? null));
-      steps = made;
-      return made;
+      const result: PageLane['steps'][number][] = [];
+      decodeDeltas(times).forEach((ms, i) => result.push(ms, values[which[i] ?? 0] ?? null));
+      steps = result;
+      return result;
     },
   };
 }
 
-function packedLog(lines: readonly PageLine[]): PackedLog {
-  const { each, which } = indexed(
-    lines.map(({ t: _, ...said }) => said),
-    (said) => JSON.stringify(said),
+function packLog(lines: readonly PageLine[]): PackedLog {
+  const { each, which } = deduplicate(
+    lines.map(({ t: _, ...entry }) => entry),
+    (entry) => JSON.stringify(entry),
   );
-  return { said: each, times: deltas(lines.map(({ t }) => t)), which };
+  return { said: each, times: encodeDeltas(lines.map(({ t }) => t)), which };
 }
 
-function unpackedLog({ said, times, which }: PackedLog): PageLine[] {
-  return moments(times).flatMap((t, i) => {
-    const what = said[which[i] ?? 0];
-    return what === undefined ? [] : [{ t, ...what }];
+function unpackLog({ said: entries, times, which }: PackedLog): PageLine[] {
+  return decodeDeltas(times).flatMap((t, i) => {
+    const entry = entries[which[i] ?? 0];
+    return entry === undefined ? [] : [{ t, ...entry }];
   });
 }
 
 /** Each value once, and for each item which it is. */
-function indexed<T>(
+function deduplicate<T>(
   items: readonly T[],
-  keyOf: (item: T) => unknown,
+  getKey: (item: T) => unknown,
 ): { readonly each: readonly T[]; readonly which: readonly number[] } {
-  const places = new Map<unknown, number>();
+  const indexByKey = new Map<unknown, number>();
   const each: T[] = [];
   const which = items.map((item) => {
-    const key = keyOf(item);
-    const place = places.get(key) ?? each.push(item) - 1;
-    places.set(key, place);
-    return place;
+    const key = getKey(item);
+    const index = indexByKey.get(key) ?? each.push(item) - 1;
+    indexByKey.set(key, index);
+    return index;
   });
   return { each, which };
 }
 
-function deltas(ms: readonly number[]): number[] {
+function encodeDeltas(ms: readonly number[]): number[] {
   let before = 0;
-  return ms.map((moment) => {
-    const us = Math.round(moment * 1e3);
+  return ms.map((timeMs) => {
+    const us = Math.round(timeMs * 1e3);
     const delta = us - before;
     before = us;
     return delta;
   });
 }
 
-function moments(deltas: readonly number[]): number[] {
+function decodeDeltas(deltas: readonly number[]): number[] {
   let us = 0;
   return deltas.map((delta) => {
     us += delta;

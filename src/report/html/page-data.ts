@@ -11,7 +11,7 @@ export interface PageData {
   /** for each check of the report: the signals that made its violations */
   readonly blamed: readonly (readonly string[])[];
   /** for each check of the report: its violations beyond those that are in it */
-  readonly further: readonly FurtherViolations[];
+  readonly further: readonly OmittedViolations[];
   readonly recoveryFromMs: number | null;
   readonly steps: readonly PageStep[];
   readonly tracks: readonly PageTrack[];
@@ -38,7 +38,7 @@ export interface PagePair extends Pick<PageLane, 'steps'> {
 }
 
 /** Of a check that was violated more often than anybody looks at one by one. */
-export interface FurtherViolations {
+export interface OmittedViolations {
   readonly count: number;
   /** neighbours are joined where no picture could show them apart */
   readonly spans: readonly ReportSpan[];

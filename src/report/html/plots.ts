@@ -1,21 +1,21 @@
 import {
   lastStepAt,
-  ownerOf,
+  getSignalOwner,
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
 import type { Span } from '../../check/truth.ts';
-import { trimmed } from '../../check/words.ts';
+import { formatDecimal } from '../../check/words.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ProbeSecond, RunEvent } from '../../record/events.ts';
-import { signalUnit } from '../signal-summary.ts';
-import { askedSignals } from './lanes.ts';
+import { getSignalDisplayUnit } from '../signal-summary.ts';
+import { referencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
-import { delayParts, lossParts } from './probe-parts.ts';
+import { delayIntervals, lossIntervals } from './probe-parts.ts';
 
 /** More points than a screen has columns are joined: means of neighbours, with the lowest low and the highest high. */
-const MOST_POINTS = 2400;
-const MOST_OTHER_PLOTS = 6;
+const MAX_POINTS = 2400;
+const MAX_OTHER_PLOTS = 6;
 
 interface PlotSource {
   readonly events: readonly RunEvent[];
@@ -23,72 +23,81 @@ interface PlotSource {
   readonly plan: Plan;
   readonly span: Span;
   /** when faults were: no effect is drawn before its cause */
-  readonly inForce: readonly Span[];
+  readonly activeSpans: readonly Span[];
 }
 
 /** Loss and delay of the probes by the second, then other quantities that a check or a measure reads. */
-export function plotsOf(source: PlotSource): PagePlot[] {
+export function buildPlots(source: PlotSource): PagePlot[] {
   const probes = source.plan.probes.map(({ id }) => id);
   const seconds = source.events.filter((event) => event.type === 'probe');
-  const bySecond = probes.map((id) => ofProbe(seconds, id, source.span));
+  const bySecond = probes.map((id) => filterByProbe(seconds, id, source.span));
   const isRoundTrip = probes.every((id) => source.histories.has(`${id}.rtt`));
   return [
-    plot(
+    createPlot(
       'loss',
       '%',
-      bySecond.map((own, i) => lossSeries(probes[i] ?? '', own, source)),
+      bySecond.map((probeSeconds, i) => lossSeries(probes[i] ?? '', probeSeconds, source)),
       source,
     ),
-    plot(
+    createPlot(
       isRoundTrip ? 'round-trip time' : 'delay',
       'ms',
-      bySecond.map((own, i) => delaySeries(probes[i] ?? '', own, source)),
+      bySecond.map((probeSeconds, i) => delaySeries(probes[i] ?? '', probeSeconds, source)),
       source,
     ),
-    ...otherPlots(source, new Set(probes)),
+    ...buildOtherPlots(source, new Set(probes)),
   ].filter((candidate) => candidate.series.length > 0);
 }
 
-function plot(
+function createPlot(
   name: string,
   unit: string,
   series: readonly PageSeries[],
-  { inForce }: PlotSource,
+  { activeSpans }: PlotSource,
 ): PagePlot {
-  const edges = new Set(inForce.flatMap(({ fromNs, toNs }) => [fromNs / 1e6, toNs / 1e6]));
+  const boundaries = new Set(activeSpans.flatMap(({ fromNs, toNs }) => [fromNs / 1e6, toNs / 1e6]));
   const shown = series
     .filter(({ value }) => value.some((v) => v !== null))
-    .map((one) => thinned(one, edges));
-  return { name, unit, series: shown, summary: shown.map((one) => describe(one, unit)).join('; ') };
+    .map((item) => downsample(item, boundaries));
+  return {
+    name,
+    unit,
+    series: shown,
+    summary: shown.map((item) => describeSeries(item, unit)).join('; '),
+  };
 }
 
-function ofProbe(seconds: readonly ProbeSecond[], id: string, { fromNs }: Span): ProbeSecond[] {
+function filterByProbe(
+  seconds: readonly ProbeSecond[],
+  id: string,
+  { fromNs }: Span,
+): ProbeSecond[] {
   return seconds.filter(({ probe, since }) => probe === id && since >= fromNs);
 }
 
 function lossSeries(
   name: string,
   seconds: readonly ProbeSecond[],
-  { inForce, histories }: PlotSource,
+  { activeSpans, histories }: PlotSource,
 ): PageSeries {
   const answered = histories.get(`${name}.answered`);
-  const parts = seconds.flatMap((second) => lossParts(second, inForce, answered));
+  const parts = seconds.flatMap((second) => lossIntervals(second, activeSpans, answered));
   return {
     name,
     fromMs: parts.map(({ fromNs }) => fromNs / 1e6),
     toMs: (parts.at(-1)?.toNs ?? 0) / 1e6,
-    value: parts.map(({ value }) => (value === null ? null : rounded(100 * value))),
+    value: parts.map(({ value }) => (value === null ? null : roundTo3(100 * value))),
   };
 }
 
 function delaySeries(
   name: string,
   seconds: readonly ProbeSecond[],
-  { inForce }: PlotSource,
+  { activeSpans }: PlotSource,
 ): PageSeries {
-  const parts = delayParts(seconds, inForce);
+  const parts = delayIntervals(seconds, activeSpans);
   const ms = (ns: number | null | undefined): number | null =>
-    typeof ns === 'number' ? rounded(ns / 1e6) : null;
+    typeof ns === 'number' ? roundTo3(ns / 1e6) : null;
   return {
     name,
     fromMs: parts.map(({ fromNs }) => fromNs / 1e6),
@@ -100,24 +109,24 @@ function delaySeries(
 }
 
 /** Signals with a quantity as value that somebody asked about, and that no probe plot shows already. */
-function otherPlots(source: PlotSource, probes: ReadonlySet<string>): PagePlot[] {
+function buildOtherPlots(source: PlotSource, probes: ReadonlySet<string>): PagePlot[] {
   const { histories, plan, span } = source;
-  const asked = askedSignals(plan);
+  const referenced = referencedSignals(plan);
   const plots: PagePlot[] = [];
   for (const history of histories.values()) {
     const type = history.declared?.valueType ?? 'state';
     const quantity = type !== 'boolean' && type !== 'count' && type !== 'state';
     const isLossOrDelay = type === 'duration' || history.name.endsWith('.loss');
-    if (isLossOrDelay && probes.has(ownerOf(history.name))) continue;
-    if (!quantity || !asked.has(history.name)) continue;
-    const { unit } = signalUnit(history);
-    plots.push(plot(history.name, unit, [historySeries(history, span)], source));
+    if (isLossOrDelay && probes.has(getSignalOwner(history.name))) continue;
+    if (!quantity || !referenced.has(history.name)) continue;
+    const { unit } = getSignalDisplayUnit(history);
+    plots.push(createPlot(history.name, unit, [historySeries(history, span)], source));
   }
-  return plots.slice(0, MOST_OTHER_PLOTS);
+  return plots.slice(0, MAX_OTHER_PLOTS);
 }
 
 function historySeries(history: SignalHistory, { fromNs, toNs }: Span): PageSeries {
-  const { factor } = signalUnit(history);
+  const { factor } = getSignalDisplayUnit(history);
   const first = Math.max(0, lastStepAt(history.fromNs, fromNs));
   const shown = history.fromNs.slice(first).filter((at) => at <= toNs);
   return {
@@ -126,27 +135,27 @@ function historySeries(history: SignalHistory, { fromNs, toNs }: Span): PageSeri
     toMs: toNs / 1e6,
     value: shown.map((_, i) => {
       const value = history.values[first + i];
-      return typeof value === 'number' ? rounded(value * factor) : null;
+      return typeof value === 'number' ? roundTo3(value * factor) : null;
     }),
   };
 }
 
 /** @param edges no group reaches over one of these, ms */
-function thinned(series: PageSeries, edges: ReadonlySet<number>): PageSeries {
+function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSeries {
   const { name, fromMs, toMs, value, low = value, high = value } = series;
-  const per = Math.ceil(fromMs.length / MOST_POINTS);
-  if (per <= 1) return series;
+  const groupSize = Math.ceil(fromMs.length / MAX_POINTS);
+  if (groupSize <= 1) return series;
   const groups: number[] = [];
   fromMs.forEach((ms, i) => {
-    if (i - (groups.at(-1) ?? -per) >= per || edges.has(ms)) groups.push(i);
+    if (i - (groups.at(-1) ?? -groupSize) >= groupSize || boundaries.has(ms)) groups.push(i);
   });
-  const over = (
+  const aggregate = (
     values: readonly (number | null)[],
     group: number,
     join: (known: readonly number[]) => number,
   ): number | null => {
     const known = values.slice(groups[group], groups[group + 1]).filter((v) => v !== null);
-    return known.length === 0 ? null : rounded(join(known));
+    return known.length === 0 ? null : roundTo3(join(known));
   };
   const mean = (known: readonly number[]): number =>
     known.reduce((sum, v) => sum + v, 0) / known.length;
@@ -154,27 +163,27 @@ function thinned(series: PageSeries, edges: ReadonlySet<number>): PageSeries {
     name,
     toMs,
     fromMs: groups.map((at) => fromMs[at] ?? 0),
-    value: groups.map((_, i) => over(value, i, mean)),
-    low: groups.map((_, i) => over(low, i, (known) => Math.min(...known))),
-    high: groups.map((_, i) => over(high, i, (known) => Math.max(...known))),
+    value: groups.map((_, i) => aggregate(value, i, mean)),
+    low: groups.map((_, i) => aggregate(low, i, (known) => Math.min(...known))),
+    high: groups.map((_, i) => aggregate(high, i, (known) => Math.max(...known))),
   };
 }
 
-function describe(
+function describeSeries(
   { name, fromMs, toMs, value, high: highs = value }: PageSeries,
   unit: string,
 ): string {
   let [sum, ms, high] = [0, 0, -Infinity];
-  value.forEach((one, i) => {
-    if (one === null) return;
+  value.forEach((sample, i) => {
+    if (sample === null) return;
     const lasted = (fromMs[i + 1] ?? toMs) - (fromMs[i] ?? 0);
-    sum += one * lasted;
+    sum += sample * lasted;
     ms += lasted;
-    high = Math.max(high, highs[i] ?? one);
+    high = Math.max(high, highs[i] ?? sample);
   });
-  return `${name}: mean ${trimmed(sum / Math.max(1, ms), 1)} ${unit}, maximum ${trimmed(high, 1)} ${unit}`;
+  return `${name}: mean ${formatDecimal(sum / Math.max(1, ms), 1)} ${unit}, maximum ${formatDecimal(high, 1)} ${unit}`;
 }
 
-function rounded(value: number): number {
+function roundTo3(value: number): number {
   return Math.round(value * 1e3) / 1e3;
 }

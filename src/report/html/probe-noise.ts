@@ -1,20 +1,24 @@
-import { ownerOf, type SignalHistories, type SignalHistory } from '../../check/signal-history.ts';
-import { signalName } from '../../observe/direction.ts';
+import {
+  getSignalOwner,
+  type SignalHistories,
+  type SignalHistory,
+} from '../../check/signal-history.ts';
+import { getSignalName } from '../../observe/direction.ts';
 import type { Plan } from '../../plan/plan.ts';
 
 /** A probe signal with more changes than this would fill the event list. */
-const MOST_CHANGES = 20;
+const MAX_CHANGES = 20;
 /** A value is lasting if it is held for this long, and for more than two packets. */
 const LASTING_NS = 500e6;
 const LASTING_PACKETS = 2.5;
 /** If a signal has more lasting changes than this, only its longer episodes count as lasting. */
-const MOST_SHOWN = 12;
+const MAX_SHOWN = 12;
 
 /**
  * Finds the probe signals that change with single packets. For each one, returns the times (ns) at which it changed to a
  * different lasting value. The event list shows those changes by default, and hides the others.
  */
-export function lastingChanges(
+export function findLastingChanges(
   histories: SignalHistories,
   { probes }: Pick<Plan, 'probes'>,
 ): ReadonlyMap<string, ReadonlySet<number>> {
@@ -22,20 +26,23 @@ export function lastingChanges(
   const changes = new Map<string, ReadonlySet<number>>();
   for (const history of histories.values()) {
     const { name, values, declared } = history;
-    const isNoisy = signalName(name) === 'answered' || values.length > MOST_CHANGES;
-    if (!probeIds.has(ownerOf(name)) || !isNoisy) continue;
+    const isNoisy = getSignalName(name) === 'answered' || values.length > MAX_CHANGES;
+    if (!probeIds.has(getSignalOwner(name)) || !isNoisy) continue;
     let lastingNs = Math.max(LASTING_NS, LASTING_PACKETS * (declared?.resolutionNs ?? 0));
-    let times = changesLasting(history, lastingNs);
-    while (times.size > MOST_SHOWN) {
+    let times = changesLastingAtLeast(history, lastingNs);
+    while (times.size > MAX_SHOWN) {
       lastingNs *= 2;
-      times = changesLasting(history, lastingNs);
+      times = changesLastingAtLeast(history, lastingNs);
     }
     changes.set(name, times);
   }
   return changes;
 }
 
-function changesLasting({ fromNs, values }: SignalHistory, lastingNs: number): ReadonlySet<number> {
+function changesLastingAtLeast(
+  { fromNs, values }: SignalHistory,
+  lastingNs: number,
+): ReadonlySet<number> {
   const times = new Set<number>();
   let last: unknown;
   for (const [i, atNs] of fromNs.entries()) {

@@ -1,21 +1,21 @@
-import { kernelText, OUTCOME_WORDS, paceText } from '../figures.ts';
-import { quotedMarkup } from '../markup.ts';
-import { htmlPage, type PageAssets } from './html-page.ts';
-import { packed } from './packed-data.ts';
+import { formatKernelAndClock, OUTCOME_LABELS, formatRunSpeed } from '../figures.ts';
+import { escapeMarkupAndQuotes } from '../markup.ts';
+import { renderHtmlPage, type PageAssets } from './html-page.ts';
+import { packPageData } from './packed-data.ts';
 import type { PageData } from './page-data.ts';
-import { verdictWord } from './verdict-word.ts';
+import { formatResultLabel } from './verdict-word.ts';
 
 /** report.html */
-export function reportHtml(data: PageData, assets: PageAssets): string {
+export function renderReportHtml(data: PageData, assets: PageAssets): string {
   const { run, verdict, checks } = data.report;
-  const title = `${verdictWord(data)}: ${run.scenario}`;
-  const said = checks.map(({ outcome, name, observed }) => {
-    return `<li>${quotedMarkup(`${OUTCOME_WORDS[outcome]}: ${name}: ${observed}`)}</li>`;
+  const title = `${formatResultLabel(data)}: ${run.scenario}`;
+  const items = checks.map(({ outcome, name, observed }) => {
+    return `<li>${escapeMarkupAndQuotes(`${OUTCOME_LABELS[outcome]}: ${name}: ${observed}`)}</li>`;
   });
-  const plain = `<h1>${quotedMarkup(title)}</h1>
-<p>${quotedMarkup(verdict.reason)}</p>
-<p>${quotedMarkup(`${paceText(run)}, ${kernelText(run)}, seed ${String(run.seed)}`)}</p>
-<ul>${said.join('')}</ul>
+  const plain = `<h1>${escapeMarkupAndQuotes(title)}</h1>
+<p>${escapeMarkupAndQuotes(verdict.reason)}</p>
+<p>${escapeMarkupAndQuotes(`${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${String(run.seed)}`)}</p>
+<ul>${items.join('')}</ul>
 <p>Enable JavaScript to see the timeline and the full report. No network access is needed.</p>`;
-  return htmlPage({ title, data: packed(data), plain }, assets);
+  return renderHtmlPage({ title, data: packPageData(data), plain }, assets);
 }

@@ -1,15 +1,19 @@
-import { countText } from '../../check/words.ts';
+import { formatCount } from '../../check/words.ts';
 import { groupBy } from '../../group-by.ts';
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { FrameStory } from '../frames.ts';
+import type { FrameTransit } from '../frames.ts';
 import type { PageTrack } from './page-data.ts';
 
 /** more than this, and only a part of the frames that passed are drawn; what was lost always is */
-const MOST_TICKS = 3000;
+const MAX_TICKS = 3000;
 
 /** Control frames on the links that faults act on, by protocol and direction: which came through, and which did not. */
-export function tracksOf(frames: readonly FrameStory[], plan: Plan, fromNs: number): PageTrack[] {
+export function buildFrameTracks(
+  frames: readonly FrameTransit[],
+  plan: Plan,
+  fromNs: number,
+): PageTrack[] {
   const faulted = new Set(
     plan.steps.flatMap((step) =>
       step.faults.flatMap((fault) => fault.target.directions.map(({ link }) => link)),
@@ -20,7 +24,7 @@ export function tracksOf(frames: readonly FrameStory[], plan: Plan, fromNs: numb
     ({ protocol, link, direction }) => `${protocol} ${link} ${direction}`,
   );
   return [...tracks.values()]
-    .flatMap((stories) => trackOf(stories, plan.topology))
+    .flatMap((frames) => buildTrack(frames, plan.topology))
     .sort(
       (a, b) => Number(isChatter(a)) - Number(isChatter(b)) || b.lostMs.length - a.lostMs.length,
     );
@@ -31,27 +35,27 @@ function isChatter({ name }: PageTrack): boolean {
   return name.startsWith('arp');
 }
 
-function trackOf(stories: readonly FrameStory[], topology: Topology): PageTrack[] {
-  const [first] = stories;
+function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTrack[] {
+  const [first] = frames;
   if (first === undefined) return [];
   const { protocol, link, direction } = first;
   const ends = topology.links.find(({ id }) => id === link);
   const [from, to] = direction === 'a>b' ? [ends?.a, ends?.b] : [ends?.b, ends?.a];
-  const timesMs = (wanted: (story: FrameStory) => boolean): number[] =>
-    stories.filter(wanted).map(({ t }) => Math.round(t / 1e3) / 1e3);
+  const timesMs = (predicate: (frame: FrameTransit) => boolean): number[] =>
+    frames.filter(predicate).map(({ t }) => Math.round(t / 1e3) / 1e3);
   const lostMs = timesMs(({ leftNs }) => leftNs === 'never');
   const unknownMs = timesMs(({ leftNs }) => leftNs === 'not-known');
   const passed = timesMs(({ leftNs }) => typeof leftNs === 'number');
-  const notKnown = unknownMs.length === 0 ? '' : `, ${String(unknownMs.length)} unknown`;
-  const every = Math.max(1, Math.ceil(passed.length / MOST_TICKS));
+  const unknownSuffix = unknownMs.length === 0 ? '' : `, ${String(unknownMs.length)} unknown`;
+  const stride = Math.max(1, Math.ceil(passed.length / MAX_TICKS));
   return [
     {
       name: `${protocol}, ${from?.node ?? link} to ${to?.node ?? link}`,
       about: [from, to].map((end) => (end === undefined ? link : endpointName(end))).join(' -> '),
-      passedMs: passed.filter((_, i) => i % every === 0),
+      passedMs: passed.filter((_, i) => i % stride === 0),
       lostMs,
       unknownMs,
-      summary: `${countText(stories.length, 'packet')}, ${String(lostMs.length)} dropped${notKnown}`,
+      summary: `${formatCount(frames.length, 'packet')}, ${String(lostMs.length)} dropped${unknownSuffix}`,
     },
   ];
 }

@@ -1,7 +1,10 @@
-import { OUTCOME_WORDS } from '../figures.ts';
+import { OUTCOME_LABELS } from '../figures.ts';
 import type { PageData } from './page-data.ts';
 
 /** The verdict in a word; a run that goes on has none. */
-export function verdictWord({ isGoingOn, report }: Pick<PageData, 'isGoingOn' | 'report'>): string {
-  return isGoingOn === true ? 'Running' : OUTCOME_WORDS[report.verdict.outcome];
+export function formatResultLabel({
+  isGoingOn,
+  report,
+}: Pick<PageData, 'isGoingOn' | 'report'>): string {
+  return isGoingOn === true ? 'Running' : OUTCOME_LABELS[report.verdict.outcome];
 }

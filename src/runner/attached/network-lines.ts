@@ -3,12 +3,12 @@
  * settings and what protocols, timers and counters have come to in one object; only settings are taken.
  */
 
-type Said = Readonly<Record<string, unknown>>;
+type IprouteObject = Readonly<Record<string, unknown>>;
 
 /** What one call of `ip -j` or `tc -j` after the other has printed: a list each, on a line of its own. */
-export function readLists(stdout: string): readonly Said[] {
+export function parseJsonLists(stdout: string): readonly IprouteObject[] {
   const lines = stdout.split('\n').filter((line) => line.trim() !== '');
-  return lines.flatMap((line) => JSON.parse(line) as readonly Said[]);
+  return lines.flatMap((line) => JSON.parse(line) as readonly IprouteObject[]);
 }
 
 /** What `ip link set` sets, or a link was made with: ip/ipaddress.c prints much more beside it. */
@@ -32,7 +32,7 @@ const CARRIER_FLAGS: readonly string[] = ['LOWER_UP', 'NO-CARRIER', 'M-DOWN', 'R
  * What kinds of links have come to by themselves, among their settings: STP of bridges, LACP and active ports of bonds,
  * queues of taps that programs have open (ip/iplink_*.c, iptuntap.c; settings are all that can be given to `ip link`).
  */
-const STATE_OF_KINDS: Readonly<Record<string, readonly string[]>> = {
+const STATE_KEYS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
   bridge: [
     ...['bridge_id', 'root_id', 'root_port', 'root_path_cost', 'fdb_n_learned'],
     ...['topology_change', 'topology_change_detected'],
@@ -58,115 +58,124 @@ const STATE_OF_KINDS: Readonly<Record<string, readonly string[]>> = {
   tun: ['numqueues', 'numdisabled'],
 };
 
-interface Kinds {
+interface LinkInfoKinds {
   readonly info_kind?: string;
   readonly info_slave_kind?: string;
 }
 
 /** Of `ip -j -details link show`: 'br0: up', 'br0: bridge stp_state 0'. */
-export function linkLines(links: readonly Said[]): readonly string[] {
+export function formatLinkSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
     const { linkinfo = {}, flags } = link as {
-      readonly linkinfo?: Said;
+      readonly linkinfo?: IprouteObject;
       readonly flags?: string[];
     };
     const set = (flags ?? []).filter((flag) => !CARRIER_FLAGS.includes(flag));
-    const { info_kind: kind = 'plain', info_slave_kind: of = '' } = linkinfo as Kinds;
+    const { info_kind: kind = 'plain', info_slave_kind: masterKind = '' } =
+      linkinfo as LinkInfoKinds;
     const settings = [
       `${kind} link`,
       ...set.map((flag) => flag.toLowerCase()),
-      ...LINK_SETTINGS.flatMap((key) => (key in link ? [words({ [key]: link[key] })] : [])),
-      ...ofKind(kind, linkinfo['info_data']),
-      ...ofKind(`port of ${of}`, linkinfo['info_slave_data']),
+      ...LINK_SETTINGS.flatMap((key) => (key in link ? [formatFields({ [key]: link[key] })] : [])),
+      ...kindSettings(kind, linkinfo['info_data']),
+      ...kindSettings(`port of ${masterKind}`, linkinfo['info_slave_data']),
     ];
     return settings.map((setting) => `${String(link['ifname'])}: ${setting}`);
   });
 }
 
-function ofKind(kind: string, data: unknown = {}): readonly string[] {
-  const state = STATE_OF_KINDS[kind] ?? [];
-  return Object.entries(data as Said)
+function kindSettings(kind: string, data: unknown = {}): readonly string[] {
+  const state = STATE_KEYS_BY_KIND[kind] ?? [];
+  return Object.entries(data as IprouteObject)
     .filter(([key]) => !state.includes(key))
-    .map(([key, value]) => `${kind} ${words({ [key]: value })}`);
+    .map(([key, value]) => `${kind} ${formatFields({ [key]: value })}`);
 }
 
 /** How long it lasts, what has been found out about it, and which address of its subnet was there first. */
-const STATE_OF_ADDRESS: readonly string[] = [
+const ADDRESS_STATE_KEYS: readonly string[] = [
   ...['valid_life_time', 'preferred_life_time', 'deprecated', 'secondary'],
   ...['tentative', 'optimistic', 'dadfailed'],
 ];
 
 /** Of `ip -j address show`, the address first; without those that the kernel makes up anew now and then (RFC 8981). */
-export function addressLines(links: readonly Said[]): readonly string[] {
+export function formatAddressSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
     const { ifname, addr_info: addresses = [] } = link as {
       readonly ifname?: string;
-      readonly addr_info?: readonly Said[];
+      readonly addr_info?: readonly IprouteObject[];
     };
     return addresses
       .filter((address) => address['temporary'] !== true)
       .map(({ local, prefixlen, ...rest }) => {
-        const about = words(without(rest, STATE_OF_ADDRESS));
-        return `${String(local)}/${String(prefixlen)} on ${String(ifname)} ${about}`;
+        const details = formatFields(omitKeys(rest, ADDRESS_STATE_KEYS));
+        return `${String(local)}/${String(prefixlen)} on ${String(ifname)} ${details}`;
       });
   });
 }
 
 /** What `ip route` says of age and use (rta_cacheinfo), and of the far end. */
-const STATE_OF_ROUTE: readonly string[] = ['expires', 'error', 'users', 'used', 'age'];
-const STATE_OF_HOP: readonly string[] = ['linkdown', 'dead', 'offload', 'trap', 'rt_offload'];
+const ROUTE_STATE_KEYS: readonly string[] = ['expires', 'error', 'users', 'used', 'age'];
+const NEXTHOP_STATE_FLAGS: readonly string[] = [
+  'linkdown',
+  'dead',
+  'offload',
+  'trap',
+  'rt_offload',
+];
 
 /** Of `ip -j route show`, without those by which the kernel knows its own addresses. */
-export function routeLines(routes: readonly Said[]): readonly string[] {
-  return routes.filter(({ table }) => table !== 'local').map((route) => words(stayingRoute(route)));
+export function formatRouteSettings(routes: readonly IprouteObject[]): readonly string[] {
+  return routes
+    .filter(({ table }) => table !== 'local')
+    .map((route) => formatFields(withoutRouteState(route)));
 }
 
-function stayingRoute(route: Said): Said {
-  const { flags, nexthops, ...rest } = without(route, STATE_OF_ROUTE) as Said & {
+function withoutRouteState(route: IprouteObject): IprouteObject {
+  const { flags, nexthops, ...rest } = omitKeys(route, ROUTE_STATE_KEYS) as IprouteObject & {
     readonly flags?: readonly string[];
-    readonly nexthops?: readonly Said[];
+    readonly nexthops?: readonly IprouteObject[];
   };
-  const set = flags?.filter((flag) => !STATE_OF_HOP.includes(flag)) ?? [];
+  const set = flags?.filter((flag) => !NEXTHOP_STATE_FLAGS.includes(flag)) ?? [];
   return {
     ...rest,
     ...(set.length > 0 && { flags: set }),
-    ...(nexthops !== undefined && { nexthops: nexthops.map(stayingRoute) }),
+    ...(nexthops !== undefined && { nexthops: nexthops.map(withoutRouteState) }),
   };
 }
 
 /** Who holds it, and what it has passed on unclassified: q_htb.c prints that counter without being asked for any. */
-const STATE_OF_QDISC: readonly string[] = ['refcnt', 'direct_packets_stat'];
+const QDISC_STATE_KEYS: readonly string[] = ['refcnt', 'direct_packets_stat'];
 
 /** Of `tc -j qdisc show`. */
-export function qdiscLines(qdiscs: readonly Said[]): readonly string[] {
+export function formatQdiscSettings(qdiscs: readonly IprouteObject[]): readonly string[] {
   return qdiscs.map((qdisc) => {
-    const { options, ...rest } = qdisc as Said & { readonly options?: Said };
-    return words(without({ ...rest, ...options }, STATE_OF_QDISC));
+    const { options, ...rest } = qdisc as IprouteObject & { readonly options?: IprouteObject };
+    return formatFields(omitKeys({ ...rest, ...options }, QDISC_STATE_KEYS));
   });
 }
 
 /** Sets and maps of nft(8) that packets add to, or that forget: what is in them is no setting. */
-const CHANGING_SET =
+const DYNAMIC_SET =
   /^\t(?:set|map) [^\n]* \{\n(?:\t\t[^\n]*\n)*?\t\tflags [^\n]*(?:dynamic|timeout)[^\n]*\n(?:\t\t[^\n]*\n)*?\t\}/gmu;
 
 /** Of `nft --stateless list ruleset`. */
-export function ruleLines(ruleset: string): readonly string[] {
+export function formatNftRules(ruleset: string): readonly string[] {
   return ruleset
-    .replaceAll(CHANGING_SET, (set) => set.replace(/^\t\telements = \{[^}]*\}\n/mu, ''))
+    .replaceAll(DYNAMIC_SET, (set) => set.replace(/^\t\telements = \{[^}]*\}\n/mu, ''))
     .trimEnd()
     .split('\n');
 }
 
-function without(said: Said, keys: readonly string[]): Said {
-  return Object.fromEntries(Object.entries(said).filter(([key]) => !keys.includes(key)));
+function omitKeys(object: IprouteObject, keys: readonly string[]): IprouteObject {
+  return Object.fromEntries(Object.entries(object).filter(([key]) => !keys.includes(key)));
 }
 
 /** 'dst default gateway 10.0.0.1': as a person would write it. */
-function words(said: Said): string {
-  const one = (value: unknown): string =>
+function formatFields(object: IprouteObject): string {
+  const formatValue = (value: unknown): string =>
     typeof value === 'string' ? value : JSON.stringify(value);
-  return Object.entries(said)
+  return Object.entries(object)
     .filter(([, value]) => value !== undefined && JSON.stringify(value) !== '[]')
-    .map(([key, value]) => (value === true ? key : `${key} ${one(value)}`))
+    .map(([key, value]) => (value === true ? key : `${key} ${formatValue(value)}`))
     .join(' ');
 }

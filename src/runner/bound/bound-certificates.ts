@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { TopologyNode } from '../../lab/topology.ts';
-import { boundContents } from './bound-texts.ts';
+import { readBoundContents } from './bound-texts.ts';
 
 export interface BoundCertificate {
   /** of its file, in the node */
@@ -15,8 +15,8 @@ const PEM = /-----BEGIN (TRUSTED |X509 |)CERTIFICATE-----[^-]+-----END \1CERTIFI
 const SEQUENCE = 0x30;
 
 /** The X.509 certificates that a node binds: DER files, and PEM blocks in any file, such as a chain or an OpenVPN profile. */
-export function boundCertificates(node: TopologyNode): readonly BoundCertificate[] {
-  return Array.from(boundContents(node), ({ target, bytes }) => {
+export function readBoundCertificates(node: TopologyNode): readonly BoundCertificate[] {
+  return Array.from(readBoundContents(node), ({ target, bytes }) => {
     const blocks = bytes.toString('latin1').match(PEM) ?? (bytes[0] === SEQUENCE ? [bytes] : []);
     return blocks.flatMap((block) => parseCertificate(block, target) ?? []);
   }).flat();

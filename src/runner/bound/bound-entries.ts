@@ -18,7 +18,7 @@ export interface BoundEntry {
   /** on the machine */
   readonly path: string;
   /** below what is bound; '' is that itself */
-  readonly below: string;
+  readonly relativePath: string;
   /**
    * Links are followed, for they may lead out of what is bound. One that leads nowhere (of an editor, or to a place in the node), or
    * back to where it is, stays a link. `other`: a socket, a pipe or a device, which belongs to the machine.
@@ -31,41 +31,42 @@ export interface BoundEntry {
  * What a node gets of a file or a directory that its lab binds: without runs of ours, whose directories may lie in there.
  * @param above directories that are not entered: those on the way to it
  */
-export function* boundEntries(
+export function* walkBoundEntries(
   source: string,
-  below = '',
-  above: readonly string[] = [],
+  relativePath = '',
+  ancestors: readonly string[] = [],
 ): Iterable<BoundEntry> {
-  const path = join(source, below);
-  const status = followed(path);
-  if (status === undefined || above.includes(idOf(status))) {
-    const own = lstatSync(path, { throwIfNoEntry: false });
-    if (own?.isSymbolicLink() === true) yield { path, below, type: 'link', status: own };
+  const path = join(source, relativePath);
+  const status = statFollowingLinks(path);
+  if (status === undefined || ancestors.includes(inodeKey(status))) {
+    const linkStatus = lstatSync(path, { throwIfNoEntry: false });
+    if (linkStatus?.isSymbolicLink() === true)
+      yield { path, relativePath, type: 'link', status: linkStatus };
     return;
   }
   if (!status.isDirectory()) {
-    yield { path, below, type: status.isFile() ? 'file' : 'other', status };
+    yield { path, relativePath, type: status.isFile() ? 'file' : 'other', status };
     return;
   }
   if (isRunDirectory(path)) return;
-  yield { path, below, type: 'directory', status };
+  yield { path, relativePath, type: 'directory', status };
   for (const name of readdirSync(path).sort()) {
-    yield* boundEntries(source, join(below, name), [...above, idOf(status)]);
+    yield* walkBoundEntries(source, join(relativePath, name), [...ancestors, inodeKey(status)]);
   }
 }
 
 /** What the lab file binds at a path in the node, as it is on this machine: the last one covers the others. */
-export function boundFile({ binds }: TopologyNode, path: string): BoundEntry | undefined {
+export function findBoundFile({ binds }: TopologyNode, path: string): BoundEntry | undefined {
   for (const { source, target } of binds.toReversed()) {
-    const below = relative(target, path);
-    if (!path.startsWith('/') || below.startsWith('..')) continue;
-    const [entry] = boundEntries(join(source, below));
+    const relativePath = relative(target, path);
+    if (!path.startsWith('/') || relativePath.startsWith('..')) continue;
+    const [entry] = walkBoundEntries(join(source, relativePath));
     if (entry?.type === 'file') return entry;
   }
   return undefined;
 }
 
-function followed(path: string): Stats | undefined {
+function statFollowingLinks(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
   } catch (error) {
@@ -74,7 +75,7 @@ function followed(path: string): Stats | undefined {
   }
 }
 
-function idOf({ dev, ino }: Stats): string {
+function inodeKey({ dev, ino }: Stats): string {
   return `${String(dev)}:${String(ino)}`;
 }
 
@@ -84,9 +85,9 @@ export function isRunDirectory(path: string): boolean {
 }
 
 /** The lab without binds of a single socket, pipe or device. */
-export function withoutOthers(topology: Topology): Topology {
+export function withoutSpecialFiles(topology: Topology): Topology {
   const isKept = ({ source }: TopologyBind): boolean => {
-    const status = followed(source);
+    const status = statFollowingLinks(source);
     return status === undefined || status.isFile() || status.isDirectory();
   };
   const nodes = topology.nodes.map((node) => ({ ...node, binds: node.binds.filter(isKept) }));
@@ -94,10 +95,12 @@ export function withoutOthers(topology: Topology): Topology {
 }
 
 /** @param run the directory of the run that the copy is for: it may lie in what is copied */
-export function copyBound(from: string, to: string, run: string): void {
+export function copyBoundFiles(from: string, to: string, runDirectory: string): void {
   const modes: (readonly [path: string, mode: number])[] = [];
-  for (const { path, below, type, status } of boundEntries(from, '', [idOf(statSync(run))])) {
-    const copy = join(to, below);
+  for (const { path, relativePath, type, status } of walkBoundEntries(from, '', [
+    inodeKey(statSync(runDirectory)),
+  ])) {
+    const copy = join(to, relativePath);
     if (type === 'directory') {
       mkdirSync(copy, { recursive: true });
       modes.push([copy, status.mode]);

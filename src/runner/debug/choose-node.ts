@@ -1,17 +1,17 @@
 import { ChaosError } from '../../errors.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 
 /** Images without daemons or routes, where there is little to look at. */
 const PLAIN_IMAGES = ['', 'bridge', 'linux'];
 
 /** @throws ChaosError 'usage' */
-export function checkNode({ topology }: Plan, name: string): void {
+export function checkNodeExists({ topology }: Plan, name: string): void {
   const names = topology.nodes.map((node) => node.name);
   if (names.includes(name)) return;
-  const near = nearName(name, names);
+  const suggestion = suggestName(name, names);
   throw new ChaosError('usage', `the lab has no node "${name}"`, {
-    hint: `${near === undefined ? '' : `did you mean ${near}? `}nodes: ${names.join(', ')}`,
+    hint: `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}nodes: ${names.join(', ')}`,
   });
 }
 
@@ -19,7 +19,7 @@ export function checkNode({ topology }: Plan, name: string): void {
  * The node for a shell when the user names none: preferably a node that runs daemons, and among those a node on a faulty link.
  * The target of a node fault comes last, because it may be stopped.
  */
-export function defaultNode({ topology, steps }: Plan, openSteps: readonly string[]): string {
+export function chooseDefaultNode({ topology, steps }: Plan, openSteps: readonly string[]): string {
   const targets = steps
     .filter(({ id }) => openSteps.includes(id))
     .flatMap(({ faults }) => faults.map(({ target }) => target));
@@ -27,11 +27,11 @@ export function defaultNode({ topology, steps }: Plan, openSteps: readonly strin
   const onFaultyLink = topology.links
     .filter(({ id }) => links.includes(id))
     .flatMap(({ a, b }) => [a.node, b.node]);
-  const attacked = targets.flatMap(({ nodes = [] }) => nodes);
+  const faultedNodes = targets.flatMap(({ nodes = [] }) => nodes);
   const scores = topology.nodes.map(({ name, mappedImage }) => ({
     name,
     score:
-      (attacked.includes(name) ? 0 : 4) +
+      (faultedNodes.includes(name) ? 0 : 4) +
       (PLAIN_IMAGES.includes(mappedImage) ? 0 : 2) +
       (onFaultyLink.includes(name) ? 1 : 0),
   }));

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RunEvent } from '../../record/events.ts';
 
 /** The result of comparing a replay with its stored run up to a moment. */
-export interface Comparison {
+export interface EventComparison {
   /** the number of events that are equal, counted from the start */
   readonly equal: number;
   /** the first pair that differs; a side is undefined if that run has no more events before the moment */
@@ -17,10 +17,13 @@ export function compareEvents(
   stored: readonly RunEvent[],
   replayed: readonly RunEvent[],
   untilNs: number,
-): Comparison {
-  const [before, now] = [eventsUntil(stored, untilNs), eventsUntil(replayed, untilNs)];
+): EventComparison {
+  const [storedEvents, replayedEvents] = [
+    eventsUntil(stored, untilNs),
+    eventsUntil(replayed, untilNs),
+  ];
   for (let equal = 0; ; equal++) {
-    const [a, b] = [before[equal], now[equal]];
+    const [a, b] = [storedEvents[equal], replayedEvents[equal]];
     if (a === undefined && b === undefined) return { equal };
     if (isDeepStrictEqual(a, b)) continue;
     const atNs = Math.min(a?.t ?? Infinity, b?.t ?? Infinity);

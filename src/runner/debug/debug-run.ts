@@ -1,26 +1,26 @@
-import { livesOn } from '../../check/not-back.ts';
+import { labOutlivesRun } from '../../check/not-back.ts';
 import { ChaosError } from '../../errors.ts';
 import type { EngineMessage } from '../../record/engine-message.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { silent, type Caller, type Follow } from '../caller.ts';
-import { judge } from '../judge.ts';
-import { eventsFileOf, readEventsFile } from '../read-log-file.ts';
-import { readRunAgain, type RunAgain } from '../read/replay.ts';
-import { buildDifferences } from '../compare-logs.ts';
-import { isWrittenTo, readRunFile } from '../run-directory.ts';
-import { run } from '../run.ts';
+import { silentProgress, type Caller, type ProgressFactory } from '../caller.ts';
+import { evaluateRunDirectory } from '../judge.ts';
+import { findEventsFile, readEventsFile } from '../read-log-file.ts';
+import { readRerunRequest, type RerunRequest } from '../read/replay.ts';
+import { describeBuildDifferences } from '../compare-logs.ts';
+import { isRunDirectoryLocked, readRunFile } from '../run-directory.ts';
+import { executeRun } from '../run.ts';
 import { hasChangedLog } from '../stored-run-changes.ts';
-import { compareEvents, type Comparison } from './compare-events.ts';
-import { chooseMoment, type Moment } from './moment.ts';
-import { openSteps, type OpenStep } from './open-steps.ts';
-import { scratchDirectory } from './scratch-directory.ts';
+import { compareEvents, type EventComparison } from './compare-events.ts';
+import { chooseMoment, type DebugMoment } from './moment.ts';
+import { findUnfinishedSteps, type UnfinishedStep } from './open-steps.ts';
+import { createScratchDirectory } from './scratch-directory.ts';
 
 /** A stored run, and the moment at which its replay stops. */
 export interface DebugTarget {
-  readonly again: RunAgain;
+  readonly rerun: RerunRequest;
   readonly events: readonly RunEvent[];
-  readonly moment: Moment;
+  readonly moment: DebugMoment;
 }
 
 /** A replay whose timeline has stopped. */
@@ -29,19 +29,19 @@ export interface HeldReplay {
   readonly lab: string;
   readonly run: RunFile;
   readonly isReady: boolean;
-  readonly steps: readonly OpenStep[];
-  readonly comparison: Comparison;
+  readonly steps: readonly UnfinishedStep[];
+  readonly comparison: EventComparison;
 }
 
-type Held = Extract<EngineMessage, { type: 'lab-open' }>;
+type LabOpenMessage = Extract<EngineMessage, { type: 'lab-open' }>;
 
 /** @throws ChaosError 'usage' | 'not-found' | 'invalid' */
 export async function readDebugTarget(
   directory: string,
   at: string | undefined,
 ): Promise<DebugTarget> {
-  const again = readRunAgain(directory);
-  if (livesOn(again.repeats)) {
+  const rerun = readRerunRequest(directory);
+  if (labOutlivesRun(rerun.repeats)) {
     throw new ChaosError(
       'usage',
       `${directory} ran on an existing lab, which chaos cannot start again`,
@@ -50,7 +50,7 @@ export async function readDebugTarget(
       },
     );
   }
-  if (typeof again.pauseAt === 'string') {
+  if (typeof rerun.pauseAt === 'string') {
     throw new ChaosError(
       'usage',
       `${directory} was paused, so a replay cannot reproduce its timing`,
@@ -59,7 +59,7 @@ export async function readDebugTarget(
       },
     );
   }
-  if (isWrittenTo(directory)) {
+  if (isRunDirectoryLocked(directory)) {
     throw new ChaosError('usage', `${directory} is in use by another chaos command`, {
       hint: 'wait until that command has finished',
     });
@@ -69,10 +69,10 @@ export async function readDebugTarget(
       hint: `run "chaos replay ${directory}", and debug the new run`,
     });
   }
-  const { checks } = judge(directory).report;
-  const events = eventsOf(directory);
-  const steps = again.plan.steps.map(({ id }) => id);
-  return { again, events, moment: chooseMoment({ events, checks, steps }, at) };
+  const { checks } = evaluateRunDirectory(directory).report;
+  const events = readRunEvents(directory);
+  const steps = rerun.plan.steps.map(({ id }) => id);
+  return { rerun, events, moment: chooseMoment({ events, checks, steps }, at) };
 }
 
 /**
@@ -84,14 +84,14 @@ export async function withHeldReplay<T>(
   caller: Caller,
   use: (replay: HeldReplay) => Promise<T>,
 ): Promise<T> {
-  using scratch = scratchDirectory(caller.environment);
+  using scratch = createScratchDirectory(caller.environment);
   let release = (): void => undefined;
-  let onHeld: (held: Held) => void = () => undefined;
-  const held = new Promise<Held>((resolve) => (onHeld = resolve));
-  const follow: Follow = () =>
+  let onHeld: (held: LabOpenMessage) => void = () => undefined;
+  const held = new Promise<LabOpenMessage>((resolve) => (onHeld = resolve));
+  const follow: ProgressFactory = () =>
     Promise.resolve({
-      ...silent,
-      say: caller.say,
+      ...silentProgress,
+      print: caller.log,
       offerResume: (resume) => {
         release = resume;
         return () => undefined;
@@ -100,38 +100,38 @@ export async function withHeldReplay<T>(
         if (message.type === 'lab-open') onHeld(message);
       },
     });
-  const asked = { ...target.again, holdAtNs: target.moment.atNs };
-  const finished = run(asked, caller, scratch.path, follow);
+  const request = { ...target.rerun, holdAtNs: target.moment.atNs };
+  const finished = executeRun(request, caller, scratch.path, follow);
   const ended = finished.then(({ result }): never => {
     caller.interrupts.signal.throwIfAborted();
-    throw endedEarly(target, readRunFile(scratch.path), result.reason);
+    throw endedEarlyError(target, readRunFile(scratch.path), result.reason);
   });
   try {
     const message = await Promise.race([held, ended]);
-    return await use({ lab: message.lab, ...describe(target, message, scratch.path) });
+    return await use({ lab: message.lab, ...describeReplay(target, message, scratch.path) });
   } finally {
     release();
     await finished;
   }
 }
 
-function describe(
+function describeReplay(
   { events: stored, moment }: DebugTarget,
-  { cause }: Held,
+  { cause }: LabOpenMessage,
   directory: string,
 ): Omit<HeldReplay, 'lab'> {
-  const events = eventsOf(directory);
+  const events = readRunEvents(directory);
   const isReady = cause !== 'end';
   return {
     isReady,
     run: readRunFile(directory),
-    steps: openSteps(events),
+    steps: findUnfinishedSteps(events),
     comparison: compareEvents(stored, events, isReady ? moment.atNs : Infinity),
   };
 }
 
-function endedEarly({ again }: DebugTarget, replay: RunFile, reason: string): ChaosError {
-  const changes = buildDifferences(again.repeats, replay);
+function endedEarlyError({ rerun }: DebugTarget, replay: RunFile, reason: string): ChaosError {
+  const changes = describeBuildDifferences(rerun.repeats, replay);
   const hint =
     changes.length > 0
       ? `the build has changed since the stored run (${changes.join('; ')}); run the scenario again, and debug the new run`
@@ -141,8 +141,8 @@ function endedEarly({ again }: DebugTarget, replay: RunFile, reason: string): Ch
   });
 }
 
-function eventsOf(directory: string): readonly RunEvent[] {
-  const path = eventsFileOf(directory);
+function readRunEvents(directory: string): readonly RunEvent[] {
+  const path = findEventsFile(directory);
   if (path === undefined) return [];
   const { records, damage } = readEventsFile(path);
   if (damage !== undefined) throw new ChaosError('invalid', damage);

@@ -1,20 +1,20 @@
-import { textOfNs } from '../../check/words.ts';
+import { formatNs } from '../../check/words.ts';
 import { ChaosError } from '../../errors.ts';
-import { parseTimeReference, timeReferenceHint } from '../../plan/time-text.ts';
+import { parseTimeReference, getTimeReferenceHint } from '../../plan/time-text.ts';
 import type { RunEvent } from '../../record/events.ts';
 import type { ReportCheck } from '../../report/report.ts';
 
 /** Where `chaos debug` stops a replay. */
-export interface Moment {
+export interface DebugMoment {
   /** since ready; in a run that never became ready, 0 is when it gave up */
   readonly atNs: number;
   /** 'near the end of step "deaf"'; empty for a time that the user gave */
-  readonly why: string;
+  readonly description: string;
   /** The stored run never became ready, so it has no time since ready. */
   readonly isBeforeReady?: true;
 }
 
-export interface StoredRun {
+export interface RunToDebug {
   readonly events: readonly RunEvent[];
   readonly checks: readonly Pick<ReportCheck, 'name' | 'outcome' | 'violations'>[];
   /** the ids of all planned steps */
@@ -22,7 +22,7 @@ export interface StoredRun {
 }
 
 /** The distance from the edge of a step or violation. The engine needs some time to stop the timeline. */
-const INSIDE_NS = 100e6;
+const MARGIN_NS = 100e6;
 /** With this much delay, a step that is scheduled for exactly the given time has started. */
 const JUST_AFTER_NS = 1e6;
 
@@ -30,30 +30,30 @@ const JUST_AFTER_NS = 1e6;
  * @param at a time or a step; undefined: the first violation
  * @throws ChaosError 'usage', with the valid choices
  */
-export function chooseMoment(run: StoredRun, at: string | undefined): Moment {
+export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMoment {
   const has = (type: RunEvent['type']): boolean => run.events.some((event) => event.type === type);
   if (!has('ready')) return momentWithoutReady(has('never-ready'), at);
-  const endNs = endOf(run.events);
-  const step = at === undefined ? undefined : stepNamed(run, at);
-  const { atNs, why } =
+  const endNs = findEndNs(run.events);
+  const step = at === undefined ? undefined : resolveStepName(run, at);
+  const { atNs, description } =
     at === undefined
-      ? firstViolation(run)
+      ? momentInFirstViolation(run)
       : step === undefined
-        ? atTime(run, at)
-        : duringStep(run, step);
-  const latestNs = Math.max(0, endNs - INSIDE_NS);
-  if (atNs > latestNs) return { atNs: latestNs, why: 'just before the end of the run' };
-  return { atNs: Math.round(Math.max(0, atNs)), why };
+        ? momentAtTime(run, at)
+        : momentInStep(run, step);
+  const latestNs = Math.max(0, endNs - MARGIN_NS);
+  if (atNs > latestNs) return { atNs: latestNs, description: 'just before the end of the run' };
+  return { atNs: Math.round(Math.max(0, atNs)), description };
 }
 
 /** For a repeated step, whose ids are `cut[1]`, `cut[2]` and so on, the plain name means the last one that started. */
-function stepNamed({ steps, events }: StoredRun, name: string): string | undefined {
+function resolveStepName({ steps, events }: RunToDebug, name: string): string | undefined {
   if (steps.includes(name)) return name;
   const repeats = steps.filter((id) => id.startsWith(`${name}[`));
   return repeats.findLast((id) => lastActiveSpan(events, id) !== undefined) ?? repeats[0];
 }
 
-function momentWithoutReady(hasWaited: boolean, at: string | undefined): Moment {
+function momentWithoutReady(hasWaited: boolean, at: string | undefined): DebugMoment {
   if (!hasWaited) {
     throw new ChaosError(
       'usage',
@@ -64,7 +64,7 @@ function momentWithoutReady(hasWaited: boolean, at: string | undefined): Moment 
     );
   }
   if (at === undefined) {
-    return { atNs: 0, why: 'the ready timeout', isBeforeReady: true };
+    return { atNs: 0, description: 'the ready timeout', isBeforeReady: true };
   }
   throw new ChaosError('usage', '--at: the run never became ready, so its timeline did not start', {
     hint: 'leave out --at to enter the lab at the moment when the run gave up',
@@ -72,33 +72,35 @@ function momentWithoutReady(hasWaited: boolean, at: string | undefined): Moment 
 }
 
 /** The end of the observation. After it, the lab is torn down. */
-function endOf(events: readonly RunEvent[]): number {
+function findEndNs(events: readonly RunEvent[]): number {
   const end = events.find(
     (event) => event.type === 'phase' && ['settled', 'tear-down'].includes(event.phase),
   );
   return (end ?? events.at(-1))?.t ?? 0;
 }
 
-function firstViolation(run: StoredRun): Moment {
-  for (const wanted of ['fail', 'known']) {
+function momentInFirstViolation(run: RunToDebug): DebugMoment {
+  for (const targetOutcome of ['fail', 'known']) {
     const [first] = run.checks
-      .filter(({ outcome }) => outcome === wanted)
+      .filter(({ outcome }) => outcome === targetOutcome)
       .flatMap(({ name, violations }) => violations.map((span) => ({ name, ...span })))
       .sort((a, b) => a.fromMs - b.fromMs);
     if (first === undefined) continue;
-    const atNs = first.fromMs * 1e6 + inside((first.toMs - first.fromMs) * 1e6);
-    return { atNs, why: `in the first violation of "${first.name}"` };
+    const atNs = first.fromMs * 1e6 + marginFor((first.toMs - first.fromMs) * 1e6);
+    return { atNs, description: `in the first violation of "${first.name}"` };
   }
-  throw new ChaosError('usage', 'the run has no violation to stop at', { hint: choices(run) });
+  throw new ChaosError('usage', 'the run has no violation to stop at', {
+    hint: formatChoicesHint(run),
+  });
 }
 
 /** Stops shortly before the step's faults are cleared for the last time, when their effects are fully developed. */
-function duringStep(run: StoredRun, step: string): Moment {
+function momentInStep(run: RunToDebug, step: string): DebugMoment {
   const span = lastActiveSpan(run.events, step);
-  if (span === undefined) throw neverHappened(run, step, 'started');
+  if (span === undefined) throw stepNeverHappenedError(run, step, 'started');
   const { fromNs, toNs } = span;
-  const atNs = Math.max(toNs - inside(toNs - fromNs), fromNs + JUST_AFTER_NS);
-  return { atNs, why: `near the end of step "${step}"` };
+  const atNs = Math.max(toNs - marginFor(toNs - fromNs), fromNs + JUST_AFTER_NS);
+  return { atNs, description: `near the end of step "${step}"` };
 }
 
 function lastActiveSpan(
@@ -107,34 +109,36 @@ function lastActiveSpan(
 ): { readonly fromNs: number; readonly toNs: number } | undefined {
   const act = events.filter((event) => event.type === 'act').find((event) => event.step === step);
   if (act !== undefined) return { fromNs: act.from, toNs: act.to };
-  const edges = events.filter((event) => event.type === 'edge').filter((one) => one.step === step);
-  const start = edges.findLast(({ edge }) => edge === 'on' || edge === 'start');
+  const boundaries = events
+    .filter((event) => event.type === 'edge')
+    .filter((event) => event.step === step);
+  const start = boundaries.findLast(({ edge }) => edge === 'on' || edge === 'start');
   if (start === undefined) return undefined;
-  const end = edges
-    .slice(edges.indexOf(start))
+  const end = boundaries
+    .slice(boundaries.indexOf(start))
     .find(({ edge }) => edge === 'off' || edge === 'end');
-  return { fromNs: start.t, toNs: end?.t ?? endOf(events) };
+  return { fromNs: start.t, toNs: end?.t ?? findEndNs(events) };
 }
 
-function atTime(run: StoredRun, text: string): Moment {
+function momentAtTime(run: RunToDebug, text: string): DebugMoment {
   const atNs = timeSinceReady(run, text);
   if (atNs === undefined) {
     throw new ChaosError('usage', `--at: "${text}" is neither a step nor a time after ready`, {
-      hint: timeReferenceHint(text, run.steps) ?? choices(run),
+      hint: getTimeReferenceHint(text, run.steps) ?? formatChoicesHint(run),
     });
   }
   // Reports round long times to 100 ms.
   const lastNs = run.events.at(-1)?.t ?? 0;
-  if (atNs > lastNs + INSIDE_NS) {
+  if (atNs > lastNs + MARGIN_NS) {
     throw new ChaosError('usage', `--at: ${text} is after the end of the run`, {
-      hint: choices(run),
+      hint: formatChoicesHint(run),
     });
   }
-  return { atNs: atNs + JUST_AFTER_NS, why: '' };
+  return { atNs: atNs + JUST_AFTER_NS, description: '' };
 }
 
 /** `STEP+1s` and `STEP.end` count from the moments when the step started and ended in the stored run. */
-function timeSinceReady(run: StoredRun, text: string): number | undefined {
+function timeSinceReady(run: RunToDebug, text: string): number | undefined {
   const time = parseTimeReference(text, run.steps);
   if (time === undefined) return undefined;
   const { step, edge, offsetNs } = time;
@@ -151,21 +155,25 @@ function timeSinceReady(run: StoredRun, text: string): number | undefined {
       return event.t + offsetNs;
     }
   }
-  throw neverHappened(run, step, edge === 'start' ? 'started' : 'ended');
+  throw stepNeverHappenedError(run, step, edge === 'start' ? 'started' : 'ended');
 }
 
-function neverHappened(run: StoredRun, step: string, verb: 'started' | 'ended'): ChaosError {
+function stepNeverHappenedError(
+  run: RunToDebug,
+  step: string,
+  verb: 'started' | 'ended',
+): ChaosError {
   return new ChaosError('usage', `--at: step "${step}" never ${verb} in this run`, {
-    hint: choices(run),
+    hint: formatChoicesHint(run),
   });
 }
 
-function choices({ events, steps }: StoredRun): string {
+function formatChoicesHint({ events, steps }: RunToDebug): string {
   const started = steps.filter((step) => lastActiveSpan(events, step) !== undefined);
-  const times = `use --at with a time from 0 s to ${textOfNs(endOf(events))}`;
+  const times = `use --at with a time from 0 s to ${formatNs(findEndNs(events))}`;
   return started.length === 0 ? times : `${times}, or with a step: ${started.join(', ')}`;
 }
 
-function inside(lengthNs: number): number {
-  return Math.min(lengthNs / 2, INSIDE_NS);
+function marginFor(lengthNs: number): number {
+  return Math.min(lengthNs / 2, MARGIN_NS);
 }

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../record/events.ts';
 
 /** A step that has started and has not ended. */
-export interface OpenStep {
+export interface UnfinishedStep {
   readonly id: string;
   /** false: a flapping step between two of its active periods */
   readonly isActive: boolean;
@@ -10,14 +10,15 @@ export interface OpenStep {
 }
 
 /** The steps that are open after these events, in the order in which they started. */
-export function openSteps(events: readonly RunEvent[]): readonly OpenStep[] {
-  const open = new Map<string, OpenStep>();
+export function findUnfinishedSteps(events: readonly RunEvent[]): readonly UnfinishedStep[] {
+  const unfinished = new Map<string, UnfinishedStep>();
   for (const event of events) {
     if (event.type !== 'edge') continue;
     const { step: id, edge, row } = event;
-    if (edge === 'end') open.delete(id);
-    else if (edge !== 'row') open.set(id, { id, isActive: edge === 'on' });
-    else if (row !== undefined && open.has(id)) open.set(id, { id, isActive: true, row });
+    if (edge === 'end') unfinished.delete(id);
+    else if (edge !== 'row') unfinished.set(id, { id, isActive: edge === 'on' });
+    else if (row !== undefined && unfinished.has(id))
+      unfinished.set(id, { id, isActive: true, row });
   }
-  return [...open.values()];
+  return [...unfinished.values()];
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { heldLabs, removeStale } from '../held-lab/lab-directory.ts';
+import { listHeldLabs, removeStaleLab } from '../held-lab/lab-directory.ts';
 import { removeScratch } from './scratch-directory.ts';
 
 /* Cleans up after a `chaos debug` that was killed: `node remove-scratch-main.js DIRECTORY`. */
@@ -14,7 +14,7 @@ if (directory !== undefined) {
     await sleep(1000);
   }
   // A lab whose holder recorded a failure stays, so that `chaos lab list` can show the reason.
-  for (const lab of heldLabs(process.env)) {
-    if (!lab.isHeld && lab.failure === null) removeStale(lab.directory);
+  for (const lab of listHeldLabs(process.env)) {
+    if (!lab.isHeld && lab.failure === null) removeStaleLab(lab.directory);
   }
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { removeTree } from '../../host/remove-tree.ts';
 import { distDirectory } from '../../kernel/places.ts';
 import type { Caller } from '../caller.ts';
-import { actingRuns } from '../run-directory.ts';
+import { openUndoRegistry } from '../run-directory.ts';
 
 type Environment = Caller['environment'];
 
@@ -13,7 +13,9 @@ type Environment = Caller['environment'];
  * A temporary run directory. It is removed on disposal. If this process is killed, a shell that waits for the end of a pipe
  * starts remove-scratch-main.ts.
  */
-export function scratchDirectory(environment: Environment): Disposable & { readonly path: string } {
+export function createScratchDirectory(
+  environment: Environment,
+): Disposable & { readonly path: string } {
   const remover = join(distDirectory(), 'runner', 'debug', 'remove-scratch-main.js');
   const path = mkdtempSync(join(tmpdir(), 'chaos-debug-'));
   const waiter = spawn(
@@ -39,8 +41,8 @@ export function scratchDirectory(environment: Environment): Disposable & { reado
 
 /** Keeps the directory, and returns false, while its journal is needed to undo changes outside the sandbox. */
 export function removeScratch(path: string, environment: Environment): boolean {
-  const acting = actingRuns(environment).list();
-  if (acting.some(({ run }) => run.runDirectory === path)) return false;
+  const activeRuns = openUndoRegistry(environment).list();
+  if (activeRuns.some(({ run }) => run.runDirectory === path)) return false;
   removeTree(path);
   return true;
 }

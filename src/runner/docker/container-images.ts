@@ -2,48 +2,60 @@ import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import { cacheOf, makeCacheDirectory, SHARED_CACHE } from '../../host/cache-directory.ts';
+import { cacheDirectory, makeCacheDirectory, SHARED_CACHE } from '../../host/cache-directory.ts';
 import { snapshotServer } from '../../host/debian-mirror.ts';
-import { ensureTrees } from '../../image/ensure.ts';
-import { pulledTree } from '../../image/known-images.ts';
-import { recipeDigest } from '../../image/recipe-digest.ts';
-import { packageLock } from '../../image/package-lock.ts';
-import { ownNameOf, RECIPES } from '../../image/recipes.ts';
-import { ownImageOfContainer } from '../../image/resolve.ts';
-import { layerDirectory, nameOf, storedTrees } from '../../image/store.ts';
-import { canonicalReference, parseReference } from '../../service/reference.ts';
+import { ensureBuiltInImages } from '../../image/ensure.ts';
+import { findPulledImage } from '../../image/known-images.ts';
+import { imageRecipeDigest } from '../../image/recipe-digest.ts';
+import { getPackageLock } from '../../image/package-lock.ts';
+import { parseBuiltInName, RECIPES } from '../../image/recipes.ts';
+import { resolveContainerImage } from '../../image/resolve.ts';
+import { layerDirectory, formatImageName, listUsableImages } from '../../image/store.ts';
+import { canonicalReference, parseImageReference } from '../../service/reference.ts';
 import { images } from '../../service/registry.ts';
-import { buildImages, requirePrograms } from '../../lab/containerlab/build-images.ts';
-import type { ContainerImages, ImageLayers } from '../../lab/containerlab/container-images.ts';
-import { buildCommand, containerImagesOf, setWith } from '../../lab/containerlab/image-sets.ts';
-import { ownDockerImage } from '../../lab/containerlab/lab-document.ts';
+import {
+  buildImagesInSandbox,
+  requireImageBuildPrograms,
+} from '../../lab/containerlab/build-images.ts';
+import type {
+  ContainerImages,
+  ContainerImageLayers,
+} from '../../lab/containerlab/container-images.ts';
+import {
+  imageSetBuildCommand,
+  listContainerImages,
+  imageSetFor,
+} from '../../lab/containerlab/image-sets.ts';
+import { builtInDockerTag } from '../../lab/containerlab/lab-document.ts';
 import type { Topology } from '../../lab/topology.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Another one where the way is another in which they are made. */
-const FORMAT = '3';
+const FORMAT_VERSION = '3';
 
 /** Images of this version, these among them; undefined where they have not been built. */
 export function findContainerImages(
   environment: Environment,
   needed: readonly string[] = [],
 ): ContainerImages | undefined {
-  return [cache(environment), join(SHARED_CACHE, 'images')]
-    .map((directory) => imagesIn(join(directory, digestOf(setWith(needed), environment))))
+  return [imageCacheDirectory(environment), join(SHARED_CACHE, 'images')]
+    .map((directory) =>
+      imagePaths(join(directory, imageSetDigest(imageSetFor(needed), environment))),
+    )
     .find(({ disk, archive }) => existsSync(disk) && existsSync(archive));
 }
 
 /** Versions by Debian package of what containers made of images of this version run. */
-export function packagesOfContainers({ nodes }: Topology): Readonly<Record<string, string>> {
-  const stored = storedTrees(process.env);
+export function containerPackageVersions({ nodes }: Topology): Readonly<Record<string, string>> {
+  const stored = listUsableImages(process.env);
   const versions = nodes.flatMap((node) => {
-    const own = ownImageOfContainer(node);
-    if (own === undefined) return [];
+    const builtIn = resolveContainerImage(node);
+    if (builtIn === undefined) return [];
     // The build may have replaced a locked version.
-    const tree = stored.find((one) => nameOf(one) === nameOf(own));
-    const { packages } = packageLock(own.release, own.name);
-    const names = RECIPES[own.name]?.packages ?? [];
+    const tree = stored.find((image) => formatImageName(image) === formatImageName(builtIn));
+    const { packages } = getPackageLock(builtIn.release, builtIn.name);
+    const names = RECIPES[builtIn.name]?.packages ?? [];
     return names.flatMap((name) => {
       const version = tree?.packages[name] ?? packages[name]?.version;
       return version === undefined ? [] : [[name, version] as const];
@@ -60,43 +72,45 @@ export function requireContainerImages(
   const found = findContainerImages(environment, needed);
   if (found !== undefined) return found;
   throw new ChaosError('cannot-run-here', 'the container images have not been built', {
-    hint: `sudo ${buildCommand(needed).join(' ')}`,
+    hint: `sudo ${imageSetBuildCommand(needed).join(' ')}`,
   });
 }
 
 /** Names what the containers of a lab start from, where we have made it. */
 export function containerImagesDigest(environment: Environment, lab: Topology): string | undefined {
-  const found = findContainerImages(environment, containerImagesOf(lab));
+  const found = findContainerImages(environment, listContainerImages(lab));
   return found === undefined ? undefined : basename(dirname(found.disk));
 }
 
-function imagesIn(directory: string): ContainerImages {
+function imagePaths(directory: string): ContainerImages {
   return { disk: join(directory, 'images.ext4'), archive: join(directory, 'images.tar') };
 }
 
 /** Of what the file trees are made from; of other people's images of the trees themselves. */
-function digestOf(names: readonly string[], environment: Environment): string {
-  const digest = createHash('sha256').update(FORMAT);
+function imageSetDigest(names: readonly string[], environment: Environment): string {
+  const digest = createHash('sha256').update(FORMAT_VERSION);
   // Images that were built without the opt-in may contain replaced versions.
   if (snapshotServer(environment) !== undefined) digest.update('locked versions only\n');
   for (const name of names) {
-    const own = ownNameOf(name);
-    const made = own ? recipeDigest(own) : pulledTree(name, environment)?.layers.join(' ');
-    digest.update(`${name} ${made ?? 'is not here'}\n`);
+    const builtIn = parseBuiltInName(name);
+    const source = builtIn
+      ? imageRecipeDigest(builtIn)
+      : findPulledImage(name, environment)?.layers.join(' ');
+    digest.update(`${name} ${source ?? 'is not here'}\n`);
   }
   return digest.digest('hex').slice(0, 16);
 }
 
 /** Those of other people that nobody has fetched. */
-export function imagesNotHere(
+export function findMissingImages(
   environment: Environment,
   needed: readonly string[],
 ): readonly string[] {
-  return needed.filter((name) => !ownNameOf(name) && !pulledTree(name, environment));
+  return needed.filter((name) => !parseBuiltInName(name) && !findPulledImage(name, environment));
 }
 
-function cache(environment: Environment): string {
-  return join(cacheOf(environment), 'images');
+function imageCacheDirectory(environment: Environment): string {
+  return join(cacheDirectory(environment), 'images');
 }
 
 /**
@@ -111,44 +125,44 @@ export async function buildContainerImages(
 ): Promise<ContainerImages> {
   const found = findContainerImages(environment, needed);
   if (found !== undefined) return found;
-  await requirePrograms();
+  await requireImageBuildPrograms();
   if (process.getuid?.() !== 0) {
     throw new ChaosError('cannot-run-here', 'building the container images requires root', {
-      hint: `sudo ${buildCommand(needed).join(' ')} (afterwards, any user can run them)`,
+      hint: `sudo ${imageSetBuildCommand(needed).join(' ')} (afterwards, any user can run them)`,
     });
   }
-  const names = setWith(needed);
-  const images = await layersOfAll(names, environment, progress);
-  const directory = join(cache(environment), digestOf(names, environment));
+  const names = imageSetFor(needed);
+  const images = await prepareImageLayers(names, environment, progress);
+  const directory = join(imageCacheDirectory(environment), imageSetDigest(names, environment));
   makeCacheDirectory(dirname(directory));
-  const fresh = mkdtempSync(`${directory}-`);
+  const temporary = mkdtempSync(`${directory}-`);
   try {
-    chmodSync(fresh, 0o755);
-    const work = join(fresh, 'work');
+    chmodSync(temporary, 0o755);
+    const work = join(temporary, 'work');
     mkdirSync(work);
-    await buildImages({ ...imagesIn(fresh), work, images }, progress);
+    await buildImagesInSandbox({ ...imagePaths(temporary), work, images }, progress);
     rmSync(work, { recursive: true });
     rmSync(directory, { recursive: true, force: true });
-    renameSync(fresh, directory);
+    renameSync(temporary, directory);
   } finally {
-    rmSync(fresh, { recursive: true, force: true });
+    rmSync(temporary, { recursive: true, force: true });
   }
   return requireContainerImages(environment, needed);
 }
 
 /** Trees of ours that are missing are made first. @throws ChaosError 'not-found' for one of other people that is not here */
-async function layersOfAll(
+async function prepareImageLayers(
   names: readonly string[],
   environment: Environment,
   progress: (line: string) => void,
-): Promise<readonly ImageLayers[]> {
-  const [missing] = imagesNotHere(environment, names);
+): Promise<readonly ContainerImageLayers[]> {
+  const [missing] = findMissingImages(environment, names);
   if (missing !== undefined) {
     throw new ChaosError('not-found', `the image '${missing}' is not installed`, {
       hint: `run sudo chaos images pull ${missing}, or import it. Built-in images: ${Object.keys(images).join(', ')}`,
     });
   }
-  const byDigest = names.find((name) => parseReference(name).digest?.startsWith('sha256:'));
+  const byDigest = names.find((name) => parseImageReference(name).digest?.startsWith('sha256:'));
   if (byDigest !== undefined) {
     throw new ChaosError(
       'cannot-run-here',
@@ -158,14 +172,16 @@ async function layersOfAll(
       },
     );
   }
-  const ours = names.filter((name) => ownNameOf(name) !== undefined);
-  const made = await ensureTrees(ours, { environment, progress });
+  const builtInNames = names.filter((name) => parseBuiltInName(name) !== undefined);
+  const builtImages = await ensureBuiltInImages(builtInNames, { environment, progress });
   return names.map((name) => {
-    const own = ownNameOf(name);
-    const tree = own ? made[ours.indexOf(name)] : pulledTree(name, environment);
+    const builtIn = parseBuiltInName(name);
+    const tree = builtIn
+      ? builtImages[builtInNames.indexOf(name)]
+      : findPulledImage(name, environment);
     const layers = (tree?.layers ?? []).map((layer) => layerDirectory(layer, environment) ?? '');
-    return own
-      ? { tag: ownDockerImage(own.name, own.release), layers }
+    return builtIn
+      ? { tag: builtInDockerTag(builtIn.name, builtIn.release), layers }
       : { tag: canonicalReference(name), layers, config: tree?.config ?? {} };
   });
 }

@@ -1,18 +1,21 @@
 import { existsSync } from 'node:fs';
-import { abilities } from '../../kernel/abilities.ts';
-import { hostLacks, type KernelNeeds } from '../../kernel/choose.ts';
-import { buildHint, findKernel } from '../../kernel/find-kernel.ts';
+import { detectHostFeatures } from '../../kernel/abilities.ts';
+import { findMissingHostFeatures, type KernelRequirements } from '../../kernel/choose.ts';
+import { kernelBuildHint, findKernel } from '../../kernel/find-kernel.ts';
 import { findProgram } from '../../kernel/find-program.ts';
-import { dockerIsolation } from '../../kernel/host-isolation.ts';
+import { detectDockerIsolation } from '../../kernel/host-isolation.ts';
 import { findContainerlab } from '../../lab/containerlab/binary.ts';
-import type { DockerOffer, DockerOffers } from '../../lab/containerlab/choose-docker.ts';
-import { buildCommand } from '../../lab/containerlab/image-sets.ts';
-import { askMachineDocker } from '../../lab/containerlab/machine-docker.ts';
-import { findContainerImages, imagesNotHere } from './container-images.ts';
+import type {
+  DockerAvailability,
+  DockerAvailabilities,
+} from '../../lab/containerlab/choose-docker.ts';
+import { imageSetBuildCommand } from '../../lab/containerlab/image-sets.ts';
+import { queryHostDocker } from '../../lab/containerlab/machine-docker.ts';
+import { findContainerImages, findMissingImages } from './container-images.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-interface Lack {
+interface DockerProblem {
   readonly what: string;
   readonly fix?: readonly string[];
 }
@@ -21,40 +24,40 @@ interface Lack {
  * What each place for the Docker of a lab has here, and what it lacks: for choosing, and for `chaos doctor`.
  * @param images those that the lab is made of
  */
-export async function dockerOffers(
-  needs: KernelNeeds,
+export async function checkDockerAvailability(
+  needs: KernelRequirements,
   images: readonly string[],
   environment: Environment,
-): Promise<DockerOffers> {
-  const host = hostKernelLacks(needs);
+): Promise<DockerAvailabilities> {
+  const host = hostKernelProblems(needs);
   const kernel = await findKernel('full');
-  const machine = await askMachineDocker(environment);
-  const isolation = dockerIsolation();
-  const { stock, built, dockerd } = builtLacks(images, environment);
+  const machine = await queryHostDocker(environment);
+  const isolation = detectDockerIsolation();
+  const { stock, built, dockerd } = installationProblems(images, environment);
   return {
     host:
       'lacks' in machine
-        ? refused([{ what: machine.lacks }])
-        : offer(`Docker ${machine.version} is running at ${machine.socket}`, [
-            ...rootLacks(),
+        ? unavailable([{ what: machine.lacks }])
+        : availability(`Docker ${machine.version} is running at ${machine.socket}`, [
+            ...privilegeProblems(),
             ...host,
             ...stock,
           ]),
-    own: offer(`as ${isolation?.who ?? ''}`, [
+    own: availability(`as ${isolation?.who ?? ''}`, [
       ...dockerd,
-      ...(isolation === undefined ? [{ what: noIsolation() }] : []),
+      ...(isolation === undefined ? [{ what: explainNoIsolation() }] : []),
       ...host,
       ...stock,
       ...built,
     ]),
-    guest: offer('Docker runs inside the embedded kernel and stops with the run', [
+    guest: availability('Docker runs inside the embedded kernel and stops with the run', [
       ...dockerd,
       ...(kernel?.wires === true
         ? []
         : [
             {
               what: 'no embedded kernel with Docker support is installed',
-              fix: buildHint('full').split(' '),
+              fix: kernelBuildHint('full').split(' '),
             },
           ]),
       ...stock,
@@ -63,38 +66,39 @@ export async function dockerOffers(
   };
 }
 
-function offer(detail: string, lacks: readonly Lack[]): DockerOffer {
-  return lacks.length === 0 ? { works: true, detail } : refused(lacks);
+function availability(detail: string, problems: readonly DockerProblem[]): DockerAvailability {
+  return problems.length === 0 ? { works: true, detail } : unavailable(problems);
 }
 
-function refused(lacks: readonly Lack[]): DockerOffer {
-  const fix = lacks.find((lack) => lack.fix !== undefined)?.fix;
-  const detail = lacks.map(({ what }) => what).join(', ');
+function unavailable(problems: readonly DockerProblem[]): DockerAvailability {
+  const fix = problems.find((problem) => problem.fix !== undefined)?.fix;
+  const detail = problems.map(({ what }) => what).join(', ');
   return { works: false, detail, ...(fix !== undefined && { fix }) };
 }
 
 /** What is built or installed once. */
-function builtLacks(
+function installationProblems(
   images: readonly string[],
   environment: Environment,
-): Readonly<Record<'stock' | 'built' | 'dockerd', readonly Lack[]>> {
-  const unless = (there: unknown, lack: Lack): Lack[] => (there === undefined ? [lack] : []);
+): Readonly<Record<'stock' | 'built' | 'dockerd', readonly DockerProblem[]>> {
+  const ifMissing = (found: unknown, problem: DockerProblem): DockerProblem[] =>
+    found === undefined ? [problem] : [];
   return {
-    stock: unless(findContainerlab(environment), {
+    stock: ifMissing(findContainerlab(environment), {
       what: 'containerlab has not been built',
       fix: ['chaos', 'lab', 'containerlab'],
     }),
     built: [
-      ...imagesNotHere(environment, images).map((image) => ({
+      ...findMissingImages(environment, images).map((image) => ({
         what: `image ${image} is not installed`,
         fix: ['chaos', 'images', 'pull', image],
       })),
-      ...unless(findContainerImages(environment, images), {
+      ...ifMissing(findContainerImages(environment, images), {
         what: 'the container images have not been built',
-        fix: buildCommand(images),
+        fix: imageSetBuildCommand(images),
       }),
     ],
-    dockerd: unless(findProgram('dockerd'), {
+    dockerd: ifMissing(findProgram('dockerd'), {
       what: 'dockerd is not installed',
       fix: ['apt-get', 'install', '-y', 'docker.io'],
     }),
@@ -102,20 +106,20 @@ function builtLacks(
 }
 
 /** What stands against containerlab, or against our wires, on the kernel of this machine. */
-function hostKernelLacks(needs: KernelNeeds): readonly Lack[] {
-  const lacks = hostLacks(needs, abilities()).map(({ what }) => ({
+function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[] {
+  const problems = findMissingHostFeatures(needs, detectHostFeatures()).map(({ name: what }) => ({
     what: `the host kernel has no ${what}`,
   }));
-  if (existsSync('/proc/modules')) return lacks;
-  return [...lacks, { what: 'this machine has no /proc/modules (containerlab needs it)' }];
+  if (existsSync('/proc/modules')) return problems;
+  return [...problems, { what: 'this machine has no /proc/modules (containerlab needs it)' }];
 }
 
 /** Wires are moved into namespaces of containers that are the machine's. */
-function rootLacks(): readonly Lack[] {
+function privilegeProblems(): readonly DockerProblem[] {
   return process.getuid?.() === 0 ? [] : [{ what: "entering the host's containers requires root" }];
 }
 
-function noIsolation(): string {
+function explainNoIsolation(): string {
   return process.getuid?.() === 0
     ? 'root lacks some capabilities here, and cannot create a user namespace that has them'
     : 'this user has no subordinate UIDs (/etc/subuid, package uidmap), or user namespaces are disabled';

@@ -3,12 +3,12 @@ import { dirname } from 'node:path';
 import type { SandboxOptions } from '../../kernel/sandbox.ts';
 import { requireContainerlab } from '../../lab/containerlab/binary.ts';
 import {
-  readDockerPlace,
-  writeDockerPlace,
-  type DockerPlace,
-  type DockerPlaceName,
+  readDockerLocation,
+  writeDockerLocation,
+  type DockerLocation,
+  type DockerLocationName,
 } from '../../lab/containerlab/docker-place.ts';
-import { containerImagesOf } from '../../lab/containerlab/image-sets.ts';
+import { listContainerImages } from '../../lab/containerlab/image-sets.ts';
 import { dockerSocket } from '../../lab/containerlab/machine-docker.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
@@ -26,16 +26,21 @@ export interface DockerSetup {
 /** Write down for the engine where its Docker is: its own file in the directory of the run. */
 export function prepareDocker({ directory, run }: PreparedRun, environment: Environment): void {
   const { docker, plan } = run;
-  if (docker) writeDockerPlace(directory, newPlace(docker.place, plan.topology, environment));
+  if (docker)
+    writeDockerLocation(directory, createDockerConfig(docker.place, plan.topology, environment));
 }
 
-function newPlace(place: DockerPlaceName, lab: Topology, environment: Environment): DockerPlace {
+function createDockerConfig(
+  place: DockerLocationName,
+  lab: Topology,
+  environment: Environment,
+): DockerLocation {
   const containerlab = requireContainerlab(environment);
   switch (place) {
     case 'guest':
       return { place };
     case 'own': {
-      const { archive } = requireContainerImages(environment, containerImagesOf(lab));
+      const { archive } = requireContainerImages(environment, listContainerImages(lab));
       const controlGroup = `chaos-${randomBytes(3).toString('hex')}`;
       return { place, containerlab, archive, controlGroup };
     }
@@ -48,16 +53,16 @@ function newPlace(place: DockerPlaceName, lab: Topology, environment: Environmen
   }
 }
 
-export function dockerSetupOf(
+export function resolveDockerSetup(
   { directory, run }: PreparedRun,
   environment: Environment,
 ): DockerSetup {
   // the engine is beside the lab's processes, and none of them is ours to end
   if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
   if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };
-  const { place } = readDockerPlace(directory);
+  const { place } = readDockerLocation(directory);
   if (place !== 'guest') return { sandbox: { containers: place }, needsWatchdog: true };
   const programs = dirname(requireContainerlab(environment));
-  const { disk } = requireContainerImages(environment, containerImagesOf(run.plan.topology));
+  const { disk } = requireContainerImages(environment, listContainerImages(run.plan.topology));
   return { sandbox: { docker: { programs, disk } }, needsWatchdog: false };
 }

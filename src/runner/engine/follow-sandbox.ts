@@ -2,30 +2,30 @@ import type { Plan } from '../../plan/plan.ts';
 import type { EngineMessage } from '../../record/engine-message.ts';
 import type { Sandbox, SandboxExit } from '../../kernel/sandbox.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import type { Caller, Progress } from '../caller.ts';
+import type { Caller, RunProgress } from '../caller.ts';
 import { RunHolds } from '../held-lab/run-holds.ts';
-import { ClockWatch } from './clock-watch.ts';
+import { ClockJumpDetector } from './clock-watch.ts';
 import type { Footprint } from '../machine/fingerprint.ts';
 import type { HostLog } from '../host-log.ts';
 import type { InterruptSignal, Interrupts } from '../interrupts.ts';
 
 /** How long the engine may take to end in good order once it has been asked. */
 const GRACE_MS = 20_000;
-const LOOK_EVERY_MS = 500;
-const PROGRESS_EVERY_MS = 250;
+const POLL_INTERVAL_MS = 500;
+const PROGRESS_INTERVAL_MS = 250;
 
 /** Looking at every process of the machine takes its time: no more than a fiftieth of it all. */
-const PAUSE_PER_LOOK = 50;
+const SCAN_PAUSE_FACTOR = 50;
 
 /** what set-up, tear-down and a slow machine may take on top of the lab time */
-const SPARE_MS = 10 * 60_000;
+const MARGIN_MS = 10 * 60_000;
 /** Hundreds of routers that meet for the first time are minutes of work, and more beside others. */
-const SPARE_PER_NODE_MS = 10_000;
+const MARGIN_PER_NODE_MS = 10_000;
 
 /** A timer of Node that is set for longer (a week of lab time makes a limit of four) fires at once. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-export interface Following {
+export interface SupervisionContext {
   /** of the run, as people know it */
   readonly directory: string;
   readonly run: RunFile;
@@ -34,7 +34,7 @@ export interface Following {
   readonly footprint: Footprint;
   readonly hostLog: HostLog;
   readonly interrupts: Interrupts;
-  readonly progress: Progress;
+  readonly progress: RunProgress;
   /** it acts outside of its sandbox, and what it does there is undone by a watchdog */
   readonly hasWatchdog: boolean;
 }
@@ -44,61 +44,61 @@ export interface SandboxEnd {
   /** why we killed it; null: it ended by itself */
   readonly killed: string | null;
   /** it was asked to end before its time */
-  readonly asked: boolean;
+  readonly wasStopRequested: boolean;
   /** the engine said that it was done */
   readonly done: Extract<EngineMessage, { type: 'done' }> | null;
 }
 
 /** Follow a sandbox to its end: messages to the terminal, wall-clock facts to host.ndjson, interrupts to the engine. */
-export async function followSandbox(following: Following): Promise<SandboxEnd> {
-  const { run, sandbox, footprint, hostLog, interrupts, progress } = following;
+export async function superviseSandbox(context: SupervisionContext): Promise<SandboxEnd> {
+  const { run, sandbox, footprint, hostLog, interrupts, progress } = context;
   let done: SandboxEnd['done'] = null;
-  const killer = new Killer(following);
-  const recordMessage = messageRecorder(hostLog, following.directory);
-  using limits = new Limits(run.plan, killer);
+  const stopper = new EngineStopper(context);
+  const recordMessage = createMessageRecorder(hostLog, context.directory);
+  using limits = new RunTimeLimits(run.plan, stopper);
   using holds = new RunHolds({
-    ...following,
+    ...context,
     onRelease(cause) {
       limits.resume();
-      if (cause === 'pause') progress.say('resuming');
-      else if (run.holdAtNs !== undefined) killer.expectEnd('released');
+      if (cause === 'pause') progress.print('resuming');
+      else if (run.holdAtNs !== undefined) stopper.expectEnd('released');
     },
   });
   sandbox.onLine((line) => {
     const message = parseMessage(line);
     if (message === undefined) return;
-    limits.hear(message);
-    if (holds.hear(message)) return;
+    limits.handleMessage(message);
+    if (holds.handleMessage(message)) return;
     recordMessage(message);
     progress.message(message);
     if (message.type === 'done') done = message;
   });
-  footprint.look();
-  const clock = new ClockWatch();
-  let nextLookMs = 0;
-  const looking = setInterval(() => {
+  footprint.scan();
+  const clock = new ClockJumpDetector();
+  let nextScanMs = 0;
+  const pollTimer = setInterval(() => {
     const startMs = performance.now();
-    if (startMs >= nextLookMs) {
-      footprint.look();
+    if (startMs >= nextScanMs) {
+      footprint.scan();
       const endMs = performance.now();
-      nextLookMs = endMs + PAUSE_PER_LOOK * (endMs - startMs);
+      nextScanMs = endMs + SCAN_PAUSE_FACTOR * (endMs - startMs);
     }
-    const byMs = clock.look();
+    const byMs = clock.poll();
     if (byMs !== 0 && holds.cause !== 'end') hostLog.add({ type: 'clock-set', byMs });
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   const stopListening = interrupts.listen({
     // After the last event there is nothing left to interrupt.
-    first: (signal) => (holds.cause === 'end' ? holds.release() : killer.interrupt(signal)),
-    second: (signal) => killer.killNow(signal),
+    first: (signal) => (holds.cause === 'end' ? holds.release() : stopper.interrupt(signal)),
+    second: (signal) => stopper.killNow(signal),
   });
   try {
     const exit = await sandbox.exited;
     if (exit.stall !== null) hostLog.add({ type: 'stall', ...exit.stall });
     hostLog.add({ type: 'engine-ended', code: exit.code, signal: exit.signal });
-    return { exit, killed: killer.reason, asked: killer.asked, done };
+    return { exit, killed: stopper.reason, wasStopRequested: stopper.wasStopRequested, done };
   } finally {
-    clearInterval(looking);
-    killer.dispose();
+    clearInterval(pollTimer);
+    stopper.dispose();
     stopListening();
   }
 }
@@ -108,14 +108,14 @@ export function wallLimitMs(
   plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>,
 ): number {
   const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
-  const spareMs = SPARE_MS + SPARE_PER_NODE_MS * plan.topology.nodes.length;
-  const limitMs = plan.wallLimitNs === null ? 4 * longestMs + spareMs : plan.wallLimitNs / 1e6;
-  return Math.min(limitMs, LONGEST_TIMER_MS);
+  const marginMs = MARGIN_MS + MARGIN_PER_NODE_MS * plan.topology.nodes.length;
+  const limitMs = plan.wallLimitNs === null ? 4 * longestMs + marginMs : plan.wallLimitNs / 1e6;
+  return Math.min(limitMs, MAX_TIMER_MS);
 }
 
 /** The limits on wall time and lab time. The time in a hold does not count. */
-class Limits implements Disposable {
-  readonly #killer: Killer;
+class RunTimeLimits implements Disposable {
+  readonly #stopper: EngineStopper;
   #wallLeftMs: number;
   /** in warp an engine that forgot to end would run for years */
   #labLimitMs: number;
@@ -123,17 +123,17 @@ class Limits implements Disposable {
   /** undefined during a hold */
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(plan: Plan, killer: Killer) {
-    this.#killer = killer;
+  constructor(plan: Plan, stopper: EngineStopper) {
+    this.#stopper = stopper;
     this.#wallLeftMs = wallLimitMs(plan);
-    this.#labLimitMs = plan.longestNs / 1e6 + SPARE_MS;
+    this.#labLimitMs = plan.longestNs / 1e6 + MARGIN_MS;
     this.#start();
   }
 
-  hear(message: EngineMessage): void {
+  handleMessage(message: EngineMessage): void {
     if (this.#timer === undefined) return;
     if (message.type === 'beat' && message.labMs > this.#labLimitMs) {
-      this.#killer.kill('lab time ran far past the end of the timeline');
+      this.#stopper.kill('lab time ran far past the end of the timeline');
     } else if (message.type === 'held') {
       this[Symbol.dispose]();
       this.#wallLeftMs -= performance.now() - this.#sinceMs;
@@ -154,7 +154,7 @@ class Limits implements Disposable {
   #start(): void {
     this.#sinceMs = performance.now();
     this.#timer = setTimeout(
-      () => this.#killer.ask('wall-clock limit reached'),
+      () => this.#stopper.requestStop('wall-clock limit reached'),
       Math.max(0, this.#wallLeftMs),
     );
   }
@@ -169,7 +169,10 @@ function parseMessage(line: string): EngineMessage | undefined {
 }
 
 /** Progress is a beat per lab second, thousands a wall second in warp: a few of them say as much. */
-function messageRecorder(hostLog: HostLog, directory: string): (message: EngineMessage) => void {
+function createMessageRecorder(
+  hostLog: HostLog,
+  directory: string,
+): (message: EngineMessage) => void {
   let nextMs = 0;
   return (message) => {
     if (message.type === 'late') {
@@ -177,32 +180,32 @@ function messageRecorder(hostLog: HostLog, directory: string): (message: EngineM
     } else if (message.type === 'stood-still') {
       hostLog.add({ type: 'stood-still', t: message.labMs * 1e6, ms: message.ms });
     } else if (message.type === 'log-failed') {
-      hostLog.add({ type: 'log-failed', message: logFailure(message.code, directory) });
+      hostLog.add({ type: 'log-failed', message: describeLogFailure(message.code, directory) });
     }
     if (message.type !== 'beat' || performance.now() < nextMs) return;
-    nextMs = performance.now() + PROGRESS_EVERY_MS;
+    nextMs = performance.now() + PROGRESS_INTERVAL_MS;
     hostLog.add({ type: 'progress', t: Math.round(message.labMs * 1e6) });
   };
 }
 
 /** The engine knows the directory by another name. */
-function logFailure(code: string, directory: string): string {
+function describeLogFailure(code: string, directory: string): string {
   if (code === 'ENOSPC') return `no space left in ${directory}`;
   if (code === 'EDQUOT') return `disk quota exceeded in ${directory}`;
   return `cannot write to events.ndjson in ${directory} (${code})`;
 }
 
 /** Asks the engine to end, waits its grace, kills it; a second interrupt kills at once. */
-class Killer {
-  readonly #following: Following;
+class EngineStopper {
+  readonly #context: SupervisionContext;
   #grace: NodeJS.Timeout | undefined;
   #reason: string | null = null;
 
-  constructor(following: Following) {
-    this.#following = following;
+  constructor(context: SupervisionContext) {
+    this.#context = context;
   }
 
-  get asked(): boolean {
+  get wasStopRequested(): boolean {
     return this.#grace !== undefined || this.#reason !== null;
   }
 
@@ -211,32 +214,32 @@ class Killer {
   }
 
   interrupt(signal: InterruptSignal): void {
-    this.#following.hostLog.add({ type: 'interrupt', signal, second: false });
-    this.ask(signal === 'SIGINT' ? 'interrupted' : 'terminated');
+    this.#context.hostLog.add({ type: 'interrupt', signal, second: false });
+    this.requestStop(signal === 'SIGINT' ? 'interrupted' : 'terminated');
   }
 
-  ask(why: string): void {
-    this.#following.progress.say(
-      `${why}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`,
+  requestStop(cause: string): void {
+    this.#context.progress.print(
+      `${cause}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`,
     );
-    this.#following.sandbox.send('interrupt');
-    this.expectEnd(why);
+    this.#context.sandbox.send('interrupt');
+    this.expectEnd(cause);
   }
 
-  expectEnd(why: string): void {
+  expectEnd(cause: string): void {
     this.#grace ??= setTimeout(
-      () => this.kill(`${why}, and the engine did not stop within the grace period`),
+      () => this.kill(`${cause}, and the engine did not stop within the grace period`),
       GRACE_MS,
     );
   }
 
   killNow(signal: InterruptSignal): void {
-    this.#following.hostLog.add({ type: 'interrupt', signal, second: true });
-    const { progress, hasWatchdog } = this.#following;
-    const stays = hasWatchdog
+    this.#context.hostLog.add({ type: 'interrupt', signal, second: true });
+    const { progress, hasWatchdog } = this.#context;
+    const consequence = hasWatchdog
       ? 'the watchdog will undo the changes outside the sandbox'
       : 'the lab is removed with its sandbox, so nothing remains on the host';
-    progress.say(`killed: ${stays}; the run directory is incomplete`);
+    progress.print(`killed: ${consequence}; the run directory is incomplete`);
     this.kill('second interrupt');
   }
 
@@ -247,7 +250,7 @@ class Killer {
   kill(reason: string): void {
     if (this.#reason !== null) return;
     this.#reason = reason;
-    this.#following.hostLog.add({ type: 'killed', reason });
-    this.#following.sandbox.kill();
+    this.#context.hostLog.add({ type: 'killed', reason });
+    this.#context.sandbox.kill();
   }
 }

@@ -1,16 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isFromOutside } from '../../check/why-truncated.ts';
-import { isFull } from '../../host/full-disk.ts';
+import { isExternalSignal } from '../../check/why-truncated.ts';
+import { isDiskFull } from '../../host/full-disk.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
-import type { Caller, Progress } from '../caller.ts';
+import type { Caller, RunProgress } from '../caller.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import type { HostLog } from '../host-log.ts';
-import { labSizeOf } from '../lab-size.ts';
+import { estimateLabSize } from '../lab-size.ts';
 import { Footprint, namespacesInUse } from '../machine/fingerprint.ts';
-import { FOR_OWNER } from '../run-directory.ts';
-import { followSandbox, type SandboxEnd } from './follow-sandbox.ts';
-import { killedForMemory, outOfMemory } from './out-of-memory.ts';
+import { OWNER_ONLY_MODE } from '../run-directory.ts';
+import { superviseSandbox, type SandboxEnd } from './follow-sandbox.ts';
+import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
 import { startEngine } from './start-engine.ts';
 
 const STALL_AFTER_MS = 30_000;
@@ -26,23 +26,23 @@ export interface EngineEnd {
 }
 
 /** The engine raises the lab and plays the steps, from its start to its end, whichever that is. */
-export async function runEngine(
+export async function runEngineInSandbox(
   prepared: PreparedRun,
   { environment, interrupts }: Caller,
-  progress: Progress,
+  progress: RunProgress,
   hostLog: HostLog,
 ): Promise<EngineEnd> {
   const { directory, run } = prepared;
   const { kernel, clock, plan } = run;
-  const others = namespacesInUse();
-  const killedBefore = killedForMemory();
+  const existingNamespaces = namespacesInUse();
+  const oomKillsBefore = readOomKillCount();
   const stallAfterMs = STALL_AFTER_MS + STALL_AFTER_PER_NODE_MS * plan.topology.nodes.length;
   const program = { module: 'engine/engine-main.js', stallAfterMs };
   await using engine = await startEngine(prepared, program, environment);
   const { sandbox, hasWatchdog } = engine;
-  const footprint = new Footprint(sandbox.pid, others);
+  const footprint = new Footprint(sandbox.pid, existingNamespaces);
   hostLog.add({ type: 'engine-started', kernel, clock });
-  const end = await followSandbox({
+  const end = await superviseSandbox({
     directory,
     run,
     environment,
@@ -54,35 +54,39 @@ export async function runEngine(
     progress,
   });
   await engine.end();
-  const full = outOfMemory(sandbox.output(), end, {
-    guestMemoryMb: kernel === 'embedded' ? labSizeOf(plan).guestMemoryMb : null,
-    killedMeanwhile: killedForMemory() - killedBefore,
+  const oomEvent = detectOutOfMemory(sandbox.output(), end, {
+    guestMemoryMb: kernel === 'embedded' ? estimateLabSize(plan).guestMemoryMb : null,
+    killedMeanwhile: readOomKillCount() - oomKillsBefore,
   });
-  if (full !== undefined) hostLog.add(full);
-  return { footprint, digest: end.done?.digest ?? null, bug: keepOutput(directory, sandbox, end) };
+  if (oomEvent !== undefined) hostLog.add(oomEvent);
+  return {
+    footprint,
+    digest: end.done?.digest ?? null,
+    bug: saveEngineOutput(directory, sandbox, end),
+  };
 }
 
 /**
  * What the sandbox said besides messages explains an end that the engine could not explain itself. Gives the file when
  * that end is our bug: the engine gave up, and neither we nor the watchdog nor the user ended it.
  */
-function keepOutput(directory: string, sandbox: Sandbox, end: SandboxEnd): string | null {
+function saveEngineOutput(directory: string, sandbox: Sandbox, end: SandboxEnd): string | null {
   const { exit, killed, done } = end;
   const isBug =
     done?.reason === 'bug' ||
     (done === null &&
       killed === null &&
       exit.stall === null &&
-      !end.asked &&
-      !isFromOutside(exit.signal));
+      !end.wasStopRequested &&
+      !isExternalSignal(exit.signal));
   const output = sandbox.output();
   if (!isBug && (output === '' || (done !== null && exit.code === 0))) return null;
   const path = join(directory, 'engine-output.log');
-  const how = `engine ended: code ${String(exit.code)}, signal ${String(exit.signal)}`;
+  const status = `engine ended: code ${String(exit.code)}, signal ${String(exit.signal)}`;
   try {
-    writeFileSync(path, `${output}\n${how}\n`, { mode: FOR_OWNER.file });
+    writeFileSync(path, `${output}\n${status}\n`, { mode: OWNER_ONLY_MODE.file });
   } catch (error) {
-    if (!isFull(error)) throw error;
+    if (!isDiskFull(error)) throw error;
   }
   return isBug ? path : null;
 }

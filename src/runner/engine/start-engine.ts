@@ -3,20 +3,20 @@ import { exists } from '../../host/absent.ts';
 import { FRAMES_FILE } from '../../host/frame-file.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
-import type { Replayed } from '../../undo/replay.ts';
-import { dockerSetupOf } from '../docker/run-docker.ts';
+import type { JournalReplayResult } from '../../undo/replay.ts';
+import { resolveDockerSetup } from '../docker/run-docker.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import { holdImages } from '../images/lab-images.ts';
-import { labSizeOf } from '../lab-size.ts';
-import { actingRuns } from '../run-directory.ts';
+import { estimateLabSize } from '../lab-size.ts';
+import { openUndoRegistry } from '../run-directory.ts';
 import { startWatchdog } from './start-watchdog.ts';
 
-export interface Engine extends AsyncDisposable {
+export interface RunningEngine extends AsyncDisposable {
   readonly sandbox: Sandbox;
   /** it acts outside of its sandbox, and what it does there is undone by a watchdog */
   readonly hasWatchdog: boolean;
   /** Ends it if it has not ended. Gives what was left outside of the sandbox, and is undone now. */
-  end(): Promise<Replayed>;
+  end(): Promise<JournalReplayResult>;
 }
 
 export interface EngineProgram {
@@ -30,22 +30,22 @@ export async function startEngine(
   prepared: PreparedRun,
   program: EngineProgram,
   environment: Readonly<Record<string, string | undefined>>,
-): Promise<Engine> {
+): Promise<RunningEngine> {
   const { directory: runDirectory, run } = prepared;
   const { kernel, clock, plan, images, build } = run;
-  const docker = dockerSetupOf(prepared, environment);
+  const docker = resolveDockerSetup(prepared, environment);
   const watchdog = docker.needsWatchdog
-    ? await startWatchdog({ runDirectory, runs: actingRuns(environment) })
+    ? await startWatchdog({ runDirectory, runs: openUndoRegistry(environment) })
     : undefined;
-  let held: Disposable | undefined;
-  const endAll = async (): Promise<Replayed> => {
-    held?.[Symbol.dispose]();
+  let imageLock: Disposable | undefined;
+  const cleanUp = async (): Promise<JournalReplayResult> => {
+    imageLock?.[Symbol.dispose]();
     return (await watchdog?.end()) ?? { undone: [], failures: [] };
   };
   let sandbox: Sandbox;
   try {
-    const ofImages = images && holdImages(images, environment, kernel);
-    held = ofImages?.held;
+    const heldImages = images && holdImages(images, environment, kernel);
+    imageLock = heldImages?.held;
     const frames = join(runDirectory, FRAMES_FILE);
     sandbox = await startSandbox({
       ...{ kernel, clock, seed: plan.seed, runDirectory, ...program, args: [] },
@@ -53,19 +53,19 @@ export async function startEngine(
       ...(clock === 'warp' && exists(frames) && { frames }),
       labDate: run.labDate,
       realTimeAfterNs: run.holdAtNs,
-      memoryMb: labSizeOf(plan).guestMemoryMb,
-      ...ofImages?.given,
+      memoryMb: estimateLabSize(plan).guestMemoryMb,
+      ...heldImages?.given,
       ...docker.sandbox,
     });
   } catch (error) {
-    await endAll();
+    await cleanUp();
     throw error;
   }
   watchdog?.engineStarted(sandbox.pid);
-  let ended: Promise<Replayed> | undefined;
-  const end = (): Promise<Replayed> => {
+  let ended: Promise<JournalReplayResult> | undefined;
+  const end = (): Promise<JournalReplayResult> => {
     sandbox.kill();
-    return (ended ??= sandbox.exited.then(endAll));
+    return (ended ??= sandbox.exited.then(cleanUp));
   };
   return {
     ...{ sandbox, hasWatchdog: watchdog !== undefined, end },

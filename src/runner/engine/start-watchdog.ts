@@ -6,10 +6,10 @@ import { ChaosError } from '../../errors.ts';
 import { readProcess } from '../../host/processes.ts';
 import { distDirectory } from '../../kernel/places.ts';
 import { SYSTEM_PATH } from '../../kernel/find-program.ts';
-import { writeRun, type ActingRun, type ActingRuns } from '../../undo/acting-runs.ts';
-import { processMark } from '../../undo/mark.ts';
-import type { Replayed } from '../../undo/replay.ts';
-import { undoRun } from '../../undo/undo-run.ts';
+import { writeActiveRun, type ActiveRun, type ActiveRunRegistry } from '../../undo/acting-runs.ts';
+import { toProcessRef } from '../../undo/mark.ts';
+import type { JournalReplayResult } from '../../undo/replay.ts';
+import { cleanUpAbandonedRun } from '../../undo/undo-run.ts';
 
 /** Of a run that acts outside a sandbox: it undoes what is left of it when this process or the engine is no more. */
 export interface Watchdog {
@@ -17,18 +17,18 @@ export interface Watchdog {
   /** To be said as soon as the engine is started: the leader of a session of its own. */
   engineStarted(pid: number): void;
   /** The engine has ended, whichever way. Gives what was left and is undone now: nothing after an ordinary end. */
-  end(): Promise<Replayed>;
+  end(): Promise<JournalReplayResult>;
 }
 
 export interface WatchdogOptions {
   /** absolute; the engine's journal is in it */
   readonly runDirectory: string;
-  readonly runs: ActingRuns;
+  readonly runs: ActiveRunRegistry;
 }
 
 /** Before the engine is started. It survives this process, closed terminals and ended sessions. */
 export async function startWatchdog({ runDirectory, runs }: WatchdogOptions): Promise<Watchdog> {
-  const run: ActingRun = { runDirectory, runner: seen(process.pid), engine: null };
+  const run: ActiveRun = { runDirectory, runner: identifyProcess(process.pid), engine: null };
   const file = runs.add(run);
   const program = join(distDirectory(), 'undo', 'watchdog-main.js');
   const child = spawn(process.execPath, [program, file], {
@@ -39,26 +39,26 @@ export async function startWatchdog({ runDirectory, runs }: WatchdogOptions): Pr
     stdio: ['pipe', 'pipe', 'ignore'],
   });
   child.stdin.on('error', () => undefined);
-  const said: string[] = [];
+  const output: string[] = [];
   const lines = createInterface({ input: child.stdout });
-  lines.on('line', (line) => said.push(line));
+  lines.on('line', (line) => output.push(line));
   await Promise.race([once(lines, 'line'), once(child, 'exit'), once(child, 'error')]);
-  if (said.length === 0) throw new ChaosError('bug', 'the watchdog failed to start');
+  if (output.length === 0) throw new ChaosError('bug', 'the watchdog failed to start');
   child.unref();
-  return new Running(child, said, file, run);
+  return new WatchdogProcess(child, output, file, run);
 }
 
-class Running implements Watchdog {
+class WatchdogProcess implements Watchdog {
   readonly pid: number;
   readonly #child: ChildProcess;
-  readonly #said: readonly string[];
+  readonly #output: readonly string[];
   readonly #file: string;
-  #run: ActingRun;
+  #run: ActiveRun;
 
-  constructor(child: ChildProcess, said: readonly string[], file: string, run: ActingRun) {
+  constructor(child: ChildProcess, output: readonly string[], file: string, run: ActiveRun) {
     this.pid = child.pid ?? 0;
     this.#child = child;
-    this.#said = said;
+    this.#output = output;
     this.#file = file;
     this.#run = run;
   }
@@ -67,11 +67,11 @@ class Running implements Watchdog {
     const engine = readProcess(pid);
     // what has ended by now has not acted
     if (engine === undefined) return;
-    this.#run = { ...this.#run, engine: processMark(engine) };
-    writeRun(this.#file, this.#run);
+    this.#run = { ...this.#run, engine: toProcessRef(engine) };
+    writeActiveRun(this.#file, this.#run);
   }
 
-  async end(): Promise<Replayed> {
+  async end(): Promise<JournalReplayResult> {
     const child = this.#child;
     if (child.exitCode === null && child.signalCode === null) {
       const closed = once(child, 'close');
@@ -79,15 +79,17 @@ class Running implements Watchdog {
       child.stdin?.end();
       await closed;
     }
-    const last = JSON.parse(this.#said.at(-1) ?? '{}') as Replayed & { readonly type: string };
+    const last = JSON.parse(this.#output.at(-1) ?? '{}') as JournalReplayResult & {
+      readonly type: string;
+    };
     if (last.type === 'undone') return { undone: last.undone, failures: last.failures };
     // somebody has killed it
-    return undoRun(this.#file, this.#run, 'runner');
+    return cleanUpAbandonedRun(this.#file, this.#run, 'runner');
   }
 }
 
-function seen(pid: number): ActingRun['runner'] {
-  const found = readProcess(pid);
-  if (found === undefined) throw new ChaosError('bug', `no process ${pid}`);
-  return processMark(found);
+function identifyProcess(pid: number): ActiveRun['runner'] {
+  const info = readProcess(pid);
+  if (info === undefined) throw new ChaosError('bug', `no process ${pid}`);
+  return toProcessRef(info);
 }

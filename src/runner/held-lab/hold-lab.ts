@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError, messageOf } from '../../errors.ts';
+import { ChaosError, errorMessage } from '../../errors.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { EngineMessage } from '../../record/engine-message.ts';
 import type { Caller } from '../caller.ts';
 import { startEngine } from '../engine/start-engine.ts';
 import { readRunFile } from '../run-directory.ts';
-import { removeLab, type Holder } from './lab-directory.ts';
-import { Relay } from './relay.ts';
+import { removeLab, type LabHolder } from './lab-directory.ts';
+import { LabSocketRelay } from './relay.ts';
 
 /** containers take a second each */
 const GRACE_MS = 60_000;
@@ -18,65 +18,72 @@ export async function holdLab(
   caller: Caller,
   onReady: () => void,
 ): Promise<void> {
-  const holder: Holder = { pid: process.pid, startedAt: new Date().toISOString(), failure: null };
+  const holder: LabHolder = {
+    pid: process.pid,
+    startedAt: new Date().toISOString(),
+    failure: null,
+  };
   writeHolder(directory, holder);
   try {
     await hold(directory, caller, onReady);
   } catch (error) {
     // its directory stays: `lab list` says what became of it
-    writeHolder(directory, { ...holder, failure: messageOf(error) });
+    writeHolder(directory, { ...holder, failure: errorMessage(error) });
     throw error;
   }
 }
 
-function writeHolder(directory: string, holder: Holder): void {
+function writeHolder(directory: string, holder: LabHolder): void {
   writeFileSync(join(directory, 'holder.json'), JSON.stringify(holder));
 }
 
 async function hold(directory: string, caller: Caller, onReady: () => void): Promise<void> {
-  const { environment, interrupts, say } = caller;
+  const { environment, interrupts, log } = caller;
   const run = readRunFile(directory);
   const program = { module: 'engine/lab-main.js', stallAfterMs: Infinity };
   await using engine = await startEngine({ directory, run }, program, environment);
   const { sandbox } = engine;
-  const stop = endOnInterrupt(sandbox, caller);
-  const relay = run.kernel === 'embedded' ? new Relay(sandbox) : undefined;
-  const seen = { ready: false };
-  const ready = (): void => {
-    seen.ready = true;
+  const stopListening = stopOnInterrupt(sandbox, caller);
+  const relay = run.kernel === 'embedded' ? new LabSocketRelay(sandbox) : undefined;
+  const state = { ready: false };
+  const markReady = (): void => {
+    state.ready = true;
     onReady();
   };
   sandbox.onLine((line) => {
     const message = JSON.parse(line) as EngineMessage;
-    if (message.type === 'progress') say(`  ${message.text}`);
-    relay?.hear(message);
+    if (message.type === 'progress') log(`  ${message.text}`);
+    relay?.handleMessage(message);
     if (message.type === 'event' && message.event.type === 'ready') {
-      if (relay === undefined) ready();
-      else relay.listen(join(directory, 'control.sock')).then(ready, () => sandbox.kill());
+      if (relay === undefined) markReady();
+      else relay.listen(join(directory, 'control.sock')).then(markReady, () => sandbox.kill());
     }
   });
   const exit = await sandbox.exited;
-  for (const failure of (await engine.end()).failures) say(`cleanup failed: ${failure}`);
-  stop();
+  for (const failure of (await engine.end()).failures) log(`cleanup failed: ${failure}`);
+  stopListening();
   const output = sandbox.output().trim();
-  if (!seen.ready && interrupts.seen === undefined) {
+  if (!state.ready && interrupts.received === undefined) {
     throw new ChaosError('lab-failed', `the lab failed to start: ${output}`, {
       hint: `see the logs in ${join(directory, 'logs')}`,
     });
   }
-  if (exit.code !== 0 && interrupts.seen === undefined) {
-    const how = exit.signal ?? `exit code ${String(exit.code)}`;
-    throw new ChaosError('lab-failed', `the lab stopped unexpectedly (${how}) ${output}`.trimEnd());
+  if (exit.code !== 0 && interrupts.received === undefined) {
+    const status = exit.signal ?? `exit code ${String(exit.code)}`;
+    throw new ChaosError(
+      'lab-failed',
+      `the lab stopped unexpectedly (${status}) ${output}`.trimEnd(),
+    );
   }
   removeLab(directory);
 }
 
 /** The first signal asks, then there is a grace; the second one kills. */
-function endOnInterrupt(sandbox: Sandbox, { interrupts, say }: Caller): () => void {
+function stopOnInterrupt(sandbox: Sandbox, { interrupts, log }: Caller): () => void {
   let grace: NodeJS.Timeout | undefined;
   const stopListening = interrupts.listen({
     first: () => {
-      say('stopping the lab (press Ctrl-C again to kill it)');
+      log('stopping the lab (press Ctrl-C again to kill it)');
       sandbox.send('interrupt');
       grace = setTimeout(() => sandbox.kill(), GRACE_MS);
     },

@@ -6,27 +6,27 @@ import type { LabReply, LabRequest } from '../../record/lab-control.ts';
 import type { HeldLab } from './lab-directory.ts';
 
 /** One request to a lab that is up. */
-export interface LabConversation {
+export interface LabConnection {
   send(request: LabRequest): void;
   /** until the lab closes the connection */
   readonly replies: AsyncIterable<LabReply>;
   close(): void;
 }
 
-export async function talkTo(lab: HeldLab): Promise<LabConversation> {
-  const socket = await connected(lab);
+export async function connectToLab(lab: HeldLab): Promise<LabConnection> {
+  const socket = await openSocket(lab);
   return {
     send: (request) => void socket.write(`${JSON.stringify(request)}\n`),
-    replies: repliesOf(socket),
+    replies: readReplies(socket),
     close: () => socket.destroy(),
   };
 }
 
-async function* repliesOf(socket: Socket): AsyncGenerator<LabReply> {
+async function* readReplies(socket: Socket): AsyncGenerator<LabReply> {
   for await (const line of createInterface({ input: socket })) yield JSON.parse(line) as LabReply;
 }
 
-function connected(lab: HeldLab): Promise<Socket> {
+function openSocket(lab: HeldLab): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = new Socket();
     socket.connect(shortSocketPath(lab.socket, socket));

@@ -1,13 +1,13 @@
 import { closeSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import { isShortage } from '../../host/absent.ts';
-import { isLocked, takeLockFile } from '../../host/file-lock.ts';
-import { makeOwnDirectory, namesOfOurs } from '../../host/ownership.ts';
+import { isResourceExhausted } from '../../host/absent.ts';
+import { isLocked, acquireLockFile } from '../../host/file-lock.ts';
+import { makePrivateDirectory, listOwnedEntries } from '../../host/ownership.ts';
 import { removeTree } from '../../host/remove-tree.ts';
-import { placeOfUser } from '../../host/runtime-directory.ts';
+import { userRuntimePath } from '../../host/runtime-directory.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -26,7 +26,7 @@ export interface HeldLab {
   readonly failure: string | null;
 }
 
-export interface Holder {
+export interface LabHolder {
   readonly pid: number;
   readonly startedAt: string;
   readonly failure: string | null;
@@ -34,44 +34,44 @@ export interface Holder {
 
 /** The directory of all held labs. */
 export function labsDirectory(environment: Environment): string {
-  return placeOfUser(environment, 'chaos-labs');
+  return userRuntimePath(environment, 'chaos-labs');
 }
 
 export function makeLabsDirectory(environment: Environment): string {
   const directory = labsDirectory(environment);
-  makeOwnDirectory(directory);
+  makePrivateDirectory(directory);
   return directory;
 }
 
 /** Every lab with a directory, those with a dead holder included. */
-export function heldLabs(environment: Environment): HeldLab[] {
+export function listHeldLabs(environment: Environment): HeldLab[] {
   const parent = labsDirectory(environment);
-  return namesOfOurs(parent)
+  return listOwnedEntries(parent)
     .filter((name) => !name.startsWith('.'))
-    .flatMap((name) => readLab(join(parent, name), name));
+    .flatMap((name) => readHeldLab(join(parent, name), name));
 }
 
-function readLab(directory: string, name: string): HeldLab[] {
-  const isHeld = isLocked(lockOf(directory));
-  const known = { name, directory, isHeld, socket: join(directory, 'control.sock') };
+function readHeldLab(directory: string, name: string): HeldLab[] {
+  const isHeld = isLocked(labLockPath(directory));
+  const common = { name, directory, isHeld, socket: join(directory, 'control.sock') };
   try {
     const {
       pid,
       startedAt,
       failure = null,
-    } = JSON.parse(readFileSync(join(directory, 'holder.json'), 'utf8')) as Partial<Holder> &
-      Omit<Holder, 'failure'>;
+    } = JSON.parse(readFileSync(join(directory, 'holder.json'), 'utf8')) as Partial<LabHolder> &
+      Omit<LabHolder, 'failure'>;
     const run = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunFile;
     const { file } = run.plan.topology;
-    return [{ ...known, pid: isHeld ? pid : null, file, startedAt, failure }];
+    return [{ ...common, pid: isHeld ? pid : null, file, startedAt, failure }];
   } catch (error) {
-    if (isShortage(error)) throw error;
-    return [{ ...known, pid: null, file: '', startedAt: '', failure: null }];
+    if (isResourceExhausted(error)) throw error;
+    return [{ ...common, pid: null, file: '', startedAt: '', failure: null }];
   }
 }
 
 /** Beside its directory, because that comes and goes. */
-export function lockOf(directory: string): string {
+export function labLockPath(directory: string): string {
   return join(dirname(directory), `.${basename(directory)}.lock`);
 }
 
@@ -79,19 +79,19 @@ export function lockOf(directory: string): string {
  * Take the name of a lab, for as long as the descriptor is open in whatever process. Undefined where somebody has it: to
  * look and to take are one step.
  */
-export function takeLabName(directory: string): number | undefined {
-  return takeLockFile(lockOf(directory));
+export function tryLockLab(directory: string): number | undefined {
+  return acquireLockFile(labLockPath(directory));
 }
 
 /** What a lab has outside of its processes goes: by who holds it, or once nobody does. */
 export function removeLab(directory: string): void {
   removeTree(directory);
-  rmSync(lockOf(directory), { force: true });
+  rmSync(labLockPath(directory), { force: true });
 }
 
 /** What a lab that is gone has left; false: somebody has brought it up again since we looked. */
-export function removeStale(directory: string): boolean {
-  const lock = takeLabName(directory);
+export function removeStaleLab(directory: string): boolean {
+  const lock = tryLockLab(directory);
   if (lock === undefined) return false;
   removeLab(directory);
   closeSync(lock);
@@ -99,8 +99,8 @@ export function removeStale(directory: string): boolean {
 }
 
 /** The lab that a user means: by name, or the only one there is. */
-export function findLab(environment: Environment, name: string | undefined): HeldLab {
-  const labs = heldLabs(environment).filter((lab) => lab.isHeld);
+export function findHeldLab(environment: Environment, name: string | undefined): HeldLab {
+  const labs = listHeldLabs(environment).filter((lab) => lab.isHeld);
   const names = labs.map((lab) => lab.name);
   if (name === undefined) {
     const [only] = labs;
@@ -115,8 +115,8 @@ export function findLab(environment: Environment, name: string | undefined): Hel
   }
   const found = labs.find((lab) => lab.name === name);
   if (found !== undefined) return found;
-  const near = nearName(name, names);
+  const suggestion = suggestName(name, names);
   throw new ChaosError('not-found', `no lab named ${name} is running`, {
-    hint: near === undefined ? 'chaos lab list' : `did you mean ${near}?`,
+    hint: suggestion === undefined ? 'chaos lab list' : `did you mean ${suggestion}?`,
   });
 }

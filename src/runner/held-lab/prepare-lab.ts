@@ -5,35 +5,35 @@ import type { Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Caller } from '../caller.ts';
 import { prepareDocker } from '../docker/run-docker.ts';
-import type { AskedPlace } from '../driver.ts';
+import type { PlacementRequest } from '../driver.ts';
 import { fillRunDirectory, type PreparedRun } from '../fill-run-directory.ts';
-import type { LabText } from '../read/read-lab.ts';
-import { chooseParts, type AskedRun } from '../run.ts';
-import { makeLabsDirectory, takeLabName } from './lab-directory.ts';
+import type { LoadedLab } from '../read/read-lab.ts';
+import { resolveRunSetup, type RunRequest } from '../run.ts';
+import { makeLabsDirectory, tryLockLab } from './lab-directory.ts';
 
 export interface PreparedLab extends PreparedRun {
   /** whoever has it open holds the lab */
   readonly lock: number;
 }
 
-export interface AskedLab extends Omit<AskedPlace, 'clock'> {
+export interface LabRunOptions extends Omit<PlacementRequest, 'clock'> {
   readonly name: string;
   /** as the user named it: a lab file or a scenario */
   readonly file: string;
 }
 
 /** A lab without a scenario: a run that stops where its lab is up. */
-export function runOfLab(
-  { text, topology }: LabText,
-  { name, file, driver, docker, kernel }: AskedLab,
-): AskedRun {
+export function createLabRunRequest(
+  { text, topology }: LoadedLab,
+  { name, file, driver, docker, kernel }: LabRunOptions,
+): RunRequest {
   if (topology.attached !== undefined) {
     throw new ChaosError('usage', `the lab ${topology.attached.lab} is already running`, {
       hint: 'containerlab inspect',
     });
   }
   return {
-    ...{ name, plan: planOfLab(topology), scenarioText: '', labText: text },
+    ...{ name, plan: createEmptyPlan(topology), scenarioText: '', labText: text },
     ...{ noFaults: true, pauseAt: null },
     // people work with it in their own time
     place: { driver, docker, kernel, clock: 'real' },
@@ -42,11 +42,11 @@ export function runOfLab(
 }
 
 /** The first steps of such a run; `holdLab` has the others. */
-export async function prepareLab(asked: AskedRun, caller: Caller): Promise<PreparedLab> {
-  const { name, command, home } = asked;
-  const parts = await chooseParts(asked, caller);
+export async function prepareLab(request: RunRequest, caller: Caller): Promise<PreparedLab> {
+  const { name, command, home: client } = request;
+  const parts = await resolveRunSetup(request, caller);
   const path = join(makeLabsDirectory(caller.environment), name);
-  const lock = takeLabName(path);
+  const lock = tryLockLab(path);
   if (lock === undefined) {
     throw new ChaosError('usage', `a lab named ${name} is already running`, {
       hint: `chaos lab down ${name}, or choose another name with --name`,
@@ -54,15 +54,19 @@ export async function prepareLab(asked: AskedRun, caller: Caller): Promise<Prepa
   }
   removeTree(path);
   const startedAt = new Date().toISOString();
-  const prepared = fillRunDirectory(path, { ...parts, command, id: name, startedAt }, home?.links);
-  if (parts.kernel === 'embedded') caller.say(`embedded kernel: ${parts.why}`);
-  if (parts.docker) caller.say(`docker: ${parts.docker.why}`);
+  const prepared = fillRunDirectory(
+    path,
+    { ...parts, command, id: name, startedAt },
+    client?.links,
+  );
+  if (parts.kernel === 'embedded') caller.log(`embedded kernel: ${parts.why}`);
+  if (parts.docker) caller.log(`docker: ${parts.docker.why}`);
   prepareDocker(prepared, caller.environment);
   return { ...prepared, lock };
 }
 
 /** A plan in which nothing is watched and nothing happens. */
-function planOfLab(topology: Topology): Plan {
+function createEmptyPlan(topology: Topology): Plan {
   return {
     schema: 'chaos.plan/1',
     name: topology.name,

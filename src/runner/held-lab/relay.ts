@@ -4,16 +4,16 @@ import { createInterface } from 'node:readline';
 import { shortSocketPath } from '../../host/socket-path.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { EngineMessage } from '../../record/engine-message.ts';
-import { endOfRelay, relayLines, type RelayLine } from '../../record/relay-line.ts';
+import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../record/relay-line.ts';
 
 /** Joins whoever connects to a lab's socket with the lab, through the standard streams of its engine. */
-export class Relay {
+export class LabSocketRelay {
   readonly #sandbox: Sandbox;
   readonly #connections = new Map<number, Socket>();
   readonly #onRequest: ((line: string) => void) | undefined;
-  #last = 0;
+  #lastConnectionId = 0;
   /** the first of them has been sent, and not been heard yet */
-  #lines: readonly RelayLine[] = [];
+  #queue: readonly RelayLine[] = [];
 
   /** @param onRequest sees each line of a client before the lab does */
   constructor(sandbox: Sandbox, onRequest?: (line: string) => void) {
@@ -24,12 +24,12 @@ export class Relay {
   /** Resolves when it listens, with a function that closes the socket and its connections. */
   async listen(socketPath: string): Promise<() => void> {
     rmSync(socketPath, { force: true });
-    const server = createServer((socket) => this.#join(socket));
+    const server = createServer((socket) => this.#accept(socket));
     const close = (): void => {
       server.close();
       for (const socket of this.#connections.values()) socket.destroy();
       this.#connections.clear();
-      this.#lines = [];
+      this.#queue = [];
     };
     void this.#sandbox.exited.then(close);
     await new Promise<void>((resolve, reject) => {
@@ -39,9 +39,9 @@ export class Relay {
     return close;
   }
 
-  hear(message: EngineMessage): void {
+  handleMessage(message: EngineMessage): void {
     if (message.type === 'heard') {
-      this.#lines = this.#lines.slice(1);
+      this.#queue = this.#queue.slice(1);
       this.#sendFirst();
     }
     if (message.type !== 'talk') return;
@@ -51,31 +51,31 @@ export class Relay {
     else socket?.write(Buffer.from(base64, 'base64'));
   }
 
-  #say(lines: readonly RelayLine[]): void {
-    const isQuiet = this.#lines.length === 0;
-    this.#lines = [...this.#lines, ...lines];
-    if (isQuiet) this.#sendFirst();
+  #enqueue(lines: readonly RelayLine[]): void {
+    const isIdle = this.#queue.length === 0;
+    this.#queue = [...this.#queue, ...lines];
+    if (isIdle) this.#sendFirst();
   }
 
   #sendFirst(): void {
-    const [line] = this.#lines;
+    const [line] = this.#queue;
     if (line !== undefined) this.#sandbox.send(line);
   }
 
-  #join(socket: Socket): void {
-    const conversation = ++this.#last;
+  #accept(socket: Socket): void {
+    const conversation = ++this.#lastConnectionId;
     this.#connections.set(conversation, socket);
     const requests = createInterface({ input: socket });
     requests.on('line', (line) => {
       if (!this.#connections.has(conversation)) return;
       this.#onRequest?.(line);
-      this.#say(relayLines(conversation, Buffer.from(`${line}\n`)));
+      this.#enqueue(encodeRelayLines(conversation, Buffer.from(`${line}\n`)));
     });
     requests.on('error', () => undefined);
     // `close` follows
     socket.on('error', () => undefined);
     socket.once('close', () => {
-      if (this.#connections.delete(conversation)) this.#say([endOfRelay(conversation)]);
+      if (this.#connections.delete(conversation)) this.#enqueue([encodeRelayEnd(conversation)]);
     });
   }
 }

@@ -1,15 +1,15 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../record/engine-message.ts';
 import type { LabRequest } from '../../record/lab-control.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import type { Caller, Progress } from '../caller.ts';
+import type { Caller, RunProgress } from '../caller.ts';
 import type { HostLog } from '../host-log.ts';
-import { judge } from '../judge.ts';
-import { listRun } from './list-run.ts';
-import { Relay } from './relay.ts';
+import { evaluateRunDirectory } from '../judge.ts';
+import { registerHeldRun } from './list-run.ts';
+import { LabSocketRelay } from './relay.ts';
 
 /** Input reaches a node only after an `exec` request, which is recorded. */
 const HARMLESS_REQUESTS: readonly LabRequest['type'][] = ['list', 'down', 'input', 'end-of-input'];
@@ -19,14 +19,14 @@ export interface RunHoldsContext {
   readonly run: RunFile;
   readonly sandbox: Sandbox;
   readonly hostLog: HostLog;
-  readonly progress: Progress;
+  readonly progress: RunProgress;
   readonly environment: Caller['environment'];
   /** called when the engine is told to leave a hold */
   readonly onRelease: (cause: HoldCause) => void;
 }
 
 /** Tells the engine to hold the lab after its last event. `RunHolds` releases it at once unless the run has failed. */
-export function askToKeepLab(runDirectory: string): Disposable {
+export function requestKeepLab(runDirectory: string): Disposable {
   const path = join(runDirectory, KEEP_LAB_FILE);
   writeFileSync(path, '');
   return { [Symbol.dispose]: () => rmSync(path, { force: true }) };
@@ -35,7 +35,7 @@ export function askToKeepLab(runDirectory: string): Disposable {
 /** The runner's side of engine/lab-hold.ts. It lists a held lab, relays commands to it, and records them in host.ndjson. */
 export class RunHolds implements Disposable {
   readonly #context: RunHoldsContext;
-  readonly #relay: Relay;
+  readonly #relay: LabSocketRelay;
   #cause: HoldCause | undefined;
   /** Cleanup functions of the current hold. */
   #cleanups: (() => void)[] = [];
@@ -43,7 +43,7 @@ export class RunHolds implements Disposable {
 
   constructor(context: RunHoldsContext) {
     this.#context = context;
-    this.#relay = new Relay(context.sandbox, (line) => this.#record(line));
+    this.#relay = new LabSocketRelay(context.sandbox, (line) => this.#record(line));
   }
 
   /** undefined: the lab is not held */
@@ -52,12 +52,12 @@ export class RunHolds implements Disposable {
   }
 
   /** Returns false for a message that has nothing to do with a hold. */
-  hear(message: EngineMessage): boolean {
-    this.#relay.hear(message);
+  handleMessage(message: EngineMessage): boolean {
+    this.#relay.handleMessage(message);
     if (message.type === 'held') {
       this.#cause = message.cause;
       this.#begin(message.cause).catch((error: unknown) => {
-        this.#context.progress.say(`cannot keep the lab running: ${messageOf(error)}`);
+        this.#context.progress.print(`cannot keep the lab running: ${errorMessage(error)}`);
         this.release();
       });
     }
@@ -81,30 +81,33 @@ export class RunHolds implements Disposable {
   async #begin(cause: HoldCause): Promise<void> {
     const { directory, run, hostLog, progress, environment } = this.#context;
     if (cause === 'pause') hostLog.add({ type: 'paused' });
-    const why = this.#why(cause);
+    const why = this.#holdReason(cause);
     if (why === undefined) {
       this.release();
       return;
     }
-    const listed = listRun(directory, run.plan.topology.name, environment);
-    this.#cleanups.push(() => listed[Symbol.dispose]());
-    const close = await this.#relay.listen(listed.socket);
+    const registration = registerHeldRun(directory, run.plan.topology.name, environment);
+    this.#cleanups.push(() => registration[Symbol.dispose]());
+    const close = await this.#relay.listen(registration.socket);
     this.#cleanups.push(close);
     if (this.#cause === undefined) return;
-    progress.message({ type: 'lab-open', cause, lab: listed.name, why });
+    progress.message({ type: 'lab-open', cause, lab: registration.name, why });
     this.#cleanups.push(() => progress.message({ type: 'lab-closed' }));
     this.#cleanups.push(progress.offerResume(() => this.release()));
   }
 
   /** undefined: the run has not failed, so its lab is not kept */
-  #why(cause: HoldCause): string | undefined {
+  #holdReason(cause: HoldCause): string | undefined {
     const { directory, run, hostLog } = this.#context;
     if (run.holdAtNs !== undefined) return 'paused for chaos debug';
     if (cause === 'pause') {
       const isStep = run.plan.steps.some(({ id }) => id === run.pauseAt);
       return `paused ${isStep ? 'before' : 'at'} ${run.pauseAt ?? ''}`;
     }
-    const { verdict, endReason } = judge(directory, { host: hostLog.text(), isOver: true }).result;
+    const { verdict, endReason } = evaluateRunDirectory(directory, {
+      host: hostLog.text(),
+      isOver: true,
+    }).result;
     return verdict.outcome === 'fail' || endReason !== 'completed' ? verdict.reason : undefined;
   }
 
@@ -120,7 +123,7 @@ export class RunHolds implements Disposable {
     if (isExec && !run.plan.topology.nodes.some(({ name }) => name === request.node)) return;
     hostLog.add({ type: 'touched', node: isExec ? request.node : '' });
     if (this.#cause === 'pause' && !this.#isTouched) {
-      progress.say('!  a manual command ran in the lab, so this run cannot pass');
+      progress.print('!  a manual command ran in the lab, so this run cannot pass');
     }
     this.#isTouched = true;
   }

@@ -1,20 +1,20 @@
-import { packagesBeside } from '../../image/added-packages.ts';
-import { ensureWithPackages, storedAtMs } from '../../image/ensure-packages.ts';
+import { packagesNotInImage } from '../../image/added-packages.ts';
+import { ensureImageWithPackages, storedAtMs } from '../../image/ensure-packages.ts';
 import type { StoreOptions } from '../../image/in-store.ts';
 import {
-  lockedIn,
-  withAdded,
+  getLockedPackages,
+  addToLabLock,
   withGuessedTimes,
   writeLabLock,
   type LabLock,
 } from '../../image/lab-lock.ts';
-import type { ImageTree } from '../../image/tree.ts';
+import type { ImageManifest } from '../../image/tree.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 
 /** A node and the tree of its image. */
-export interface NodeTree {
+export interface NodeWithImage {
   readonly node: TopologyNode;
-  readonly tree: ImageTree;
+  readonly tree: ImageManifest;
 }
 
 /**
@@ -22,29 +22,30 @@ export interface NodeTree {
  * @param isRenewed versions are those that the archive has now
  */
 export async function withAddedPackages(
-  nodes: readonly NodeTree[],
+  nodes: readonly NodeWithImage[],
   lock: LabLock,
   options: StoreOptions,
-  isRenewed = false,
-): Promise<readonly NodeTree[]> {
-  const made = new Map<string, ImageTree>();
-  let known = isRenewed ? { ...lock, packages: {} } : lock;
-  const all: NodeTree[] = [];
+  shouldUpdate = false,
+): Promise<readonly NodeWithImage[]> {
+  const builtImages = new Map<string, ImageManifest>();
+  let updatedLock = shouldUpdate ? { ...lock, packages: {} } : lock;
+  const result: NodeWithImage[] = [];
   for (const { node, tree } of nodes) {
-    const packages = packagesBeside(tree.name, node.packages ?? []);
+    const packages = packagesNotInImage(tree.name, node.packages ?? []);
     if (packages.length === 0) {
-      all.push({ node, tree });
+      result.push({ node, tree });
       continue;
     }
     const key = JSON.stringify([tree.layers, packages]);
-    const locked = lockedIn(withGuessedTimes(known), tree.release);
-    const whole =
-      made.get(key) ??
-      (await ensureWithPackages({ below: tree, packages }, locked, options, isRenewed));
-    made.set(key, whole);
-    known = withAdded(known, whole, storedAtMs(whole, options.environment));
-    all.push({ node, tree: whole });
+    const locked = getLockedPackages(withGuessedTimes(updatedLock), tree.release);
+    const extended =
+      builtImages.get(key) ??
+      (await ensureImageWithPackages({ below: tree, packages }, locked, options, shouldUpdate));
+    builtImages.set(key, extended);
+    updatedLock = addToLabLock(updatedLock, extended, storedAtMs(extended, options.environment));
+    result.push({ node, tree: extended });
   }
-  if (known !== lock && made.size > 0) writeLabLock(known, options.progress, isRenewed);
-  return all;
+  if (updatedLock !== lock && builtImages.size > 0)
+    writeLabLock(updatedLock, options.progress, shouldUpdate);
+  return result;
 }

@@ -1,29 +1,36 @@
 import { dirname, join } from 'node:path';
-import { messageOf } from '../../errors.ts';
+import { errorMessage } from '../../errors.ts';
 import { SYSTEM_PATH, withSystemPath } from '../../host/system-path.ts';
-import { sandboxRefusal } from '../../image/store-sandbox.ts';
+import { findStoreSandboxProblem } from '../../image/store-sandbox.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { ownVersion } from '../../image/known-images.ts';
-import { BASE, ENGINE, ownNameOf, type OwnName } from '../../image/recipes.ts';
+import { builtInImageVersion } from '../../image/known-images.ts';
+import {
+  BASE_IMAGE,
+  ENGINE_IMAGE,
+  parseBuiltInName,
+  type BuiltInImageName,
+} from '../../image/recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
-import { ownImageOf } from '../../image/resolve.ts';
-import { nameOf } from '../../image/store.ts';
-import type { ImageTree } from '../../image/tree.ts';
+import { resolveBuiltInImage } from '../../image/resolve.ts';
+import { formatImageName } from '../../image/store.ts';
+import type { ImageManifest } from '../../image/tree.ts';
 import type { DoctorCheck } from '../../kernel/doctor.ts';
-import { programs } from '../../kernel/doctor-tries.ts';
+import { checkPrograms } from '../../kernel/doctor-tries.ts';
 import { packageRoot } from '../../kernel/places.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { images } from '../../service/registry.ts';
 
 /** What the making of our images, and the fetching of other people's, runs on this machine; with its Debian package. */
-const MAKING = { 'apt-get': 'apt', npm: 'npm' };
-const MAKING_AS_USER = { ...MAKING, newuidmap: 'uidmap' };
+const BUILD_PROGRAMS = { 'apt-get': 'apt', npm: 'npm' };
+const ROOTLESS_BUILD_PROGRAMS = { ...BUILD_PROGRAMS, newuidmap: 'uidmap' };
 
 /** Every run needs these, besides the images of its nodes. */
-export const ENGINE_IMAGES: readonly OwnName[] = [BASE, ENGINE].map((name) => ({
-  name,
-  release: DEFAULT_RELEASE,
-}));
+export const ENGINE_IMAGES: readonly BuiltInImageName[] = [BASE_IMAGE, ENGINE_IMAGE].map(
+  (name) => ({
+    name,
+    release: DEFAULT_RELEASE,
+  }),
+);
 
 /** Who can build images here: this user (perhaps after installing packages), only root, or nobody. */
 export type ImageBuilder = 'user' | 'root' | 'nobody';
@@ -34,24 +41,25 @@ export type ImageBuilder = 'user' | 'root' | 'nobody';
  */
 export function imageChecks(
   plans: readonly Plan[] | undefined,
-  stored: readonly ImageTree[],
+  stored: readonly ImageManifest[],
   builder: ImageBuilder = 'user',
 ): readonly DoctorCheck[] {
-  const wanted = plans === undefined ? [...ENGINE_IMAGES, ...allImages()] : requiredImages(plans);
-  const treeOf = (own: OwnName): ImageTree | undefined =>
-    stored.find((tree) => nameOf(tree) === nameOf(own));
-  const missing = wanted.filter((own) => treeOf(own) === undefined);
-  return wanted.map((own): DoctorCheck => {
-    const tree = treeOf(own);
-    const name = `image ${own.release === DEFAULT_RELEASE ? own.name : nameOf(own)}`;
+  const neededImages =
+    plans === undefined ? [...ENGINE_IMAGES, ...allImages()] : requiredImages(plans);
+  const findStored = (builtIn: BuiltInImageName): ImageManifest | undefined =>
+    stored.find((tree) => formatImageName(tree) === formatImageName(builtIn));
+  const missing = neededImages.filter((builtIn) => findStored(builtIn) === undefined);
+  return neededImages.map((builtIn): DoctorCheck => {
+    const tree = findStored(builtIn);
+    const name = `image ${builtIn.release === DEFAULT_RELEASE ? builtIn.name : formatImageName(builtIn)}`;
     if (tree !== undefined) {
-      const version = ownVersion(own);
+      const version = builtInImageVersion(builtIn);
       const detail = `installed${version === undefined ? '' : `: ${version}`}`;
       return { name, ok: true, optional: true, detail };
     }
-    const sameRelease = missing.filter(({ release }) => release === own.release);
-    const fix = [...buildCommand(builder), ...sameRelease.map((each) => each.name)];
-    if (own.release !== DEFAULT_RELEASE) fix.push('--release', own.release);
+    const sameRelease = missing.filter(({ release }) => release === builtIn.release);
+    const fix = [...buildCommand(builder), ...sameRelease.map((image) => image.name)];
+    if (builtIn.release !== DEFAULT_RELEASE) fix.push('--release', builtIn.release);
     const detail =
       builder === 'user' ? 'not built yet: it will be built on first use' : 'not built yet';
     return {
@@ -73,32 +81,32 @@ function buildCommand(builder: ImageBuilder): readonly string[] {
 }
 
 /** The images without which these plans cannot run. Without plans, the images of the smallest lab. */
-export function requiredImages(plans: readonly Plan[] | undefined): readonly OwnName[] {
+export function requiredImages(plans: readonly Plan[] | undefined): readonly BuiltInImageName[] {
   if (plans === undefined) return [...ENGINE_IMAGES, { name: 'linux', release: DEFAULT_RELEASE }];
   const startsLab = plans.some(({ topology }) => topology.attached === undefined);
-  return startsLab ? [...ENGINE_IMAGES, ...imagesOfPlans(plans)] : [];
+  return startsLab ? [...ENGINE_IMAGES, ...imagesUsedByPlans(plans)] : [];
 }
 
-function allImages(): readonly OwnName[] {
+function allImages(): readonly BuiltInImageName[] {
   return Object.keys(images).map((name) => ({ name, release: DEFAULT_RELEASE }));
 }
 
-function imagesOfPlans(plans: readonly Plan[]): readonly OwnName[] {
+function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] {
   // a lab that runs already has its own
   const labs = plans.map(({ topology }) => topology).filter((lab) => lab.attached === undefined);
   const names = labs.flatMap(({ nodes }) =>
     nodes.flatMap((node) => {
-      const own = ownImageOf(node, ownVersion);
-      return own === undefined ? [] : [nameOf(own)];
+      const builtIn = resolveBuiltInImage(node, builtInImageVersion);
+      return builtIn === undefined ? [] : [formatImageName(builtIn)];
     }),
   );
-  return [...new Set(names)].sort().flatMap((name) => ownNameOf(name) ?? []);
+  return [...new Set(names)].sort().flatMap((name) => parseBuiltInName(name) ?? []);
 }
 
 /** Whether packages of Debian can be had: of them images are made, and the embedded kernel. */
 export async function archiveCheck(): Promise<DoctorCheck> {
   // other commands do without what it loads
-  const { tryArchive } = await import('../../image/try-archive.ts');
+  const { checkDebianArchive: tryArchive } = await import('../../image/try-archive.ts');
   const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
   const failure = await tryArchive();
@@ -106,7 +114,7 @@ export async function archiveCheck(): Promise<DoctorCheck> {
     const detail = `reachable, and the signatures of ${RELEASES.join(' and ')} are valid`;
     return { ...check, ok: true, detail };
   }
-  return { ...check, ok: false, detail: oneLine(failure) };
+  return { ...check, ok: false, detail: formatFailure(failure) };
 }
 
 /** Tries the sandbox and the programs of an image build. */
@@ -115,7 +123,7 @@ export async function imageBuildCheck(
 ): Promise<{ readonly check: DoctorCheck; readonly builder: ImageBuilder }> {
   const isRoot = process.getuid?.() === 0;
   const check = { name: 'tools for chaos images build', optional: true, ok: false };
-  const missing = Object.entries(isRoot ? MAKING : MAKING_AS_USER).filter(
+  const missing = Object.entries(isRoot ? BUILD_PROGRAMS : ROOTLESS_BUILD_PROGRAMS).filter(
     ([program]) => findProgram(program) === undefined,
   );
   if (missing.length > 0) {
@@ -123,7 +131,7 @@ export async function imageBuildCheck(
     const fix = ['apt-get', 'install', '-y', ...missing.map(([, debian]) => debian)];
     return { check: { ...check, detail, fix }, builder: 'user' };
   }
-  const refusal = isRoot ? undefined : sandboxRefusal();
+  const refusal = isRoot ? undefined : findStoreSandboxProblem();
   if (refusal !== undefined) {
     const detail = `you cannot build images in a user namespace (${refusal}). chaos doctor --fix SCENARIO builds them with sudo`;
     return { check: { ...check, detail }, builder: 'root' };
@@ -131,10 +139,10 @@ export async function imageBuildCheck(
   // Only doctor needs this module.
   const { tryImageBuild } = await import('../../image/try-build.ts');
   const failure = await tryImageBuild(environment).catch((error: unknown) => ({
-    reason: messageOf(error),
+    reason: errorMessage(error),
   }));
   if (failure !== undefined) {
-    return { check: { ...check, detail: oneLine(failure) }, builder: 'nobody' };
+    return { check: { ...check, detail: formatFailure(failure) }, builder: 'nobody' };
   }
   const detail = 'ran apt, npm, chroot and an overlay mount in the build sandbox';
   return { check: { ...check, ok: true, detail }, builder: 'user' };
@@ -145,10 +153,10 @@ export function imagePullCheck(): DoctorCheck {
     ...{ argv: [name, '--version'] as const, package: name },
     path: withSystemPath()['PATH'] ?? SYSTEM_PATH,
   }));
-  return { ...programs('tools for chaos images pull', trials), onlyFor: 'chaos images pull' };
+  return { ...checkPrograms('tools for chaos images pull', trials), onlyFor: 'chaos images pull' };
 }
 
-function oneLine({
+function formatFailure({
   reason,
   hint,
 }: {
@@ -157,6 +165,6 @@ function oneLine({
 }): string {
   // apt 3 prints deprecation warnings before the error.
   const lines = reason.split('\n').map((line) => line.trim());
-  const why = lines.find((line) => !line.includes('deprecated option')) ?? lines[0] ?? '';
-  return hint === undefined ? why : `${why}: ${hint}`;
+  const cause = lines.find((line) => !line.includes('deprecated option')) ?? lines[0] ?? '';
+  return hint === undefined ? cause : `${cause}: ${hint}`;
 }

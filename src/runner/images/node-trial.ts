@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../errors.ts';
-import { nameOf, storedTrees } from '../../image/store.ts';
-import type { NodeTrial, TrialPlace } from '../../kernel/doctor.ts';
+import { errorMessage } from '../../errors.ts';
+import { formatImageName, listUsableImages } from '../../image/store.ts';
+import type { NodeTrial, NodeTrialOptions } from '../../kernel/doctor.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { ENGINE_IMAGES, requiredImages } from './image-checks.ts';
@@ -18,31 +18,34 @@ const TIMEOUT_MS = 120_000;
  * @param canBuild whether a run could build the images that are missing
  */
 export async function tryNode(
-  place: TrialPlace,
+  place: NodeTrialOptions,
   plans: readonly Plan[] | undefined,
   canBuild: boolean,
   environment: Environment,
 ): Promise<NodeTrial> {
   // An ordinary user cannot use root's images on the host's kernel.
-  const stored = new Set(storedTrees(environment, place.kernel).map(nameOf));
-  const missing = requiredImages(plans).filter((image) => !stored.has(nameOf(image)));
+  const stored = new Set(listUsableImages(environment, place.kernel).map(formatImageName));
+  const missing = requiredImages(plans).filter((image) => !stored.has(formatImageName(image)));
   if (missing.length > 0 && !canBuild) {
     const names = missing.map(({ name }) => name).join(', ');
     return { outcome: 'failed', detail: `these images are missing and cannot be built: ${names}` };
   }
-  if (!ENGINE_IMAGES.every((image) => stored.has(nameOf(image)))) {
+  if (!ENGINE_IMAGES.every((image) => stored.has(formatImageName(image)))) {
     const detail =
       'not tested: the images base and engine will be built by the first run on this kernel';
     return { outcome: 'not-tried', detail };
   }
-  const problem = await runTrial(place, environment).catch(messageOf);
+  const problem = await runTrial(place, environment).catch(errorMessage);
   return problem === undefined
     ? { outcome: 'passed', detail: 'started, and ran a program from the base image' }
     : { outcome: 'failed', detail: problem };
 }
 
 /** Returns why the trial failed, or undefined. */
-async function runTrial(place: TrialPlace, environment: Environment): Promise<string | undefined> {
+async function runTrial(
+  place: NodeTrialOptions,
+  environment: Environment,
+): Promise<string | undefined> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'chaos-doctor-'));
   let images: ReturnType<typeof holdImages> | undefined;
   try {

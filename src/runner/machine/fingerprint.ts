@@ -2,28 +2,33 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { changesOfHost, OUR_INTERFACE, readHostFacts, type HostFacts } from './host-facts.ts';
-import { namesIn } from '../../host/names-in.ts';
-import { isOwn } from '../../host/ownership.ts';
+import {
+  diffHostSettings,
+  CHAOS_INTERFACE,
+  readHostSettings,
+  type HostSettings,
+} from './host-facts.ts';
+import { listDirectory } from '../../host/names-in.ts';
+import { isOwnedEntry } from '../../host/ownership.ts';
 import {
   descendants,
-  isEnding,
+  isExiting,
   listProcesses,
-  namespaceOf,
-  type ProcessSeen,
+  readNamespaceId,
+  type ProcessInfo,
 } from '../../host/processes.ts';
 
 const GRACE_MS = 2000;
 /** A process that has been killed ends when it gets to run: on a busy machine hundreds of them take their time. */
 const KILLED_GRACE_MS = 60_000;
-const LOOK_AGAIN_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 /**
  * What a run could change on the host outside of its directory: what bears our names (interfaces, named namespaces,
  * mounts, temporary directories), and how the machine's own network and kernel are set (`facts`).
  */
 export interface HostState {
-  readonly facts: HostFacts;
+  readonly facts: HostSettings;
   readonly interfaces: readonly string[];
   readonly namespaces: readonly string[];
   readonly mounts: readonly string[];
@@ -32,70 +37,70 @@ export interface HostState {
 
 export async function readHostState(
   runDirectory: string,
-  readFacts: () => Promise<HostFacts> = readHostFacts,
+  readFacts: () => Promise<HostSettings> = readHostSettings,
 ): Promise<HostState> {
   return {
     facts: await readFacts(),
-    interfaces: namesIn('/sys/class/net').filter((name) => OUR_INTERFACE.test(name)),
-    namespaces: namesIn('/run/netns').filter((name) => name.startsWith('chaos')),
-    mounts: mountsOf(runDirectory),
-    files: ['/dev/shm', '/run', '/var/tmp', tmpdir()].flatMap(ourFiles).sort(),
+    interfaces: listDirectory('/sys/class/net').filter((name) => CHAOS_INTERFACE.test(name)),
+    namespaces: listDirectory('/run/netns').filter((name) => name.startsWith('chaos')),
+    mounts: listChaosMounts(runDirectory),
+    files: ['/dev/shm', '/run', '/var/tmp', tmpdir()].flatMap(listChaosTempFiles).sort(),
   };
 }
 
 /** What mkdtemp makes of our prefix. */
-const OUR_DIRECTORY = /^chaos-[A-Za-z0-9]{6}$/;
+const CHAOS_TEMP_DIRECTORY = /^chaos-[A-Za-z0-9]{6}$/;
 
 /**
  * The state after a run, without the changes that other programs made. It differs from `before` only if something can be named
  * as left behind. For example, another program may remove a temporary directory or a mount that was there before the run.
  */
-export function comparable(before: HostState, after: HostState): HostState {
-  return added(before, after).length === 0 ? before : after;
+export function withoutUnrelatedChanges(before: HostState, after: HostState): HostState {
+  return findLeftovers(before, after).length === 0 ? before : after;
 }
 
 /** SHA-256 over the whole state, 16 hex digits */
-export function digestOf(state: HostState): string {
+export function hashHostState(state: HostState): string {
   return createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
 }
 
-function ourFiles(directory: string): string[] {
+function listChaosTempFiles(directory: string): string[] {
   return (
-    namesIn(directory)
-      .filter((name) => OUR_DIRECTORY.test(name))
+    listDirectory(directory)
+      .filter((name) => CHAOS_TEMP_DIRECTORY.test(name))
       .map((name) => `${directory}/${name}`)
       // other users run labs, too
-      .filter(isOwn)
+      .filter(isOwnedEntry)
   );
 }
 
-function mountsOf(runDirectory: string): string[] {
+function listChaosMounts(runDirectory: string): string[] {
   return readFileSync('/proc/self/mountinfo', 'utf8')
     .split('\n')
     .map((line) => line.split(' ')[4] ?? '')
-    .filter((at) => at.startsWith(runDirectory) || at.includes('/chaos-'))
+    .filter((mountPoint) => mountPoint.startsWith(runDirectory) || mountPoint.includes('/chaos-'))
     .sort();
 }
 
-function added(before: HostState, after: HostState): string[] {
-  const news = (kind: Exclude<keyof HostState, 'facts'>): string[] =>
+function findLeftovers(before: HostState, after: HostState): string[] {
+  const newNames = (kind: Exclude<keyof HostState, 'facts'>): string[] =>
     after[kind].filter((name) => !before[kind].includes(name));
   return [
-    ...news('interfaces').map((name) => `interface ${name}`),
-    ...news('namespaces').map((name) => `network namespace ${name}`),
-    ...news('mounts').map((at) => `mount ${at}`),
-    ...news('files').map((path) => `file ${path}`),
-    ...changesOfHost(before.facts, after.facts),
+    ...newNames('interfaces').map((name) => `interface ${name}`),
+    ...newNames('namespaces').map((name) => `network namespace ${name}`),
+    ...newNames('mounts').map((mountPoint) => `mount ${mountPoint}`),
+    ...newNames('files').map((path) => `file ${path}`),
+    ...diffHostSettings(before.facts, after.facts),
   ];
 }
 
-const KINDS = ['net', 'pid', 'mnt'] as const;
+const NAMESPACE_KINDS = ['net', 'pid', 'mnt'] as const;
 
 /** The namespaces that some process is in. */
 export function namespacesInUse(): ReadonlySet<string> {
   const pids = ['self' as const, ...listProcesses().map(({ pid }) => pid)];
-  const all = pids.flatMap((pid) => KINDS.map((kind) => namespaceOf(pid, kind)));
-  return new Set(all.filter((each) => each !== undefined));
+  const all = pids.flatMap((pid) => NAMESPACE_KINDS.map((kind) => readNamespaceId(pid, kind)));
+  return new Set(all.filter((namespace) => namespace !== undefined));
 }
 
 /** Remembers every process and namespace that was seen below a sandbox, to look for them when it has ended. */
@@ -103,66 +108,66 @@ export class Footprint {
   readonly #sandbox: number;
   readonly #namespaces = new Set<string>();
   readonly #processes = new Map<number, string>();
-  readonly #others: ReadonlySet<string>;
+  readonly #existingNamespaces: ReadonlySet<string>;
 
   /** @param others namespaces that were in use before: who is in them is not of this sandbox */
-  constructor(sandboxPid: number, others: ReadonlySet<string>) {
+  constructor(sandboxPid: number, existingNamespaces: ReadonlySet<string>) {
     this.#sandbox = sandboxPid;
-    this.#others = others;
+    this.#existingNamespaces = existingNamespaces;
   }
 
   /** Look now; called while the sandbox runs. */
-  look(): void {
+  scan(): void {
     for (const { pid, startTicks } of descendants(this.#sandbox, listProcesses())) {
       if (this.#processes.get(pid) === startTicks) continue;
       this.#processes.set(pid, startTicks);
-      for (const kind of KINDS) {
-        const namespace = namespaceOf(pid, kind);
-        if (namespace !== undefined && !this.#others.has(namespace))
+      for (const kind of NAMESPACE_KINDS) {
+        const namespace = readNamespaceId(pid, kind);
+        if (namespace !== undefined && !this.#existingNamespaces.has(namespace))
           this.#namespaces.add(namespace);
       }
     }
   }
 
   /** Processes that are still there. */
-  remaining(): ProcessSeen[] {
-    return listProcesses().filter((one) => one.state !== 'Z' && this.#isOurs(one));
+  remaining(): ProcessInfo[] {
+    return listProcesses().filter((entry) => entry.state !== 'Z' && this.#belongsToSandbox(entry));
   }
 
-  #isOurs(one: ProcessSeen): boolean {
-    if (one.session === this.#sandbox) return true;
-    if (this.#processes.get(one.pid) === one.startTicks) return true;
+  #belongsToSandbox(entry: ProcessInfo): boolean {
+    if (entry.session === this.#sandbox) return true;
+    if (this.#processes.get(entry.pid) === entry.startTicks) return true;
     if (this.#namespaces.size === 0) return false;
-    return KINDS.some((kind) => {
-      const namespace = namespaceOf(one.pid, kind);
+    return NAMESPACE_KINDS.some((kind) => {
+      const namespace = readNamespaceId(entry.pid, kind);
       return namespace !== undefined && this.#namespaces.has(namespace);
     });
   }
 }
 
-export interface StateAfter {
+export interface HostStateAfterRun {
   readonly state: HostState;
   /** what is left of the run; empty: clean */
-  readonly left: readonly string[];
+  readonly leftovers: readonly string[];
 }
 
 /** How a run left the host, once the kernel has had a moment to finish. */
-export async function stateAfter(
+export async function readStateAfterRun(
   before: HostState,
   runDirectory: string,
   footprint: Footprint | undefined,
-): Promise<StateAfter> {
+): Promise<HostStateAfterRun> {
   const start = performance.now();
   for (;;) {
     const processes = footprint?.remaining() ?? [];
     const state = await readHostState(runDirectory);
-    const left = [
-      ...processes.map((one) => `process ${one.pid.toString()} (${one.command})`),
-      ...added(before, state),
+    const leftovers = [
+      ...processes.map((entry) => `process ${entry.pid.toString()} (${entry.command})`),
+      ...findLeftovers(before, state),
     ];
-    const areEnding = left.length === processes.length && processes.every(isEnding);
+    const areEnding = leftovers.length === processes.length && processes.every(isExiting);
     const graceMs = areEnding ? KILLED_GRACE_MS : GRACE_MS;
-    if (left.length === 0 || performance.now() > start + graceMs) return { state, left };
-    await sleep(LOOK_AGAIN_MS);
+    if (leftovers.length === 0 || performance.now() > start + graceMs) return { state, leftovers };
+    await sleep(POLL_INTERVAL_MS);
   }
 }

@@ -1,44 +1,44 @@
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ifThere, isShortage } from '../../host/absent.ts';
+import { readOrDefault, isResourceExhausted } from '../../host/absent.ts';
 import { withSystemPath } from '../../host/system-path.ts';
 
 /**
  * What the host's network and kernel are set to, as lines of text by what they are about; each begins with the device
  * that it is on, where it is on one. A part that this user may not read, or that has no tool here, is left out.
  */
-export type HostFacts = Readonly<Record<string, readonly string[]>>;
+export type HostSettings = Readonly<Record<string, readonly string[]>>;
 
 /** Interfaces of ours belong into a sandbox, never onto the host. */
-export const OUR_INTERFACE: RegExp = /^(cw-|chaos|w\d+[ab]$)/;
+export const CHAOS_INTERFACE: RegExp = /^(cw-|chaos|w\d+[ab]$)/;
 
-type Json = Readonly<Record<string, unknown>>;
+type CommandJsonObject = Readonly<Record<string, unknown>>;
 
-export async function readHostFacts(): Promise<HostFacts> {
-  const facts = await read();
+export async function readHostSettings(): Promise<HostSettings> {
+  const facts = await collectSettings();
   latest = { facts, atMs: performance.now() };
   return facts;
 }
 
 /** Of several runs one after the other, how one left the machine is how the next one found it. */
 const RECENT_MS = 200;
-let latest: { readonly facts: HostFacts; readonly atMs: number } | undefined;
+let latest: { readonly facts: HostSettings; readonly atMs: number } | undefined;
 
 /** What was read a moment ago, or is read now. */
-export async function recentHostFacts(): Promise<HostFacts> {
+export async function readRecentHostSettings(): Promise<HostSettings> {
   const isRecent = latest !== undefined && performance.now() < latest.atMs + RECENT_MS;
-  return isRecent && latest !== undefined ? latest.facts : readHostFacts();
+  return isRecent && latest !== undefined ? latest.facts : readHostSettings();
 }
 
-async function read(): Promise<HostFacts> {
+async function collectSettings(): Promise<HostSettings> {
   const [links, v4, v6, qdiscs, nft] = await Promise.all([
     // with the details of their links
-    json(['ip', '-j', '-d', 'address', 'show']),
-    routing('-4'),
-    routing('-6'),
-    json(['tc', '-j', 'qdisc', 'show']),
-    json(['nft', '-j', 'list', 'ruleset'], 'nftables'),
+    runForJson(['ip', '-j', '-d', 'address', 'show']),
+    readRouting('-4'),
+    readRouting('-6'),
+    runForJson(['tc', '-j', 'qdisc', 'show']),
+    runForJson(['nft', '-j', 'list', 'ruleset'], 'nftables'),
   ]);
   const filters = await Promise.all((qdiscs ?? []).map(filterLines));
   const parts: Readonly<Record<string, readonly string[] | undefined>> = {
@@ -60,22 +60,25 @@ async function read(): Promise<HostFacts> {
 }
 
 /** What is different: '- route eth0 default via 10.0.0.1', '+ qdisc eth0 ...'. */
-export function changesOfHost(before: HostFacts, after: HostFacts): readonly string[] {
-  return Object.entries(before).flatMap(([name, old]) => {
-    const now = after[name];
-    if (now === undefined) return [`? ${name}: readable before the run, but not after it`];
-    const known = devicesOf(before);
+export function diffHostSettings(before: HostSettings, after: HostSettings): readonly string[] {
+  return Object.entries(before).flatMap(([name, previousLines]) => {
+    const currentLines = after[name];
+    if (currentLines === undefined) return [`? ${name}: readable before the run, but not after it`];
+    const knownDevices = listDevices(before);
     // a sandbox has mounts of its own: those of the machine come and go with other people's work
-    const gone = name === 'mount' ? [] : old.filter((line) => !now.includes(line));
-    const added = now.filter((line) => !old.includes(line) && isAccountable(name, line, known));
+    const removed =
+      name === 'mount' ? [] : previousLines.filter((line) => !currentLines.includes(line));
+    const added = currentLines.filter(
+      (line) => !previousLines.includes(line) && isAttributableToRun(name, line, knownDevices),
+    );
     return [
-      ...gone.map((line) => `- ${name} ${line}`),
+      ...removed.map((line) => `- ${name} ${line}`),
       ...added.map((line) => `+ ${name} ${line}`),
     ];
   });
 }
 
-function devicesOf(facts: HostFacts): readonly string[] {
+function listDevices(facts: HostSettings): readonly string[] {
   return (facts['link'] ?? []).map((line) => line.split(' ')[0] ?? '');
 }
 
@@ -83,33 +86,33 @@ function devicesOf(facts: HostFacts): readonly string[] {
  * Others work on this machine too: what they make new (an interface and all that is on it, a mount, a table of rules)
  * is not ours unless it bears our name. What was there before is everybody's.
  */
-function isAccountable(name: string, line: string, known: readonly string[]): boolean {
+function isAttributableToRun(name: string, line: string, knownDevices: readonly string[]): boolean {
   if (line.includes('chaos')) return true;
   if (name === 'mount' || name === 'nft') return false;
   if (name === 'sysctl' || name === 'rule') return true;
   const device = line.split(' ')[0] ?? '';
-  return known.includes(device) || OUR_INTERFACE.test(device) || device === '-';
+  return knownDevices.includes(device) || CHAOS_INTERFACE.test(device) || device === '-';
 }
 
-async function json(
+async function runForJson(
   argv: readonly string[],
   member?: string,
-): Promise<readonly Json[] | undefined> {
-  const text = await outputOf(argv);
+): Promise<readonly CommandJsonObject[] | undefined> {
+  const text = await tryRun(argv);
   const value = text === undefined ? undefined : parse(text);
-  return (member === undefined ? value : (value as Json | undefined)?.[member]) as
-    readonly Json[] | undefined;
+  return (member === undefined ? value : (value as CommandJsonObject | undefined)?.[member]) as
+    readonly CommandJsonObject[] | undefined;
 }
 
-interface Routing {
-  readonly routes: readonly Json[];
-  readonly rules: readonly Json[];
+interface RoutesAndRules {
+  readonly routes: readonly CommandJsonObject[];
+  readonly rules: readonly CommandJsonObject[];
 }
 
 /** Two questions to one ip(8), which answers each in a line. */
-async function routing(family: '-4' | '-6'): Promise<Routing | undefined> {
-  const questions = 'route show table all\nrule show\n';
-  const text = await outputOf(['ip', family, '-j', '-batch', '-'], questions);
+async function readRouting(family: '-4' | '-6'): Promise<RoutesAndRules | undefined> {
+  const commands = 'route show table all\nrule show\n';
+  const text = await tryRun(['ip', family, '-j', '-batch', '-'], commands);
   const [routes, rules] = (text ?? '').trim().split('\n').map(parse);
   return Array.isArray(routes) && Array.isArray(rules) ? { routes, rules } : undefined;
 }
@@ -123,7 +126,7 @@ function parse(text: string): unknown {
 }
 
 /** What a program prints; undefined when it is not there or fails. */
-function outputOf(argv: readonly string[], input: string = ''): Promise<string | undefined> {
+function tryRun(argv: readonly string[], input: string = ''): Promise<string | undefined> {
   const [program = '', ...args] = argv;
   return new Promise((resolve) => {
     const options = { maxBuffer: 1 << 27, env: withSystemPath() };
@@ -136,12 +139,12 @@ function outputOf(argv: readonly string[], input: string = ''): Promise<string |
 }
 
 /** without what a cable does by itself: carrier, operational state, counters */
-function linkLine(link: Json): string {
+function linkLine(link: CommandJsonObject): string {
   const flags = (link['flags'] as readonly string[]).filter(
     (flag) => flag === 'UP' || flag === 'PROMISC',
   );
-  const kind = (link['linkinfo'] as Json | undefined)?.['info_kind'];
-  return words(
+  const kind = (link['linkinfo'] as CommandJsonObject | undefined)?.['info_kind'];
+  return joinFields(
     link['ifname'],
     kind,
     flags.join(','),
@@ -153,9 +156,9 @@ function linkLine(link: Json): string {
 }
 
 /** without lifetimes, which run */
-function addressLines(link: Json): readonly string[] {
-  return (link['addr_info'] as readonly Json[]).map((info) =>
-    words(
+function addressLines(link: CommandJsonObject): readonly string[] {
+  return (link['addr_info'] as readonly CommandJsonObject[]).map((info) =>
+    joinFields(
       link['ifname'],
       `${String(info['local'])}/${String(info['prefixlen'])}`,
       info['scope'],
@@ -165,7 +168,7 @@ function addressLines(link: Json): readonly string[] {
 }
 
 /** without what the kernel counts or times (cache entries, expiry) */
-function routeLine(route: Json): string {
+function routeLine(route: CommandJsonObject): string {
   const { dev = '-', ...rest } = route;
   const kept = [
     'type',
@@ -178,15 +181,15 @@ function routeLine(route: Json): string {
     'metric',
     'nexthops',
   ];
-  return words(
+  return joinFields(
     dev,
     ...kept.map((key) => (typeof rest[key] === 'object' ? JSON.stringify(rest[key]) : rest[key])),
   );
 }
 
-function deviceLine(object: Json, key: string): string {
+function deviceLine(object: CommandJsonObject, key: string): string {
   const { [key]: device, refcnt: _, ...rest } = object;
-  return words(device, JSON.stringify(rest));
+  return joinFields(device, JSON.stringify(rest));
 }
 
 const CLASSFUL: readonly unknown[] = [
@@ -201,21 +204,21 @@ const CLASSFUL: readonly unknown[] = [
   'ets',
 ];
 
-async function filterLines(qdisc: Json): Promise<readonly string[]> {
+async function filterLines(qdisc: CommandJsonObject): Promise<readonly string[]> {
   const { kind } = qdisc;
   if (!CLASSFUL.includes(kind)) return [];
   const device = String(qdisc['dev']);
   const sides = kind === 'clsact' ? ['ingress', 'egress'] : kind === 'ingress' ? ['ingress'] : [''];
   const lines = sides.map(async (side) => {
-    const where = side === '' ? [] : [side];
-    const found = await json(['tc', '-j', 'filter', 'show', 'dev', device, ...where]);
-    return (found ?? []).map((filter) => words(device, side, JSON.stringify(filter)));
+    const sideArgs = side === '' ? [] : [side];
+    const found = await runForJson(['tc', '-j', 'filter', 'show', 'dev', device, ...sideArgs]);
+    return (found ?? []).map((filter) => joinFields(device, side, JSON.stringify(filter)));
   });
   return (await Promise.all(lines)).flat();
 }
 
 /** without handles and counters, and what sets learn from packets */
-function nftLines(object: Json): readonly string[] {
+function nftLines(object: CommandJsonObject): readonly string[] {
   if ('metainfo' in object) return [];
   return [
     JSON.stringify(object, (key, value: unknown) =>
@@ -236,7 +239,7 @@ const SYSCTLS: readonly string[] = [
 ];
 
 /** Two change by themselves; who reads the third makes every CPU add up its statistics, and waits for all. */
-const RESTLESS: readonly string[] = [
+const IGNORED_SYSCTLS: readonly string[] = [
   'kernel/ns_last_pid',
   'kernel/perf_event_max_sample_rate',
   'vm/stat_refresh',
@@ -244,20 +247,20 @@ const RESTLESS: readonly string[] = [
 
 function sysctlLines(directory: string): readonly string[] {
   const path = join('/proc/sys', directory);
-  return entriesOf(path).flatMap((name) => {
+  return listDirectory(path).flatMap((name) => {
     const key = `${directory}/${name}`;
-    if (RESTLESS.includes(key)) return [];
+    if (IGNORED_SYSCTLS.includes(key)) return [];
     try {
       return [`${key} = ${readFileSync(join(path, name), 'utf8').trim()}`];
     } catch (error) {
-      if (isShortage(error)) throw error;
+      if (isResourceExhausted(error)) throw error;
       return []; // a directory, write-only, or not set yet
     }
   });
 }
 
-function entriesOf(path: string): readonly string[] {
-  return ifThere([], () => readdirSync(path));
+function listDirectory(path: string): readonly string[] {
+  return readOrDefault([], () => readdirSync(path));
 }
 
 function mountLines(): readonly string[] {
@@ -266,11 +269,11 @@ function mountLines(): readonly string[] {
     .split('\n')
     .map((line) => {
       const [mounted = '', described = ''] = line.split(' - ');
-      return words(mounted.split(' ')[4], described);
+      return joinFields(mounted.split(' ')[4], described);
     });
 }
 
-function words(...parts: readonly unknown[]): string {
+function joinFields(...parts: readonly unknown[]): string {
   return parts
     .filter((part) => part !== undefined && part !== '')
     .map((part) => String(part))

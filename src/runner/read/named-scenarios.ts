@@ -1,12 +1,12 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ChaosError } from '../../errors.ts';
-import { ifThere } from '../../host/absent.ts';
+import { readOrDefault } from '../../host/absent.ts';
 import { readTextFile } from '../../host/text-file.ts';
 import { packageRoot } from '../../kernel/places.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import { readScenario } from '../../scenario/read-scenario.ts';
-import { scenariosUnder } from './scenarios-under.ts';
+import { findScenariosUnder } from './scenarios-under.ts';
 
 const BUNDLED_DIRECTORY = join(packageRoot, 'scenarios');
 
@@ -26,18 +26,20 @@ export function listScenarios(cwd: string): NamedScenario[] {
   return [...directories]
     .flatMap(filesUnder)
     .sort()
-    .map((path) => describe(path, cwd));
+    .map((path) => describeScenario(path, cwd));
 }
 
 /** The absolute path of each bundled scenario, by name. A bundled scenario has the name of its file. */
 export function bundledScenarios(): ReadonlyMap<string, string> {
-  const files = ifThere([], () => readdirSync(BUNDLED_DIRECTORY)).filter(hasYamlExtension);
-  return new Map(files.sort().map((file) => [stemOf(file), join(BUNDLED_DIRECTORY, file)]));
+  const files = readOrDefault([], () => readdirSync(BUNDLED_DIRECTORY)).filter(hasYamlExtension);
+  return new Map(
+    files.sort().map((file) => [stripYamlExtension(file), join(BUNDLED_DIRECTORY, file)]),
+  );
 }
 
 /** The scenario name in a short form such as `scenarios/flaky-wan.yml`, or undefined for any other path. */
-export function shortName(given: string): string | undefined {
-  const { folder, name, extension } = SHORT_FORM.exec(given)?.groups ?? {};
+export function shortName(argument: string): string | undefined {
+  const { folder, name, extension } = SHORT_FORM.exec(argument)?.groups ?? {};
   return folder !== undefined && extension === undefined ? undefined : name;
 }
 
@@ -48,7 +50,7 @@ export function hasYamlExtension(path: string): boolean {
 export interface ScenarioLookup {
   readonly cwd?: string;
   /** Receives a notice when the selected file is not the one that was named. */
-  readonly say?: ((line: string) => void) | undefined;
+  readonly log?: ((line: string) => void) | undefined;
 }
 
 /**
@@ -56,18 +58,20 @@ export interface ScenarioLookup {
  * it could pass where the user's version fails. Any other path is returned unchanged, and its reader reports the errors.
  * @throws ChaosError 'not-found' with the nearest name, or 'usage' if several local files match
  */
-export function scenarioFile(
-  given: string,
-  { cwd = process.cwd(), say }: ScenarioLookup = {},
+export function findScenarioFile(
+  argument: string,
+  { cwd = process.cwd(), log }: ScenarioLookup = {},
 ): string {
-  const name = shortName(given);
-  if (name === undefined || mayExist(resolve(cwd, given))) return given;
-  const isBareName = name === given;
-  const ownDirectory = resolve(cwd, 'scenarios');
-  const ownFiles = ownDirectory === BUNDLED_DIRECTORY ? [] : filesUnder(ownDirectory);
-  const own = ownFiles.map((path) => describe(path, cwd));
-  const listed = own.filter((scenario) => scenario.name === name).map(({ file }) => file);
-  const nested = ownFiles.filter((path) => stemOf(basename(path)) === name);
+  const name = shortName(argument);
+  if (name === undefined || mayExist(resolve(cwd, argument))) return argument;
+  const isBareName = name === argument;
+  const localDirectory = resolve(cwd, 'scenarios');
+  const localPaths = localDirectory === BUNDLED_DIRECTORY ? [] : filesUnder(localDirectory);
+  const localScenarios = localPaths.map((path) => describeScenario(path, cwd));
+  const listed = localScenarios
+    .filter((scenario) => scenario.name === name)
+    .map(({ file }) => file);
+  const nested = localPaths.filter((path) => stripYamlExtension(basename(path)) === name);
   const named = [...localFiles(name, cwd), ...nested.map((path) => relative(cwd, path))];
   const local = [...new Set([...listed, ...named])].filter(
     (file) => dirname(resolve(cwd, file)) !== BUNDLED_DIRECTORY,
@@ -75,26 +79,31 @@ export function scenarioFile(
   const [first, ...others] = local;
   if (first !== undefined) {
     // A file name is not replaced by another local file: only a bare name is a search.
-    if (!isBareName) throw notFound(given, `did you mean ${local.join(' or ')}?`);
+    if (!isBareName) throw notFoundError(argument, `did you mean ${local.join(' or ')}?`);
     if (others.length > 0 && listed.length !== 1) {
       throw new ChaosError('usage', `several scenarios are named ${name}: ${local.join(', ')}`, {
         hint: 'give the path of one of them',
       });
     }
-    if (listed.length === 0 || others.length > 0) say?.(`Using the local scenario ${first}.`);
+    if (listed.length === 0 || others.length > 0) log?.(`Using the local scenario ${first}.`);
     return first;
   }
   const bundled = bundledScenarios().get(name);
   if (bundled === undefined) {
-    throw notFound(
-      given,
-      hintFor(given, name, cwd, isBareName ? own.map((scenario) => scenario.name) : []),
+    throw notFoundError(
+      argument,
+      suggestScenario(
+        argument,
+        name,
+        cwd,
+        isBareName ? localScenarios.map((scenario) => scenario.name) : [],
+      ),
     );
   }
   const similar = similarFile(name, cwd);
-  if (similar !== undefined) throw notFound(given, `did you mean ${similar}?`);
-  const missing = isBareName ? `${name}.yml` : given;
-  say?.(`Using the bundled scenario ${name} (there is no file ${missing}).`);
+  if (similar !== undefined) throw notFoundError(argument, `did you mean ${similar}?`);
+  const missing = isBareName ? `${name}.yml` : argument;
+  log?.(`Using the bundled scenario ${name} (there is no file ${missing}).`);
   return relative(cwd, bundled);
 }
 
@@ -108,13 +117,13 @@ function localFiles(name: string, cwd: string): string[] {
 /** A file of the user that differs from NAME.yml only in case, in `_` for `-`, or in the `.txt` that some editors add. */
 function similarFile(name: string, cwd: string): string | undefined {
   const normalize = (file: string): string =>
-    stemOf(file.replace(/\.txt$/iu, ''))
+    stripYamlExtension(file.replace(/\.txt$/iu, ''))
       .toLowerCase()
       .replaceAll('_', '-');
   return ['.', 'scenarios']
     .filter((directory) => resolve(cwd, directory) !== BUNDLED_DIRECTORY)
     .flatMap((directory) =>
-      ifThere([], () => readdirSync(resolve(cwd, directory)))
+      readOrDefault([], () => readdirSync(resolve(cwd, directory)))
         .filter((file) => /\.ya?ml(?:\.txt)?$/iu.test(file) && normalize(file) === name)
         .map((file) => join(directory, file)),
     )[0];
@@ -132,32 +141,37 @@ function mayExist(path: string): boolean {
 }
 
 /** Suggests a similar local file first, and then a scenario name in the form that was typed. */
-function hintFor(given: string, name: string, cwd: string, ownNames: readonly string[]): string {
-  const folder = dirname(given);
-  const files = ifThere([], () => readdirSync(resolve(cwd, folder))).filter(
+function suggestScenario(
+  argument: string,
+  name: string,
+  cwd: string,
+  localNames: readonly string[],
+): string {
+  const folder = dirname(argument);
+  const files = readOrDefault([], () => readdirSync(resolve(cwd, folder))).filter(
     (file) => hasYamlExtension(file) && !/\.clab\.ya?ml$/iu.test(file),
   );
-  const stem = nearName(name, files.map(stemOf));
-  const file = files.find((one) => stemOf(one) === stem);
+  const stem = suggestName(name, files.map(stripYamlExtension));
+  const file = files.find((candidate) => stripYamlExtension(candidate) === stem);
   if (file !== undefined) return `did you mean ${join(folder, file)}?`;
-  const near = nearName(name, [...ownNames, ...bundledScenarios().keys()]);
-  if (near === undefined) return 'chaos list scenarios';
-  return `did you mean ${join(folder, near + basename(given).slice(name.length))}?`;
+  const suggestion = suggestName(name, [...localNames, ...bundledScenarios().keys()]);
+  if (suggestion === undefined) return 'chaos list scenarios';
+  return `did you mean ${join(folder, suggestion + basename(argument).slice(name.length))}?`;
 }
 
-function notFound(given: string, hint: string): ChaosError {
-  return new ChaosError('not-found', `the scenario ${given} does not exist`, { hint });
+function notFoundError(argument: string, hint: string): ChaosError {
+  return new ChaosError('not-found', `the scenario ${argument} does not exist`, { hint });
 }
 
-function stemOf(file: string): string {
+function stripYamlExtension(file: string): string {
   return file.replace(/\.ya?ml$/iu, '');
 }
 
 function filesUnder(directory: string): readonly string[] {
-  return existsSync(directory) ? scenariosUnder(directory).scenarios : [];
+  return existsSync(directory) ? findScenariosUnder(directory).scenarios : [];
 }
 
-function describe(path: string, cwd: string): NamedScenario {
+function describeScenario(path: string, cwd: string): NamedScenario {
   const file = relative(cwd, path);
   try {
     const scenario = readScenario(readTextFile(path), file);

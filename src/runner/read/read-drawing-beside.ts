@@ -1,23 +1,23 @@
 import { ChaosError } from '../../errors.ts';
-import { readTextFileIfAny } from '../../host/text-file.ts';
-import { drawingFileOf, noDrawing, readDrawing } from '../../lab/clab/read-drawing.ts';
+import { readTextFileIfExists } from '../../host/text-file.ts';
+import { annotationsPath, unusableDrawing, readDrawing } from '../../lab/clab/read-drawing.ts';
 import type { LabDrawing, Topology } from '../../lab/topology.ts';
 
 /** The lab with the places of its nodes, where an editor has written them beside its file. */
 export function withDrawing(topology: Topology, labFile: string): Topology {
-  const drawing = drawingOf(labFile, topology);
+  const drawing = tryReadDrawing(labFile, topology);
   return drawing === undefined ? topology : { ...topology, drawing };
 }
 
-function drawingOf(labFile: string, { nodes }: Topology): LabDrawing | undefined {
-  const file = drawingFileOf(labFile);
+function tryReadDrawing(labFile: string, { nodes }: Topology): LabDrawing | undefined {
+  const file = annotationsPath(labFile);
   try {
-    const text = readTextFileIfAny(file);
+    const text = readTextFileIfExists(file);
     const names = nodes.map(({ name }) => name);
     return text === undefined ? undefined : readDrawing(text, file, names);
   } catch (error) {
     // too large, no text, or not ours to read: the lab works without it
-    if (error instanceof ChaosError) return noDrawing(file, error.message);
+    if (error instanceof ChaosError) return unusableDrawing(file, error.message);
     throw error;
   }
 }

@@ -3,62 +3,62 @@ import { basename, dirname, join } from 'node:path';
 import { homedir } from 'node:os';
 import { ChaosError } from '../../errors.ts';
 import { exists } from '../../host/absent.ts';
-import { readTextFile, readTextFileIfAny } from '../../host/text-file.ts';
+import { readTextFile, readTextFileIfExists } from '../../host/text-file.ts';
 import { ImageMap } from '../../image/image-map.ts';
-import { ownVersion, pulledImages } from '../../image/known-images.ts';
+import { builtInImageVersion, createPulledImageCheck } from '../../image/known-images.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
-import { packageNames } from '../../image/package-names.ts';
-import { ownImageOf, versionNotices } from '../../image/resolve.ts';
-import { storedTrees } from '../../image/store.ts';
-import type { ImageTree } from '../../image/tree.ts';
+import { readPackageNames } from '../../image/package-names.ts';
+import { resolveBuiltInImage, versionNotices } from '../../image/resolve.ts';
+import { listUsableImages } from '../../image/store.ts';
+import type { ImageManifest } from '../../image/tree.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { boundNotices } from '../bound/bound-texts.ts';
+import { boundFileNotices } from '../bound/bound-texts.ts';
 import { replacementNotices } from '../bound/replacement-notices.ts';
 import { serviceNotices } from '../bound/service-notices.ts';
-import { nearName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/near-name.ts';
 import { withDrawing } from './read-drawing-beside.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
-export interface LabText {
+export interface LoadedLab {
   readonly text: string;
   readonly topology: Topology;
 }
 
 /** What the reading of a lab has to know of the machine that it is to run on. */
-export interface LabPlace {
-  readonly trees: readonly ImageTree[];
-  readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LabText>;
+export interface TargetMachine {
+  readonly trees: readonly ImageManifest[];
+  readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;
 }
 
 /** The text of a file that a user named; `what` says in the error what was looked for. */
-export function readUserFile(path: string, what: string): string {
+export function readUserFile(path: string, description: string): string {
   try {
-    return readTextFile(path, { what });
+    return readTextFile(path, { what: description });
   } catch (error) {
-    const near = error instanceof ChaosError ? nearFile(path) : undefined;
-    if (!(error instanceof ChaosError) || error.code !== 'not-found' || near === undefined) {
+    const suggestion = error instanceof ChaosError ? findSimilarFile(path) : undefined;
+    if (!(error instanceof ChaosError) || error.code !== 'not-found' || suggestion === undefined) {
       throw error;
     }
     throw new ChaosError(error.code, error.message, {
-      hint: `did you mean ${near}?`,
+      hint: `did you mean ${suggestion}?`,
       cause: error,
     });
   }
 }
 
 /** What lies where a file was looked for, by nearly the same name; undefined where it is there. */
-function nearFile(path: string): string | undefined {
+function findSimilarFile(path: string): string | undefined {
   if (existsSync(path) || !existsSync(dirname(path))) return undefined;
-  const name = nearName(basename(path), readdirSync(dirname(path)));
+  const name = suggestName(basename(path), readdirSync(dirname(path)));
   return name === undefined ? undefined : join(dirname(path), name);
 }
 
 /** What `${NAME}` in a lab file stands for: as for containerlab the variables of the shell, below those of a scenario. */
 export function labVariables(
-  ofScenario: Readonly<Record<string, string>>,
+  scenarioVariables: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string | undefined>> {
-  return { ...process.env, HOME: homedir(), ...ofScenario };
+  return { ...process.env, HOME: homedir(), ...scenarioVariables };
 }
 
 export function readLab(
@@ -66,8 +66,8 @@ export function readLab(
   environment: Readonly<Record<string, string>>,
   driver = 'netns',
   images: Readonly<Record<string, string>> = {},
-  host?: LabPlace,
-): LabText {
+  host?: TargetMachine,
+): LoadedLab {
   const text = readUserFile(path, 'the lab file');
   const map = new ImageMap(images);
   const topology = readTopology(text, path, {
@@ -77,12 +77,12 @@ export function readLab(
     foreignImages: driver === 'containerlab',
     mapImage: map.map,
     ...(driver !== 'containerlab' && {
-      isPulled: pulledImages(host?.trees ?? storedTrees(process.env)),
+      isPulled: createPulledImageCheck(host?.trees ?? listUsableImages(process.env)),
     }),
-    readFile: readTextFileIfAny,
+    readFile: readTextFileIfExists,
     packageNames: (node) => {
-      const own = ownImageOf(node, ownVersion);
-      return own && packageNames(own.release, process.env);
+      const builtIn = resolveBuiltInImage(node, builtInImageVersion);
+      return builtIn && readPackageNames(builtIn.release, process.env);
     },
   });
   map.requireUsed(path);
@@ -90,8 +90,8 @@ export function readLab(
   if (topology.nodes.some((node) => node.packages !== undefined)) readLabLock(path);
   const notHonoured = [
     ...topology.notHonoured,
-    ...versionNotices(topology, ownVersion, driver),
-    ...boundNotices(topology),
+    ...versionNotices(topology, builtInImageVersion, driver),
+    ...boundFileNotices(topology),
     ...serviceNotices(topology),
     ...replacementNotices(topology),
   ];

@@ -2,24 +2,24 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { ChaosError } from '../../errors.ts';
 import { makePlan } from '../../plan/make-plan.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { labEnvironment, labImages } from '../../scenario/lab-environment.ts';
-import { resolveParams, type SetParams } from '../../scenario/params.ts';
+import { labEnvironment, resolveLabImages } from '../../scenario/lab-environment.ts';
+import { resolveParams, type ParamOverrides } from '../../scenario/params.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
-import { readLab, readUserFile, type LabPlace, type LabText } from './read-lab.ts';
+import { readLab, readUserFile, type TargetMachine, type LoadedLab } from './read-lab.ts';
 import { checkFaultServices } from '../check-faults.ts';
 import { warpCertificateNotices } from '../lab-date.ts';
-import { machinePrograms } from '../bound/service-notices.ts';
+import { hostProgramNotices } from '../bound/service-notices.ts';
 
 export const DEFAULT_SEED = 1;
 
 export interface PlanInputs extends LabInputs {
   readonly seed?: number | undefined;
-  readonly set?: SetParams;
+  readonly set?: ParamOverrides;
 }
 
 export interface LabInputs {
   /** default: this machine */
-  readonly host?: LabPlace | undefined;
+  readonly host?: TargetMachine | undefined;
   /** default: netns */
   readonly driver?: string | undefined;
   /** `--image`: over those of the scenario */
@@ -40,21 +40,21 @@ export function readScenarioFile(file: string): Scenario {
 
 /** Scenario file, lab file, seed and parameters to a plan; every problem with its position. */
 export function readPlan(file: string, inputs: PlanInputs): Promise<PlanFromFiles> {
-  return planOf(readScenarioFile(file), inputs);
+  return planScenario(readScenarioFile(file), inputs);
 }
 
-export async function planOf(scenario: Scenario, inputs: PlanInputs): Promise<PlanFromFiles> {
+export async function planScenario(scenario: Scenario, inputs: PlanInputs): Promise<PlanFromFiles> {
   const set = resolveParams(scenario, inputs.set ?? {});
-  const { text, topology } = await readLabOf(scenario, { ...inputs, set });
+  const { text, topology } = await readScenarioLab(scenario, { ...inputs, set });
   const plan = makePlan(scenario, topology, {
     seed: inputs.seed ?? DEFAULT_SEED,
     set,
-    files: (name) => readBeside(scenario, name),
+    files: (name) => readRelativeFile(scenario, name),
   });
   checkFaultServices(plan);
   const notHonoured = [
     ...plan.topology.notHonoured,
-    ...machinePrograms(plan),
+    ...hostProgramNotices(plan),
     ...warpCertificateNotices(plan, Date.now()),
   ];
   return {
@@ -65,16 +65,16 @@ export async function planOf(scenario: Scenario, inputs: PlanInputs): Promise<Pl
 }
 
 /** A file that a scenario names, relative to it. */
-function readBeside({ file }: Scenario, name: string): { path: string; text: string } {
+function readRelativeFile({ file }: Scenario, name: string): { path: string; text: string } {
   const path = isAbsolute(name) ? name : join(dirname(file), name);
   return { path, text: readUserFile(path, 'the file') };
 }
 
 /** The lab of a scenario; a lab file that is not there is a problem at its place in the scenario. */
-export async function readLabOf(
+export async function readScenarioLab(
   scenario: Scenario,
   { set = {}, driver, images, host }: PlanInputs,
-): Promise<LabText> {
+): Promise<LoadedLab> {
   const environment = labEnvironment(scenario, set);
   const { file, lab } = scenario;
   if (lab.type === 'attach') {
@@ -85,11 +85,17 @@ export async function readLabOf(
   }
   const path = isAbsolute(lab.file) ? lab.file : join(dirname(file), lab.file);
   try {
-    return readLab(path, environment, driver, { ...labImages(scenario, set), ...images }, host);
+    return readLab(
+      path,
+      environment,
+      driver,
+      { ...resolveLabImages(scenario, set), ...images },
+      host,
+    );
   } catch (error) {
     if (!(error instanceof ChaosError && error.code === 'not-found')) throw error;
-    const at = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];
-    const position = scenario.document.positionOf(at);
+    const keyPath = typeof scenario.data.lab === 'string' ? ['lab'] : ['lab', 'file'];
+    const position = scenario.document.positionOf(keyPath);
     throw new ChaosError('invalid', `${scenario.file}: 1 problem`, {
       problems: [
         {

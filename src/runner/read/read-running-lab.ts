@@ -1,11 +1,11 @@
 import { ChaosError } from '../../errors.ts';
-import { readTextFileIfAny } from '../../host/text-file.ts';
-import { findLab, labOfOurs } from '../../lab/attached/find-lab.ts';
+import { readTextFileIfExists } from '../../host/text-file.ts';
+import { findLabContainers, labStartedByChaosError } from '../../lab/attached/find-lab.ts';
 import { readRunningNodes } from '../../lab/attached/read-nodes.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
-import { askMachineDocker } from '../../lab/containerlab/machine-docker.ts';
-import { heldLabs } from '../held-lab/lab-directory.ts';
-import { labVariables, readUserFile, type LabText } from './read-lab.ts';
+import { queryHostDocker } from '../../lab/containerlab/machine-docker.ts';
+import { listHeldLabs } from '../held-lab/lab-directory.ts';
+import { labVariables, readUserFile, type LoadedLab } from './read-lab.ts';
 import { withDrawing } from './read-drawing-beside.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
@@ -16,17 +16,17 @@ import { readTemplateVariables } from './template-variables.ts';
 export async function readRunningLab(
   name: string,
   environment: Readonly<Record<string, string>>,
-): Promise<LabText> {
-  const held = heldLabs(process.env).find((lab) => lab.isHeld && lab.name === name);
-  const asked = await askMachineDocker(process.env);
-  if ('lacks' in asked) {
-    if (held !== undefined) throw labOfOurs(name, held.file);
-    throw new ChaosError('cannot-run-here', `cannot reach lab '${name}': ${asked.lacks}`, {
+): Promise<LoadedLab> {
+  const held = listHeldLabs(process.env).find((lab) => lab.isHeld && lab.name === name);
+  const hostDocker = await queryHostDocker(process.env);
+  if ('lacks' in hostDocker) {
+    if (held !== undefined) throw labStartedByChaosError(name, held.file);
+    throw new ChaosError('cannot-run-here', `cannot reach lab '${name}': ${hostDocker.lacks}`, {
       hint: 'start the Docker daemon, or set DOCKER_HOST=unix:///path/to/docker.sock',
     });
   }
-  const { docker, socket } = asked;
-  const containers = await findLab(docker, name, held?.file);
+  const { docker, socket } = hostDocker;
+  const containers = await findLabContainers(docker, name, held?.file);
   if (process.getuid?.() !== 0) {
     throw new ChaosError('cannot-run-here', `accessing the nodes of lab '${name}' requires root`, {
       hint: 'sudo chaos ...',
@@ -37,7 +37,7 @@ export async function readRunningLab(
   const topology = readTopology(text, file, {
     environment: labVariables(environment),
     variables: readTemplateVariables(file),
-    readFile: readTextFileIfAny,
+    readFile: readTextFileIfExists,
     isRunning: true,
   });
   return {

@@ -2,27 +2,27 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ChaosError } from '../../errors.ts';
 import type { RunFile } from '../../record/run-file.ts';
-import { eventsFileOf } from '../read-log-file.ts';
+import { findEventsFile } from '../read-log-file.ts';
 import { readRunFile } from '../run-directory.ts';
-import type { AskedRun } from '../run.ts';
-import { withSources } from '../../lab/clab/plan-copies.ts';
+import type { RunRequest } from '../run.ts';
+import { mapBindSources } from '../../lab/clab/plan-copies.ts';
 
 const planOutline = z.object({
   steps: z.array(z.object({})),
   topology: z.object({ nodes: z.array(z.object({})), links: z.array(z.object({})) }),
 });
 
-export type RunAgain = AskedRun & { readonly repeats: RunFile };
+export type RerunRequest = RunRequest & { readonly repeats: RunFile };
 
 /** @throws ChaosError 'usage' for a run that never gives the same bytes again */
-export function readReplay(directory: string): RunAgain {
-  const again = readRunAgain(directory);
-  checkRepeatable(again.repeats, directory);
-  return again;
+export function readReplay(directory: string): RerunRequest {
+  const request = readRerunRequest(directory);
+  checkRepeatable(request.repeats, directory);
+  return request;
 }
 
 /** The run of a directory once more, from what that holds: nothing is read from where the scenario was. */
-export function readRunAgain(directory: string): RunAgain {
+export function readRerunRequest(directory: string): RerunRequest {
   const repeats = readRunFile(directory);
   const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = repeats;
   if (!planOutline.safeParse(plan).success) {
@@ -32,37 +32,37 @@ export function readRunAgain(directory: string): RunAgain {
     );
   }
   const root = resolve(directory);
-  const topology = withSources(plan.topology, (source) => join(root, source));
+  const topology = mapBindSources(plan.topology, (source) => join(root, source));
   return {
     ...{ repeats, scenarioText, labText, noFaults, pauseAt },
     name: `replay-${plan.name}-${String(plan.seed)}`,
     plan: { ...plan, topology },
-    place: { driver, kernel, clock, docker: dockerOf(repeats) },
+    place: { driver, kernel, clock, docker: toDockerOption(repeats) },
     command: repeats.command,
   };
 }
 
-function dockerOf({ driver, docker }: RunFile): AskedRun['place']['docker'] {
+function toDockerOption({ driver, docker }: RunFile): RunRequest['place']['docker'] {
   if (driver !== 'containerlab' || docker == null) return 'auto';
   return docker.place === 'host' ? 'host' : 'own';
 }
 
-function whyNotRepeatable(
+function explainNotRepeatable(
   { clock, driver, pauseAt }: RunFile,
   directory: string,
 ): string | undefined {
   if (clock !== 'warp' || driver !== 'netns')
     return 'it ran in real time, and such runs are never identical';
   if (typeof pauseAt === 'string') return 'it was paused, and a pause runs in real time';
-  if (eventsFileOf(directory) === undefined)
+  if (findEventsFile(directory) === undefined)
     return 'it never started, or its events.ndjson is missing';
   return undefined;
 }
 
 function checkRepeatable(run: RunFile, directory: string): void {
-  const why = whyNotRepeatable(run, directory);
-  if (why === undefined) return;
-  throw new ChaosError('usage', `${directory} cannot be replayed: ${why}`, {
+  const reason = explainNotRepeatable(run, directory);
+  if (reason === undefined) return;
+  throw new ChaosError('usage', `${directory} cannot be replayed: ${reason}`, {
     hint: 'only runs on the warp clock without a pause can be replayed or exported. The original command is in run.json. To share the result, send report.html',
   });
 }

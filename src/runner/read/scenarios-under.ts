@@ -6,14 +6,14 @@ import { isForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 
-export interface FoundBelow {
+export interface ScenarioSearchResult {
   readonly scenarios: readonly string[];
   /** YAML that is none: what daemons of a lab read, what other tools have there */
   readonly others: readonly string[];
 }
 
 /** Lab files with their variables, and what containerlab writes beside them. */
-const OF_LABS = [
+const LAB_FILE_PATTERNS = [
   '**/*.clab.{yml,yaml}',
   '**/*_vars.{yml,yaml}',
   '**/*_vars.*.{yml,yaml}',
@@ -21,7 +21,7 @@ const OF_LABS = [
 ];
 
 /** The scenarios below a directory, in order; runs of them hold copies, which are none. */
-export function scenariosUnder(directory: string): FoundBelow {
+export function findScenariosUnder(directory: string): ScenarioSearchResult {
   const options = { cwd: directory, caseSensitiveMatch: false, followSymbolicLinks: false };
   const ignore = ['**/node_modules/**'];
   const runs = globSync('**/run.json', { ...options, ignore })
@@ -31,7 +31,7 @@ export function scenariosUnder(directory: string): FoundBelow {
   const others: string[] = [];
   for (const name of globSync('**/*.{yml,yaml}', {
     ...options,
-    ignore: [...ignore, ...OF_LABS],
+    ignore: [...ignore, ...LAB_FILE_PATTERNS],
   }).sort()) {
     if (runs.some((run) => name.startsWith(run))) continue;
     const path = join(directory, name);
@@ -41,17 +41,17 @@ export function scenariosUnder(directory: string): FoundBelow {
 }
 
 /** What only scenarios have; one is a slip of the pen, and not all of them. */
-const KEYS = ['lab', 'timeline', 'probes', 'observe', 'measure', 'expect'];
+const SCENARIO_KEYS = ['lab', 'timeline', 'probes', 'observe', 'measure', 'expect'];
 
-const ANY_KEY = new RegExp(`\\b(?:${KEYS.join('|')})["']?\\s*:`, 'u');
+const ANY_SCENARIO_KEY = new RegExp(`\\b(?:${SCENARIO_KEYS.join('|')})["']?\\s*:`, 'u');
 
 /** Whatever cannot be read, or is empty, is taken for one, so that somebody hears of it. */
 function isScenario(path: string): boolean {
   try {
     const text = readTextFile(path);
-    if (isForeignFile(text, path) && !ANY_KEY.test(text)) return false;
+    if (isForeignFile(text, path) && !ANY_SCENARIO_KEY.test(text)) return false;
     const { value } = readYaml(text, path);
-    return isMap(value) && KEYS.some((key) => Object.hasOwn(value, key));
+    return isMap(value) && SCENARIO_KEYS.some((key) => Object.hasOwn(value, key));
   } catch {
     return true;
   }

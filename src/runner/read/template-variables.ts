@@ -20,9 +20,9 @@ export function readTemplateVariables(labFile: string): TemplateValue {
   let merged: Readonly<Record<string, TemplateValue>> | undefined;
   for (const name of names) {
     const file = join(directory, name);
-    const found = readVariables(readTextFile(file), file);
+    const variables = readVariables(readTextFile(file), file);
     // a map of a later file takes the place of the earlier one, whole: containerlab merges the uppermost keys alone
-    if (isMap(found)) merged = { ...merged, ...(found as Record<string, TemplateValue>) };
+    if (isMap(variables)) merged = { ...merged, ...(variables as Record<string, TemplateValue>) };
   }
   return merged;
 }

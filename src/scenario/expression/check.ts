@@ -1,18 +1,24 @@
 import type { Dimension } from '../quantity.ts';
-import { nearName } from '../near-name.ts';
+import { suggestName } from '../near-name.ts';
 import type { Expression } from './ast.ts';
-import { nameOfType, resultOf, sameType, shortNameOfType, typed } from './dimensions.ts';
+import {
+  getTypeName,
+  getResultDimension,
+  assertSameType,
+  getShortTypeName,
+  toTypedBinary,
+} from './dimensions.ts';
 import type { TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
-import { rejectImpossible, type Comparison, type Operand } from './literals.ts';
+import { rejectImpossible, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
 import { printExpression } from './print.ts';
-import { unknownSignal } from './scope.ts';
+import { unknownSignalError } from './scope.ts';
 import type { ExpressionScope, ExpressionType, ParamValue } from './scope.ts';
 
 /** Put parameters in, find signals and states, check units. @throws ExpressionError */
 export function checkExpression(expression: Expression, scope: ExpressionScope): TypedExpression {
-  return new Checker(scope).check(expression);
+  return new TypeChecker(scope).check(expression);
 }
 
 /** The same, for a place that needs one type. @throws ExpressionError */
@@ -22,7 +28,7 @@ export function checkExpressionAs(
   type: ExpressionType,
 ): Expression {
   const found = checkExpression(expression, scope);
-  if (found.type !== type) throw wrongType(expression, found.type, type);
+  if (found.type !== type) throw wrongTypeError(expression, found.type, type);
   return found.expression;
 }
 
@@ -44,17 +50,17 @@ export function foldParams(
   return { dimension: type, value, text: printExpression(expression) };
 }
 
-function wrongType(
+function wrongTypeError(
   expression: Expression,
   found: ExpressionType,
-  wanted: ExpressionType,
+  expectedType: ExpressionType,
 ): ExpressionError {
   const text = printExpression(expression);
   const expected =
-    wanted === 'boolean'
+    expectedType === 'boolean'
       ? `a condition such as ${exampleCondition(expression, found)}`
-      : nameOfType(wanted);
-  if (expression.type === 'quantity' && found === 'count' && wanted === 'duration') {
+      : getTypeName(expectedType);
+  if (expression.type === 'quantity' && found === 'count' && expectedType === 'duration') {
     return new ExpressionError(
       expression.offset,
       `${text} has no unit; write ${text}s or ${text}ms`,
@@ -63,7 +69,7 @@ function wrongType(
   }
   return new ExpressionError(
     expression.offset,
-    `${isText(expression, found)}, not ${shortNameOfType(wanted)}`,
+    `${describeType(expression, found)}, not ${getShortTypeName(expectedType)}`,
     { expected },
   );
 }
@@ -87,15 +93,15 @@ function exampleCondition(expression: Expression, type: ExpressionType): string 
 }
 
 /** 'ping.loss is a percentage' */
-function isText(expression: Expression, type: ExpressionType): string {
-  return `${printExpression(expression)} is ${shortNameOfType(type)}`;
+function describeType(expression: Expression, type: ExpressionType): string {
+  return `${printExpression(expression)} is ${getShortTypeName(type)}`;
 }
 
-function operand(written: Expression, { expression }: TypedExpression): Operand {
+function toOperand(written: Expression, { expression }: TypedExpression): ComparisonOperand {
   return { written, checked: expression };
 }
 
-class Checker {
+class TypeChecker {
   readonly #scope: ExpressionScope;
 
   constructor(scope: ExpressionScope) {
@@ -111,28 +117,31 @@ class Checker {
       case 'string':
         return { expression, type: 'state' };
       case 'param':
-        return this.#param(expression);
+        return this.#checkParam(expression);
       case 'signal':
-        return this.#signal(expression);
+        return this.#checkSignal(expression);
       case 'not':
-        return { expression: { ...expression, of: this.#boolean(expression.of) }, type: 'boolean' };
+        return {
+          expression: { ...expression, of: this.#expectBoolean(expression.of) },
+          type: 'boolean',
+        };
       case 'negative': {
-        const of = this.#number(expression.of);
+        const of = this.#expectNumber(expression.of);
         return { expression: { ...expression, of: of.expression }, type: of.type };
       }
       case 'list':
         throw new ExpressionError(expression.offset, "a list is allowed only after 'in'");
       case 'binary':
-        return this.#binary(expression);
+        return this.#checkBinary(expression);
       default:
         return expression satisfies never;
     }
   }
 
-  #param({ name, offset, length }: Extract<Expression, { type: 'param' }>): TypedExpression {
+  #checkParam({ name, offset, length }: Extract<Expression, { type: 'param' }>): TypedExpression {
     const value = this.#scope.params.get(name);
     if (value === undefined) {
-      const near = nearName(name, this.#scope.params.keys());
+      const near = suggestName(name, this.#scope.params.keys());
       throw new ExpressionError(offset, `unknown parameter '$${name}'`, {
         near: near === undefined ? undefined : `$${near}`,
       });
@@ -154,76 +163,81 @@ class Checker {
     return { expression: quantity, type: dimension };
   }
 
-  #signal(expression: Extract<Expression, { type: 'signal' }>): TypedExpression {
-    const known = this.#scope.signals.get(expression.path);
-    if (known === undefined) throw unknownSignal(expression, this.#scope.signals);
-    return { expression, type: known.valueType };
+  #checkSignal(expression: Extract<Expression, { type: 'signal' }>): TypedExpression {
+    const signal = this.#scope.signals.get(expression.path);
+    if (signal === undefined) throw unknownSignalError(expression, this.#scope.signals);
+    return { expression, type: signal.valueType };
   }
 
-  #binary(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
+  #checkBinary(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
     const { operator } = expression;
     switch (operator) {
       case 'and':
       case 'or': {
-        const left = this.#boolean(expression.left);
-        const right = this.#boolean(expression.right);
+        const left = this.#expectBoolean(expression.left);
+        const right = this.#expectBoolean(expression.right);
         return { expression: { ...expression, left, right }, type: 'boolean' };
       }
       case 'in':
-        return this.#membership(expression);
+        return this.#checkMembership(expression);
       case '==':
       case '!=': {
-        const [left, right] = this.#pair(expression.left, expression.right);
-        return this.#comparison(operator, expression, left, right);
+        const [left, right] = this.#checkEqualityOperands(expression.left, expression.right);
+        return this.#checkComparison(operator, expression, left, right);
       }
       case '<':
       case '<=':
       case '>':
       case '>=': {
-        const left = this.#number(expression.left);
-        const right = this.#number(expression.right);
-        return this.#comparison(operator, expression, left, right);
+        const left = this.#expectNumber(expression.left);
+        const right = this.#expectNumber(expression.right);
+        return this.#checkComparison(operator, expression, left, right);
       }
       case '+':
       case '-':
       case '*':
       case '/': {
-        const left = this.#number(expression.left);
-        const right = this.#number(expression.right);
-        return typed(expression, left, right, resultOf(operator, expression, left, right));
+        const left = this.#expectNumber(expression.left);
+        const right = this.#expectNumber(expression.right);
+        return toTypedBinary(
+          expression,
+          left,
+          right,
+          getResultDimension(operator, expression, left, right),
+        );
       }
       default:
         return operator satisfies never;
     }
   }
 
-  #comparison(
-    operator: Comparison,
+  #checkComparison(
+    operator: ComparisonOperator,
     expression: Extract<Expression, { type: 'binary' }>,
     left: TypedExpression,
     right: TypedExpression,
   ): TypedExpression {
-    sameType(expression, left, right);
+    assertSameType(expression, left, right);
     rejectImpossible(
       operator,
-      operand(expression.left, left),
-      operand(expression.right, right),
+      toOperand(expression.left, left),
+      toOperand(expression.right, right),
       this.#scope.signals,
     );
-    return typed(expression, left, right, 'boolean');
+    return toTypedBinary(expression, left, right, 'boolean');
   }
 
-  #membership(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
+  #checkMembership(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
     const { right: list } = expression;
     if (list.type !== 'list') throw new ExpressionError(list.offset, "expected a list after 'in'");
     const left = this.check(expression.left);
     const items = list.items.map((item) => {
-      const [, checked] = this.#pair(expression.left, item);
-      sameType(expression, left, checked, item.offset);
+      const [, checked] = this.#checkEqualityOperands(expression.left, item);
+      assertSameType(expression, left, checked, item.offset);
       rejectImpossible(
         '==',
-        operand(expression.left, left),
-        operand(item, checked),
+        toOperand(expression.left, left),
+        toOperand(item, checked),
         this.#scope.signals,
       );
       return checked.expression;
@@ -233,34 +247,41 @@ class Checker {
   }
 
   /** Both sides of an equation: a bare word beside a state is one of its values. */
-  #pair(left: Expression, right: Expression): [TypedExpression, TypedExpression] {
-    if (this.#isWord(left) && !this.#isWord(right)) {
+  #checkEqualityOperands(left: Expression, right: Expression): [TypedExpression, TypedExpression] {
+    if (this.#isBareWord(left) && !this.#isBareWord(right)) {
       const checked = this.check(right);
-      return [this.#stateOr(left, checked), checked];
+      return [this.#checkAsState(left, checked), checked];
     }
     const checked = this.check(left);
-    return [checked, this.#stateOr(right, checked)];
+    return [checked, this.#checkAsState(right, checked)];
   }
 
-  #stateOr(side: Expression, other: TypedExpression): TypedExpression {
-    if (other.type !== 'state' || !this.#isWord(side)) return this.check(side);
+  #checkAsState(side: Expression, other: TypedExpression): TypedExpression {
+    if (other.type !== 'state' || !this.#isBareWord(side)) return this.check(side);
     const { path: value, offset, length } = side;
     return { expression: { type: 'string', value, offset, length }, type: 'state' };
   }
 
-  #isWord(side: Expression): side is Extract<Expression, { type: 'signal' }> {
+  #isBareWord(side: Expression): side is Extract<Expression, { type: 'signal' }> {
     return side.type === 'signal' && !/[.[]/.test(side.path) && !this.#scope.signals.has(side.path);
   }
 
-  #boolean(expression: Expression): Expression {
+  #expectBoolean(expression: Expression): Expression {
     return checkExpressionAs(expression, this.#scope, 'boolean');
   }
 
-  #number(expression: Expression): { readonly expression: Expression; readonly type: Dimension } {
+  #expectNumber(expression: Expression): {
+    readonly expression: Expression;
+    readonly type: Dimension;
+  } {
     const { expression: checked, type } = this.check(expression);
     if (type !== 'boolean' && type !== 'state') return { expression: checked, type };
-    throw new ExpressionError(expression.offset, `${isText(expression, type)}, not a number`, {
-      expected: 'a number, with or without a unit',
-    });
+    throw new ExpressionError(
+      expression.offset,
+      `${describeType(expression, type)}, not a number`,
+      {
+        expected: 'a number, with or without a unit',
+      },
+    );
   }
 }

@@ -10,21 +10,21 @@ export interface TypedExpression {
   readonly type: ExpressionType;
 }
 
-type Binary = Extract<Expression, { type: 'binary' }>;
+type BinaryNode = Extract<Expression, { type: 'binary' }>;
 
-export function nameOfType(type: ExpressionType): string {
+export function getTypeName(type: ExpressionType): string {
   if (type === 'boolean') return 'a boolean';
   if (type === 'state') return 'a state';
   return dimensionExamples[type];
 }
 
 /** The name of a type without an example, for a value that the user wrote. */
-export function shortNameOfType(type: ExpressionType): string {
-  return type === 'boolean' ? 'a condition' : nameOfType(type).replace(/ such as .*/u, '');
+export function getShortTypeName(type: ExpressionType): string {
+  return type === 'boolean' ? 'a condition' : getTypeName(type).replace(/ such as .*/u, '');
 }
 
-export function typed(
-  expression: Binary,
+export function toTypedBinary(
+  expression: BinaryNode,
   left: TypedExpression,
   right: TypedExpression,
   type: ExpressionType,
@@ -32,8 +32,8 @@ export function typed(
   return { expression: { ...expression, left: left.expression, right: right.expression }, type };
 }
 
-export function sameType(
-  expression: Binary,
+export function assertSameType(
+  expression: BinaryNode,
   left: TypedExpression,
   right: TypedExpression,
   offset: number = expression.right.offset,
@@ -41,35 +41,35 @@ export function sameType(
   if (left.type === right.type) return;
   throw new ExpressionError(
     offset,
-    `'${expression.operator}' needs the same type on both sides, but the left side is ${shortNameOfType(left.type)} and the right side is ${shortNameOfType(right.type)}`,
+    `'${expression.operator}' needs the same type on both sides, but the left side is ${getShortTypeName(left.type)} and the right side is ${getShortTypeName(right.type)}`,
     {
-      expected: nameOfType(left.type),
+      expected: getTypeName(left.type),
     },
   );
 }
 
-type Arithmetic = Extract<BinaryOperator, '+' | '-' | '*' | '/'>;
+type ArithmeticOperator = Extract<BinaryOperator, '+' | '-' | '*' | '/'>;
 
-export function resultOf(
-  operator: Arithmetic,
-  expression: Binary,
+export function getResultDimension(
+  operator: ArithmeticOperator,
+  expression: BinaryNode,
   left: { readonly type: Dimension; readonly expression: Expression },
   right: { readonly type: Dimension; readonly expression: Expression },
 ): Dimension {
   if (operator === '+' || operator === '-') {
-    sameType(expression, left, right);
+    assertSameType(expression, left, right);
     return left.type;
   }
-  const plain = (type: Dimension): boolean => type === 'count' || type === 'ratio';
+  const isDimensionless = (type: Dimension): boolean => type === 'count' || type === 'ratio';
   // 50% of 4s is 2s; 4 * 50% is a ratio again
   if (right.type === 'count' || (right.type === 'ratio' && operator === '*')) {
     return left.type === 'count' ? right.type : left.type;
   }
-  if (operator === '*' && plain(left.type)) return right.type;
+  if (operator === '*' && isDimensionless(left.type)) return right.type;
   if (operator === '/' && left.type === right.type) return 'ratio';
-  const done = operator === '*' ? 'multiply' : 'divide';
+  const verb = operator === '*' ? 'multiply' : 'divide';
   throw new ExpressionError(
     expression.offset,
-    `cannot ${done} ${shortNameOfType(left.type)} by ${shortNameOfType(right.type)}`,
+    `cannot ${verb} ${getShortTypeName(left.type)} by ${getShortTypeName(right.type)}`,
   );
 }

@@ -22,7 +22,7 @@ export function evaluate(expression: Expression, lookup: SignalLookup): SignalVa
       return typeof value === 'number' ? -value : null;
     }
     case 'binary':
-      return binary(expression, lookup);
+      return evaluateBinary(expression, lookup);
     case 'param':
       throw new Error(`parameter $${expression.name} was not resolved before evaluation`);
     case 'list':
@@ -33,7 +33,7 @@ export function evaluate(expression: Expression, lookup: SignalLookup): SignalVa
 }
 
 /** The paths of all signals that an expression reads, each once, in order of appearance. */
-export function signalsOf(expression: Expression): readonly string[] {
+export function getSignalPaths(expression: Expression): readonly string[] {
   const found = new Set<string>();
   const visit = (e: Expression): void => {
     switch (e.type) {
@@ -64,12 +64,12 @@ export function signalsOf(expression: Expression): readonly string[] {
   return [...found];
 }
 
-type Binary = Extract<Expression, { type: 'binary' }>;
+type BinaryOperation = Extract<Expression, { type: 'binary' }>;
 
-function binary(expression: Binary, lookup: SignalLookup): SignalValue {
+function evaluateBinary(expression: BinaryOperation, lookup: SignalLookup): SignalValue {
   const { operator } = expression;
   const left = evaluate(expression.left, lookup);
-  if (operator === 'in') return isIn(left, expression.right, lookup);
+  if (operator === 'in') return evaluateMembership(left, expression.right, lookup);
   if (operator === 'and' && left === false) return false;
   if (operator === 'or' && left === true) return true;
   const right = evaluate(expression.right, lookup);
@@ -84,11 +84,11 @@ function binary(expression: Binary, lookup: SignalLookup): SignalValue {
       return left === null || right === null ? null : left !== right;
     default:
       if (typeof left !== 'number' || typeof right !== 'number') return null;
-      return arithmetic(operator, left, right);
+      return applyNumericOperator(operator, left, right);
   }
 }
 
-function arithmetic(
+function applyNumericOperator(
   operator: Exclude<BinaryOperator, 'and' | 'or' | 'in' | '==' | '!='>,
   left: number,
   right: number,
@@ -120,7 +120,11 @@ function negate(value: SignalValue): boolean | null {
   return typeof value === 'boolean' ? !value : null;
 }
 
-function isIn(left: SignalValue, list: Expression, lookup: SignalLookup): boolean | null {
+function evaluateMembership(
+  left: SignalValue,
+  list: Expression,
+  lookup: SignalLookup,
+): boolean | null {
   const items = list.type === 'list' ? list.items : [list];
   const values = items.map((item) => evaluate(item, lookup));
   if (left === null) return null;

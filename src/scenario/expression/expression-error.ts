@@ -9,7 +9,7 @@ export class ExpressionError extends Error {
   constructor(
     offset: number,
     message: string,
-    more: {
+    details: {
       readonly expected?: string | undefined;
       readonly near?: string | undefined;
       readonly hint?: string | undefined;
@@ -17,8 +17,8 @@ export class ExpressionError extends Error {
   ) {
     super(message);
     this.offset = offset;
-    this.expected = more.expected;
-    this.near = more.near;
-    this.hint = more.hint;
+    this.expected = details.expected;
+    this.near = details.near;
+    this.hint = details.hint;
   }
 }

@@ -1,21 +1,21 @@
-import { nearName } from '../near-name.ts';
+import { suggestName } from '../near-name.ts';
 import type { Dimension } from '../quantity.ts';
 import { formatQuantity } from '../quantity-text.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
-import { evaluate, signalsOf } from './evaluate.ts';
+import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import { printExpression } from './print.ts';
 import type { KnownSignal, LiteralProblem, ValueRange } from './scope.ts';
 
-export type Comparison = Extract<BinaryOperator, '==' | '!=' | '<' | '<=' | '>' | '>='>;
+export type ComparisonOperator = Extract<BinaryOperator, '==' | '!=' | '<' | '<=' | '>' | '>='>;
 
 /** One side of a comparison, before and after its parameters were resolved. */
-export interface Operand {
+export interface ComparisonOperand {
   readonly written: Expression;
   readonly checked: Expression;
 }
 
-const MIRRORED: Readonly<Record<Comparison, Comparison>> = {
+const MIRRORED: Readonly<Record<ComparisonOperator, ComparisonOperator>> = {
   '==': '==',
   '!=': '!=',
   '<': '>',
@@ -31,9 +31,9 @@ const MIRRORED: Readonly<Record<Comparison, Comparison>> = {
  * @throws ExpressionError
  */
 export function rejectImpossible(
-  operator: Comparison,
-  left: Operand,
-  right: Operand,
+  operator: ComparisonOperator,
+  left: ComparisonOperand,
+  right: ComparisonOperand,
   signals: ReadonlyMap<string, KnownSignal>,
 ): void {
   const [first, second] = [left, right].map(({ checked }) =>
@@ -44,26 +44,34 @@ export function rejectImpossible(
   else if (second !== undefined) rejectConstant(second, MIRRORED[operator], left);
 }
 
-function rejectDisjoint(first: KnownSignal, second: KnownSignal, { written }: Operand): void {
-  const [own, others] = [first.states, second.states];
-  if (own === undefined || others === undefined) return;
-  if (own.some((state) => others.includes(state))) return;
+function rejectDisjoint(
+  first: KnownSignal,
+  second: KnownSignal,
+  { written }: ComparisonOperand,
+): void {
+  const [firstStates, secondStates] = [first.states, second.states];
+  if (firstStates === undefined || secondStates === undefined) return;
+  if (firstStates.some((state) => secondStates.includes(state))) return;
   const message = `${first.path} and ${second.path} have no state in common`;
   throw new ExpressionError(written.offset, message, {
-    expected: `a signal that can be one of ${own.join(', ')}`,
+    expected: `a signal that can be one of ${firstStates.join(', ')}`,
   });
 }
 
-function rejectConstant(signal: KnownSignal, operator: Comparison, operand: Operand): void {
+function rejectConstant(
+  signal: KnownSignal,
+  operator: ComparisonOperator,
+  operand: ComparisonOperand,
+): void {
   const { written, checked } = operand;
-  if (signalsOf(checked).length > 0) return;
+  if (getSignalPaths(checked).length > 0) return;
   const value = evaluate(checked, () => null);
   const isComputed = printExpression(written).includes('$');
   const problem =
     typeof value === 'string'
-      ? stateProblem(signal, value)
+      ? findStateProblem(signal, value)
       : typeof value === 'number'
-        ? numberProblem(signal, operator, value, isComputed)
+        ? findNumberProblem(signal, operator, value, isComputed)
         : undefined;
   if (problem === undefined) return;
   const isFromParams = written.type === 'param' || (isComputed && typeof value === 'number');
@@ -73,13 +81,16 @@ function rejectConstant(signal: KnownSignal, operator: Comparison, operand: Oper
   });
 }
 
-function stateProblem({ states, format }: KnownSignal, text: string): LiteralProblem | undefined {
+function findStateProblem(
+  { states, format }: KnownSignal,
+  text: string,
+): LiteralProblem | undefined {
   if (states === undefined) return typeof format === 'object' ? format.problemOf(text) : undefined;
   if (states.includes(text)) return undefined;
   return {
     message: `'${text}' is not a state of this signal`,
     expected: states.join(', '),
-    near: nearName(text, states),
+    near: suggestName(text, states),
   };
 }
 
@@ -87,18 +98,18 @@ function stateProblem({ states, format }: KnownSignal, text: string): LiteralPro
  * A threshold may lie between two values (`quorate > 1.5`) and on a bound (`masters >= 0` waits until the signal is known).
  * `loss > 100%` is never true, but a parameter may take that value to switch a condition off.
  */
-function numberProblem(
+function findNumberProblem(
   { path, valueType, range }: KnownSignal,
-  operator: Comparison,
+  operator: ComparisonOperator,
   value: number,
   isComputed: boolean,
 ): LiteralProblem | undefined {
   if (range === undefined || valueType === 'boolean' || valueType === 'state') return undefined;
   const { min, max = Infinity, isInteger = false } = range;
   const text = (number: number): string => formatQuantity({ dimension: valueType, value: number });
-  const expected = rangeText(range, valueType);
-  const isEquation = operator === '==' || operator === '!=';
-  if (value < min || value > max || (isEquation && isInteger && !Number.isInteger(value))) {
+  const expected = formatRange(range, valueType);
+  const isEquality = operator === '==' || operator === '!=';
+  if (value < min || value > max || (isEquality && isInteger && !Number.isInteger(value))) {
     const nearest = Math.min(max, Math.max(min, isInteger ? Math.round(value) : value));
     return { message: `${path} can never be ${text(value)}`, expected, near: text(nearest) };
   }
@@ -111,7 +122,7 @@ function numberProblem(
   };
 }
 
-function rangeText({ min, max, isInteger }: ValueRange, dimension: Dimension): string {
+function formatRange({ min, max, isInteger }: ValueRange, dimension: Dimension): string {
   const text = (value: number): string => formatQuantity({ dimension, value });
   const noun = isInteger === true ? 'a whole number' : 'a value';
   return max === undefined

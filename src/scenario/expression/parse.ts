@@ -1,8 +1,8 @@
-import { unitMeant, withoutComma } from '../quantity-text.ts';
+import { findCanonicalUnit, getDecimalCommaHint } from '../quantity-text.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import { tokenize } from './token.ts';
-import type { Punctuation, Token } from './token.ts';
+import type { Punctuation, ExpressionToken } from './token.ts';
 
 /** A window as written; the names in it are still names. */
 export type ParsedWindow =
@@ -12,7 +12,7 @@ export type ParsedWindow =
 
 /** Parse `gw.masters <= 1 and not users-a.ok`, `4 * $advert`, `bursts.start + 20s`. @throws ExpressionError */
 export function parseExpression(source: string): Expression {
-  const parser = new Parser(source);
+  const parser = new ExpressionParser(source);
   const expression = parser.expression();
   parser.end();
   return expression;
@@ -20,10 +20,10 @@ export function parseExpression(source: string): Expression {
 
 /** Parse `run`, `bursts + 10s`, `a .. b`, `each step`. @throws ExpressionError */
 export function parseWindow(source: string): ParsedWindow {
-  const parser = new Parser(source);
+  const parser = new ExpressionParser(source);
   if (parser.takeWord('each')) {
-    parser.word('step', "after 'each'");
-    const offset = parser.rest();
+    parser.expectWord('step', "after 'each'");
+    const offset = parser.optionalOffset();
     parser.end();
     return { type: 'each-step', offset };
   }
@@ -46,13 +46,13 @@ export function parseRange(source: string): { readonly from: Expression; readonl
 
 const comparisons: readonly BinaryOperator[] = ['==', '!=', '<', '<=', '>', '>='];
 const reserved = new Set(['and', 'or', 'not', 'in', 'true', 'false']);
-const maxDepth = 100;
+const MAX_DEPTH = 100;
 /** more terms than this are kept as a flat tree */
-const LONG_CHAIN = 64;
+const MAX_LINEAR_CHAIN = 64;
 
-class Parser {
+class ExpressionParser {
   readonly #source: string;
-  readonly #tokens: readonly Token[];
+  readonly #tokens: readonly ExpressionToken[];
   #next = 0;
   #depth = 0;
 
@@ -61,7 +61,7 @@ class Parser {
     this.#tokens = tokenize(source);
   }
 
-  get #token(): Token {
+  get #token(): ExpressionToken {
     const token = this.#tokens[this.#next] ?? this.#tokens.at(-1);
     if (token === undefined) throw new Error('the token list has no end token');
     return token;
@@ -69,7 +69,7 @@ class Parser {
 
   expression(): Expression {
     this.#depth += 1;
-    if (this.#depth > maxDepth)
+    if (this.#depth > MAX_DEPTH)
       throw new ExpressionError(this.#token.offset, 'the expression is nested too deeply');
     const terms = [this.#and()];
     while (this.takeWord('or')) terms.push(this.#and());
@@ -80,7 +80,7 @@ class Parser {
   end(): void {
     if (this.#token.type === 'end') return;
     throw (
-      this.#slip() ??
+      this.#diagnoseTypo() ??
       new ExpressionError(this.#token.offset, `unexpected ${this.#describe(this.#token)}`, {
         expected: 'an operator or the end of the expression',
       })
@@ -88,29 +88,29 @@ class Parser {
   }
 
   /** What somebody may have meant who wrote this token after the one before. */
-  #slip(): ExpressionError | undefined {
+  #diagnoseTypo(): ExpressionError | undefined {
     const [before, token, next] = [-1, 0, 1].map((by) => this.#tokens[this.#next + by]);
     if (before === undefined || token === undefined) return undefined;
-    const textOf = ({ offset, length }: Token): string =>
+    const getText = ({ offset, length }: ExpressionToken): string =>
       this.#source.slice(offset, offset + length);
-    const [first, second] = [textOf(before), textOf(token)];
-    const write = (why: string, text: string): ExpressionError =>
-      new ExpressionError(before.offset, why, { hint: `write ${text}` });
+    const [first, second] = [getText(before), getText(token)];
+    const errorWithFix = (message: string, text: string): ExpressionError =>
+      new ExpressionError(before.offset, message, { hint: `write ${text}` });
     if (before.type === 'quantity' && token.type === 'name') {
-      const unit = unitMeant(second);
+      const unit = findCanonicalUnit(second);
       if (unit !== undefined)
-        return write('no space is allowed between a number and its unit', first + unit);
+        return errorWithFix('no space is allowed between a number and its unit', first + unit);
     }
     if (before.type === 'quantity' && token.type === 'quantity') {
-      return write('no space is allowed inside a quantity', first + second);
+      return errorWithFix('no space is allowed inside a quantity', first + second);
     }
     if (before.type === 'quantity' && next?.type === 'quantity' && second === ',') {
-      const [, digits = '', unitName = ''] = /^(\d+)(.*)$/su.exec(textOf(next)) ?? [];
+      const [, digits = '', unitName = ''] = /^(\d+)(.*)$/su.exec(getText(next)) ?? [];
       return new ExpressionError(
         before.offset,
-        `'${first},${textOf(next)}' is not a valid quantity`,
+        `'${first},${getText(next)}' is not a valid quantity`,
         {
-          hint: withoutComma(first, digits, unitName),
+          hint: getDecimalCommaHint(first, digits, unitName),
         },
       );
     }
@@ -122,13 +122,16 @@ class Parser {
       });
     }
     if (before.type === 'name' && (word === 'start' || word === 'end')) {
-      return write(`a dot is missing between '${first}' and '${second}'`, `${first}.${word}`);
+      return errorWithFix(
+        `a dot is missing between '${first}' and '${second}'`,
+        `${first}.${word}`,
+      );
     }
     return undefined;
   }
 
   /** what follows `each step`: `+ 10s` or nothing */
-  rest(): Expression | null {
+  optionalOffset(): Expression | null {
     if (this.#token.type === 'end') return null;
     const sign = this.takeSymbol('+') ? '+' : this.takeSymbol('-') ? '-' : undefined;
     if (sign === undefined) return (this.end(), null);
@@ -143,7 +146,7 @@ class Parser {
     return true;
   }
 
-  word(word: string, where: string): void {
+  expectWord(word: string, where: string): void {
     if (!this.takeWord(word))
       throw new ExpressionError(this.#token.offset, `expected '${word}' ${where}`);
   }
@@ -167,7 +170,7 @@ class Parser {
   #chain(operator: BinaryOperator, terms: readonly Expression[]): Expression {
     const [first, ...others] = terms;
     if (first === undefined) throw new Error('an operator chain needs at least one term');
-    if (terms.length <= LONG_CHAIN) {
+    if (terms.length <= MAX_LINEAR_CHAIN) {
       return others.reduce((left, right) => this.#binary(operator, left, right), first);
     }
     const middle = Math.ceil(terms.length / 2);
@@ -179,7 +182,7 @@ class Parser {
     const { offset } = this.#token;
     if (!this.takeWord('not')) return this.#comparison();
     this.#depth += 1;
-    if (this.#depth > maxDepth)
+    if (this.#depth > MAX_DEPTH)
       throw new ExpressionError(offset, 'the expression is nested too deeply');
     const of = this.#not();
     this.#depth -= 1;
@@ -193,14 +196,14 @@ class Parser {
     if (operator !== undefined) result = this.#binary(operator, left, this.#sum());
     else if (this.takeWord('in')) result = this.#binary('in', left, this.#list());
     else if (this.takeWord('not')) {
-      this.word('in', "after 'not'");
+      this.expectWord('in', "after 'not'");
       const of = this.#binary('in', left, this.#list());
       result = { type: 'not', of, offset: of.offset, length: of.length };
     } else return left;
-    const again = this.#token;
-    if (again.type === 'symbol' && comparisons.includes(again.value as BinaryOperator)) {
+    const nextToken = this.#token;
+    if (nextToken.type === 'symbol' && comparisons.includes(nextToken.value as BinaryOperator)) {
       const hint = "write 'a < b and b < c'";
-      throw new ExpressionError(again.offset, 'comparisons cannot be chained', { hint });
+      throw new ExpressionError(nextToken.offset, 'comparisons cannot be chained', { hint });
     }
     return result;
   }
@@ -213,7 +216,7 @@ class Parser {
       if (operator === undefined) break;
       others.push({ operator, term: this.#product() });
     }
-    if (others.length < LONG_CHAIN) {
+    if (others.length < MAX_LINEAR_CHAIN) {
       return others.reduce((left, { operator, term }) => this.#binary(operator, left, term), first);
     }
     const terms = others.map(({ operator, term }): Expression => {
@@ -229,7 +232,7 @@ class Parser {
       const { offset } = this.#token;
       const operator = this.#takeOperator(['*', '/']);
       if (operator === undefined) return left;
-      if (factors >= maxDepth) throw new ExpressionError(offset, 'too many factors');
+      if (factors >= MAX_DEPTH) throw new ExpressionError(offset, 'too many factors');
       left = this.#binary(operator, left, this.#unary());
     }
   }
@@ -238,7 +241,7 @@ class Parser {
     const { offset } = this.#token;
     if (!this.takeSymbol('-')) return this.#primary();
     this.#depth += 1;
-    if (this.#depth > maxDepth)
+    if (this.#depth > MAX_DEPTH)
       throw new ExpressionError(offset, 'the expression is nested too deeply');
     const of = this.#unary();
     this.#depth -= 1;
@@ -276,7 +279,7 @@ class Parser {
     }
   }
 
-  #parenthesized(open: Token): Expression {
+  #parenthesized(open: ExpressionToken): Expression {
     this.#next += 1;
     const inner = this.expression();
     const { offset } = this.#token;
@@ -310,13 +313,13 @@ class Parser {
     return { type: 'binary', operator, left, right, offset: left.offset, length };
   }
 
-  #expectedValue(token: Token): ExpressionError {
+  #expectedValue(token: ExpressionToken): ExpressionError {
     return new ExpressionError(token.offset, `unexpected ${this.#describe(token)}`, {
       expected: 'a signal, a number with its unit, or a parenthesis',
     });
   }
 
-  #describe(token: Token): string {
+  #describe(token: ExpressionToken): string {
     if (token.type === 'end') return 'end of the expression';
     return `'${this.#source.slice(token.offset, token.offset + token.length)}'`;
   }

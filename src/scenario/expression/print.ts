@@ -34,28 +34,28 @@ export function printExpression(expression: Expression): string {
     case 'param':
       return `$${expression.name}`;
     case 'not':
-      return `not ${inner(expression.of, NOT)}`;
+      return `not ${printOperand(expression.of, NOT)}`;
     case 'negative':
-      return `-${inner(expression.of, UNARY)}`;
+      return `-${printOperand(expression.of, UNARY)}`;
     case 'list':
-      return `[${expression.items.map((item) => inner(item, precedence['+'])).join(', ')}]`;
+      return `[${expression.items.map((item) => printOperand(item, precedence['+'])).join(', ')}]`;
     case 'binary': {
-      const own = precedence[expression.operator];
+      const level = precedence[expression.operator];
       // comparisons do not chain; everything else groups to the left
-      const left = inner(expression.left, own === precedence['<'] ? own + 1 : own);
-      return `${left} ${expression.operator} ${inner(expression.right, own + 1)}`;
+      const left = printOperand(expression.left, level === precedence['<'] ? level + 1 : level);
+      return `${left} ${expression.operator} ${printOperand(expression.right, level + 1)}`;
     }
     default:
       return expression satisfies never;
   }
 }
 
-function inner(expression: Expression, atLeast: number): string {
+function printOperand(expression: Expression, minPrecedence: number): string {
   const text = printExpression(expression);
-  return bindingOf(expression) < atLeast ? `(${text})` : text;
+  return getPrecedence(expression) < minPrecedence ? `(${text})` : text;
 }
 
-function bindingOf(expression: Expression): number {
+function getPrecedence(expression: Expression): number {
   if (expression.type === 'binary') return precedence[expression.operator];
   if (expression.type === 'not') return NOT;
   if (expression.type === 'negative') return UNARY;

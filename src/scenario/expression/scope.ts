@@ -1,4 +1,4 @@
-import { nearName } from '../near-name.ts';
+import { suggestName } from '../near-name.ts';
 import type { Dimension, Quantity } from '../quantity.ts';
 import type { Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
@@ -35,7 +35,7 @@ export interface ValueRange {
 }
 
 /** The range of a signal that declares none: nothing is negative, counts are whole, and ratios end at 100%. */
-export function defaultRange(type: ExpressionType): Pick<SignalValues, 'range'> {
+export function getDefaultRange(type: ExpressionType): Pick<SignalValues, 'range'> {
   if (type === 'boolean' || type === 'state') return {};
   if (type === 'ratio') return { range: { min: 0, max: 1 } };
   return { range: { min: 0, isInteger: type === 'count' } };
@@ -62,7 +62,7 @@ export interface ExpressionScope {
 export type ExpressionType = 'boolean' | 'state' | Dimension;
 
 /** A name that is no signal: which is nearest, or which subtraction lost its spaces. */
-export function unknownSignal(
+export function unknownSignalError(
   { path, offset }: Extract<Expression, { type: 'signal' }>,
   signals: ReadonlyMap<string, KnownSignal>,
 ): ExpressionError {
@@ -71,7 +71,7 @@ export function unknownSignal(
     const hint = `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, i)} - ${path.slice(i + 1)}`;
     return new ExpressionError(offset, `unknown signal '${path}'`, { hint });
   }
-  const near = nearName(path, signals.keys());
+  const near = suggestName(path, signals.keys());
   const source = path.split('.', 1)[0] ?? path;
   const siblings = [...signals.keys()].filter((known) => known.startsWith(`${source}.`));
   const expected =

@@ -1,7 +1,7 @@
-import { nearName } from '../near-name.ts';
+import { suggestName } from '../near-name.ts';
 import { checkExpressionAs } from './check.ts';
 import type { Expression } from './ast.ts';
-import { evaluate, signalsOf } from './evaluate.ts';
+import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import type { ParamValue } from './scope.ts';
 
@@ -20,15 +20,15 @@ export type TimeValue =
 export interface TimeScope {
   readonly params: ReadonlyMap<string, ParamValue>;
   /** steps, and `run`, `baseline`, `recovery` where they can be named */
-  readonly spans: ReadonlySet<string>;
+  readonly spanNames: ReadonlySet<string>;
 }
 
 /** `20s`, `4 * $advert`, `bursts + 20s`, `bursts.start + 2 * $advert`. @throws ExpressionError */
-export function timeOf(expression: Expression, scope: TimeScope): TimeValue {
-  if (signalsOf(expression).length === 0) {
-    return { type: 'duration', ns: durationOf(expression, scope.params) };
+export function evaluateTime(expression: Expression, scope: TimeScope): TimeValue {
+  if (getSignalPaths(expression).length === 0) {
+    return { type: 'duration', ns: evaluateDuration(expression, scope.params) };
   }
-  if (expression.type === 'signal') return named(expression, scope);
+  if (expression.type === 'signal') return resolveTimeName(expression, scope);
   if (
     expression.type !== 'binary' ||
     (expression.operator !== '+' && expression.operator !== '-')
@@ -41,8 +41,8 @@ export function timeOf(expression: Expression, scope: TimeScope): TimeValue {
       },
     );
   }
-  const left = timeOf(expression.left, scope);
-  const right = timeOf(expression.right, scope);
+  const left = evaluateTime(expression.left, scope);
+  const right = evaluateTime(expression.right, scope);
   if (expression.operator === '-' && right.type !== 'duration') {
     throw new ExpressionError(
       expression.right.offset,
@@ -64,7 +64,7 @@ export function timeOf(expression: Expression, scope: TimeScope): TimeValue {
 }
 
 /** A duration made of literals and parameters, in ns. @throws ExpressionError */
-export function durationOf(
+export function evaluateDuration(
   expression: Expression,
   params: ReadonlyMap<string, ParamValue>,
 ): number {
@@ -79,9 +79,9 @@ export function durationOf(
   return Math.round(ns);
 }
 
-function named(
+function resolveTimeName(
   { path, offset }: Extract<Expression, { type: 'signal' }>,
-  { spans }: TimeScope,
+  { spanNames: spans }: TimeScope,
 ): TimeValue {
   if (path === 'ready') return { type: 'edge', of: 'ready', edge: 'start', offsetNs: 0 };
   if (spans.has(path)) return { type: 'span', of: path, offsetNs: 0 };
@@ -94,10 +94,10 @@ function named(
       offsetNs: 0,
     };
   }
-  const cut = path.lastIndexOf('-');
+  const hyphenIndex = path.lastIndexOf('-');
   const hint =
-    cut > 0 && spans.has(path.slice(0, cut))
-      ? `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, cut)} - ${path.slice(cut + 1)}`
+    hyphenIndex > 0 && spans.has(path.slice(0, hyphenIndex))
+      ? `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, hyphenIndex)} - ${path.slice(hyphenIndex + 1)}`
       : undefined;
   const base = match?.[1] ?? path;
   if (match === null && path.includes('.') && spans.has(path.slice(0, path.indexOf('.')))) {
@@ -106,7 +106,7 @@ function named(
     });
   }
   throw new ExpressionError(offset, `unknown step '${base}'`, {
-    near: nearName(base, spans),
+    near: suggestName(base, spans),
     hint,
   });
 }

@@ -1,14 +1,14 @@
 import { ChaosError } from '../../errors.ts';
 import type { Dimension } from '../quantity.ts';
-import { CLOCK, parseQuantity, quantityPattern } from '../quantity-text.ts';
+import { CLOCK_FORMAT_HINT, parseQuantity, quantityPattern } from '../quantity-text.ts';
 import { ExpressionError } from './expression-error.ts';
 
-interface Placed {
+interface TokenPosition {
   readonly offset: number;
   readonly length: number;
 }
 
-export type Token = Placed &
+export type ExpressionToken = TokenPosition &
   (
     | { readonly type: 'quantity'; readonly dimension: Dimension; readonly value: number }
     | { readonly type: 'string'; readonly value: string }
@@ -40,7 +40,7 @@ const symbols = [
 export type Punctuation = (typeof symbols)[number];
 
 /** Operators of other languages, with ours. */
-const foreign: readonly (readonly [string, string])[] = [
+const unsupportedOperators: readonly (readonly [string, string])[] = [
   ['&&', "write 'and'"],
   ['||', "write 'or'"],
   ['===', "write '=='"],
@@ -64,21 +64,21 @@ const foreign: readonly (readonly [string, string])[] = [
   ['…', "write '..'"],
 ];
 
-const space = /\s+/y;
-const text = /"([^"]*)"|'([^']*)'/y;
-const segment = /[A-Za-z_0-9]+(?:-+[A-Za-z_0-9]+)*/y;
+const spacePattern = /\s+/y;
+const stringPattern = /"([^"]*)"|'([^']*)'/y;
+const segmentPattern = /[A-Za-z_0-9]+(?:-+[A-Za-z_0-9]+)*/y;
 const nameStart = /[A-Za-z_]/;
 const indexKey = /\s*(?:"([^"]*)"|'([^']*)'|(\d+))\s*/y;
-const param = /\$([A-Za-z_][A-Za-z_0-9]*(?:-[A-Za-z_0-9]+)*)/y;
+const paramPattern = /\$([A-Za-z_][A-Za-z_0-9]*(?:-[A-Za-z_0-9]+)*)/y;
 
 /** Cut an expression into tokens; the last one is 'end'. A hyphen belongs to a name unless spaces stand around it. */
-export function tokenize(source: string): readonly Token[] {
-  const tokens: Token[] = [];
+export function tokenize(source: string): readonly ExpressionToken[] {
+  const tokens: ExpressionToken[] = [];
   let offset = 0;
   for (;;) {
-    offset += matchAt(space, source, offset)?.[0].length ?? 0;
+    offset += matchAt(spacePattern, source, offset)?.[0].length ?? 0;
     if (offset >= source.length) break;
-    const token = next(source, offset);
+    const token = readToken(source, offset);
     tokens.push(token);
     offset += token.length;
   }
@@ -86,73 +86,80 @@ export function tokenize(source: string): readonly Token[] {
   return tokens;
 }
 
-function next(source: string, offset: number): Token {
+function readToken(source: string, offset: number): ExpressionToken {
   const character = source[offset] ?? '';
-  if (/\d/.test(character)) return quantity(source, offset);
-  if (nameStart.test(character)) return name(source, offset);
+  if (/\d/.test(character)) return readQuantity(source, offset);
+  if (nameStart.test(character)) return readName(source, offset);
   if (character === '"' || character === "'") {
-    const match = matchAt(text, source, offset);
+    const match = matchAt(stringPattern, source, offset);
     if (match === null) throw new ExpressionError(offset, 'this string has no closing quote');
     const value = match[1] ?? match[2] ?? '';
     return { type: 'string', value, offset, length: match[0].length };
   }
   if (character === '$') {
-    const match = matchAt(param, source, offset);
+    const match = matchAt(paramPattern, source, offset);
     if (match?.[1] === undefined)
       throw new ExpressionError(offset, 'expected a parameter name after $');
     return { type: 'param', value: match[1], offset, length: match[0].length };
   }
-  const strange = foreign.find(([sign]) => source.startsWith(sign, offset));
+  const unsupported = unsupportedOperators.find(([sign]) => source.startsWith(sign, offset));
   const symbol = symbols.find((sign) => source.startsWith(sign, offset));
-  if (strange !== undefined && (symbol === undefined || strange[0].length > symbol.length)) {
-    throw new ExpressionError(offset, `'${strange[0]}' is not a supported operator`, {
-      hint: strange[1],
+  if (
+    unsupported !== undefined &&
+    (symbol === undefined || unsupported[0].length > symbol.length)
+  ) {
+    throw new ExpressionError(offset, `'${unsupported[0]}' is not a supported operator`, {
+      hint: unsupported[1],
     });
   }
   if (symbol === undefined) {
     const code = (source.codePointAt(offset) ?? 0).toString(16).toUpperCase().padStart(4, '0');
     // a zero-width space, say, comes along with what is copied from a page
-    const isSeen = !/[\p{C}\p{Z}]/u.test(character);
-    const what = isSeen ? `unexpected '${character}'` : `unexpected invisible character U+${code}`;
-    throw new ExpressionError(offset, what, {
-      hint: isSeen ? plainOf(source.slice(offset)) : 'retype the expression instead of pasting it',
+    const isVisible = !/[\p{C}\p{Z}]/u.test(character);
+    const message = isVisible
+      ? `unexpected '${character}'`
+      : `unexpected invisible character U+${code}`;
+    throw new ExpressionError(offset, message, {
+      hint: isVisible
+        ? suggestAscii(source.slice(offset))
+        : 'retype the expression instead of pasting it',
     });
   }
   return { type: 'symbol', value: symbol, offset, length: symbol.length };
 }
 
 /** What to write for a character that keyboards and word processors put in the place of ours. */
-function plainOf(rest: string): string | undefined {
+function suggestAscii(rest: string): string | undefined {
   const [character = ''] = rest;
   if ('“”„«»‘’‚'.includes(character)) return 'use straight quotes; a quantity needs no quotes';
   const decimal = /^\.\d+[\w%]*/u.exec(rest)?.[0];
   if (decimal !== undefined) return `write 0${decimal}`;
-  if (character === ':') return CLOCK;
+  if (character === ':') return CLOCK_FORMAT_HINT;
   const plain = character.normalize('NFKC');
   return plain !== character && /^[!-~]+$/u.test(plain) ? `write ${plain}` : undefined;
 }
 
-function quantity(source: string, offset: number): Token {
+function readQuantity(source: string, offset: number): ExpressionToken {
   const match = matchAt(quantityPattern, source, offset);
-  const written = match?.[0] ?? source[offset] ?? '';
+  const literal = match?.[0] ?? source[offset] ?? '';
   try {
-    const { dimension, value } = parseQuantity(written);
-    return { type: 'quantity', dimension, value, offset, length: written.length };
+    const { dimension, value } = parseQuantity(literal);
+    return { type: 'quantity', dimension, value, offset, length: literal.length };
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
     throw new ExpressionError(offset, error.message);
   }
 }
 
-function name(source: string, offset: number): Token {
+function readName(source: string, offset: number): ExpressionToken {
   let end = offset;
   let value = '';
   for (;;) {
-    const part = matchAt(segment, source, end)?.[0] ?? '';
+    const part = matchAt(segmentPattern, source, end)?.[0] ?? '';
     value += part;
     end += part.length;
     while (source[end] === '[') {
-      const index = instance(source, end);
+      const index = readInstanceKeys(source, end);
       value += index.text;
       end = index.end;
     }
@@ -165,7 +172,10 @@ function name(source: string, offset: number): Token {
 }
 
 /** `["spine1","leaf1"]` or `[1]`, directly after a name; canonical text without spaces. */
-function instance(source: string, open: number): { readonly text: string; readonly end: number } {
+function readInstanceKeys(
+  source: string,
+  open: number,
+): { readonly text: string; readonly end: number } {
   const keys: string[] = [];
   let end = open + 1;
   for (;;) {

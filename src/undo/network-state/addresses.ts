@@ -1,7 +1,7 @@
 import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { attribute, decodeAttributes, NLM_F, U32_MAX, u32 } from '../../host/netlink.ts';
+import { attribute, decodeAttributes, NLM_F, U32_MAX, encodeU32 } from '../../host/netlink.ts';
 import type { NetlinkRequest } from '../../host/netlink.ts';
-import { addressText, RTM_ADDRESS } from '../../host/rtnetlink-address.ts';
+import { formatIpBytes, RTM_ADDRESS } from '../../host/rtnetlink-address.ts';
 import { AF } from '../../host/socket.ts';
 import { dumpBodies, pickAttributes } from './messages.ts';
 
@@ -31,7 +31,7 @@ export function saveAddresses(
 }
 
 /** Requests that add the saved addresses with their remaining lifetimes. Expired addresses are left out. */
-export function addressRequests(
+export function buildAddressRequests(
   saved: readonly Buffer[],
   elapsedS: number,
 ): readonly NetlinkRequest[] {
@@ -45,13 +45,13 @@ export function addressRequests(
     if (validS === 0) return [];
     const address = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(16);
     return {
-      about: `address ${addressText(address)}`,
+      about: `address ${formatIpBytes(address)}`,
       type: RTM_ADDRESS.NEW,
       flags: NLM_F.CREATE | NLM_F.EXCL,
       body: Buffer.concat([
         body.subarray(0, HEADER_BYTES),
         pickAttributes(attributes, [IFA.LOCAL, IFA.ADDRESS, IFA.FLAGS, IFA.RT_PRIORITY, IFA.PROTO]),
-        attribute(IFA.CACHEINFO, Buffer.concat([preferredS, validS, 0, 0].map(u32))),
+        attribute(IFA.CACHEINFO, Buffer.concat([preferredS, validS, 0, 0].map(encodeU32))),
       ]),
     };
   });

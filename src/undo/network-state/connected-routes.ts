@@ -2,13 +2,13 @@ import type { NetlinkSocket } from '../../host/netlink-socket.ts';
 import type { NetlinkRequest } from '../../host/netlink.ts';
 import { decodeAddress, dumpAddresses } from '../../host/rtnetlink-address.ts';
 import { RTM_ROUTE } from '../../host/rtnetlink-route.ts';
-import { networkOf } from '../../ip-prefix.ts';
+import { toNetworkPrefix } from '../../ip-prefix.ts';
 import type { SavedNetwork } from '../undo-act.ts';
 import { encodeRoute, listRoutes, type RouteMessage } from './route-message.ts';
 
 const RTPROT_KERNEL = 2;
 
-type Subnets = NonNullable<SavedNetwork['withoutConnectedRoute']>;
+type InterfaceSubnets = NonNullable<SavedNetwork['withoutConnectedRoute']>;
 
 /** The kernel creates no route with a gateway, so it does not add such a `proto kernel` route again. */
 export function isManualKernelRoute({ protocol, hops }: RouteMessage): boolean {
@@ -16,19 +16,22 @@ export function isManualKernelRoute({ protocol, hops }: RouteMessage): boolean {
 }
 
 /** The subnets on these interfaces that have no connected route, for example because the lab has replaced it. */
-export function subnetsWithoutRoute(socket: NetlinkSocket, indexes: ReadonlySet<number>): Subnets {
+export function findSubnetsWithoutRoute(
+  socket: NetlinkSocket,
+  indexes: ReadonlySet<number>,
+): InterfaceSubnets {
   const routes = listRoutes(socket);
   return socket
     .dump(dumpAddresses(), decodeAddress)
     .filter(({ index }) => indexes.has(index))
-    .map(({ index, address }) => ({ index, prefix: networkOf(address) }))
+    .map(({ index, address }) => ({ index, prefix: toNetworkPrefix(address) }))
     .filter((subnet) => !routes.some((route) => isConnectedRoute(route, subnet)));
 }
 
 /** Requests that delete the connected routes that the kernel has added for these subnets. */
-export function connectedRouteDeletions(
+export function buildConnectedRouteDeletions(
   socket: NetlinkSocket,
-  subnets: Subnets,
+  subnets: InterfaceSubnets,
 ): readonly NetlinkRequest[] {
   if (subnets.length === 0) return [];
   return listRoutes(socket)
@@ -39,7 +42,10 @@ export function connectedRouteDeletions(
     }));
 }
 
-function isConnectedRoute(route: RouteMessage, { index, prefix }: Subnets[number]): boolean {
+function isConnectedRoute(
+  route: RouteMessage,
+  { index, prefix }: InterfaceSubnets[number],
+): boolean {
   return (
     route.protocol === RTPROT_KERNEL &&
     route.prefix === prefix &&

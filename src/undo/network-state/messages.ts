@@ -45,7 +45,7 @@ export function pickAttributes(
 }
 
 /** Sends each request and returns the kernel's errors. An object that already exists is not an error. */
-export function tryEach(
+export function sendEachRequest(
   socket: NetlinkSocket,
   requests: readonly NetlinkRequest[],
 ): readonly string[] {

@@ -1,6 +1,6 @@
 import type { NetlinkSocket } from '../../host/netlink-socket.ts';
 import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../host/netlink.ts';
-import { addressText } from '../../host/rtnetlink-address.ts';
+import { formatIpBytes } from '../../host/rtnetlink-address.ts';
 import { dumpBodies, isIpMessage, pickAttributes } from './messages.ts';
 
 /** linux/neighbour.h */
@@ -16,21 +16,21 @@ export function saveNeighbors(
   socket: NetlinkSocket,
   indexes: ReadonlySet<number>,
 ): readonly Buffer[] {
-  return listStatic(socket).filter((body) => indexes.has(interfaceOf(body)));
+  return listStatic(socket).filter((body) => indexes.has(getNeighborInterfaceIndex(body)));
 }
 
 /** Requests that add the saved entries that are missing. They replace entries that were learned in the meantime. */
-export function neighborRequests(
+export function buildNeighborRequests(
   socket: NetlinkSocket,
   saved: readonly Buffer[],
   up: ReadonlySet<number>,
 ): readonly NetlinkRequest[] {
   if (saved.length === 0) return [];
-  const present = new Set(listStatic(socket).map(keyOf));
+  const present = new Set(listStatic(socket).map(getKey));
   return saved
-    .filter((body) => up.has(interfaceOf(body)) && !present.has(keyOf(body)))
+    .filter((body) => up.has(getNeighborInterfaceIndex(body)) && !present.has(getKey(body)))
     .map((body) => ({
-      about: `neighbor ${addressOf(body)}`,
+      about: `neighbor ${getAddress(body)}`,
       type: RTM_NEIGHBOR.NEW,
       flags: NLM_F.CREATE | NLM_F.REPLACE,
       body: Buffer.concat([
@@ -40,19 +40,19 @@ export function neighborRequests(
     }));
 }
 
-export function interfaceOf(body: Buffer): number {
+export function getNeighborInterfaceIndex(body: Buffer): number {
   return body.readInt32LE(HEADER.index);
 }
 
-export function listProxies(socket: NetlinkSocket): readonly Buffer[] {
-  return list(socket, NTF.PROXY);
+export function listProxyNeighbors(socket: NetlinkSocket): readonly Buffer[] {
+  return listNeighbors(socket, NTF.PROXY);
 }
 
 function listStatic(socket: NetlinkSocket): readonly Buffer[] {
-  return [...list(socket, 0).filter(isStatic), ...listProxies(socket)];
+  return [...listNeighbors(socket, 0).filter(isStatic), ...listProxyNeighbors(socket)];
 }
 
-function list(socket: NetlinkSocket, flags: number): readonly Buffer[] {
+function listNeighbors(socket: NetlinkSocket, flags: number): readonly Buffer[] {
   const header = Buffer.alloc(HEADER.bytes);
   header.writeUInt8(flags, HEADER.flags);
   return dumpBodies(socket, 'list neighbors', RTM_NEIGHBOR.GET, header).filter(isIpMessage);
@@ -65,11 +65,11 @@ function isStatic(body: Buffer): boolean {
   return state === NUD.PERMANENT || (state === NUD.NOARP && body[HEADER.type] === RTN_UNICAST);
 }
 
-function addressOf(body: Buffer): string {
-  return addressText(decodeAttributes(body, HEADER.bytes).get(NDA.DST) ?? Buffer.alloc(4));
+function getAddress(body: Buffer): string {
+  return formatIpBytes(decodeAttributes(body, HEADER.bytes).get(NDA.DST) ?? Buffer.alloc(4));
 }
 
-function keyOf(body: Buffer): string {
+function getKey(body: Buffer): string {
   const proxy = body.readUInt8(HEADER.flags) & NTF.PROXY;
-  return [interfaceOf(body), proxy, addressOf(body)].join();
+  return [getNeighborInterfaceIndex(body), proxy, getAddress(body)].join();
 }

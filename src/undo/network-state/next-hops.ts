@@ -28,11 +28,11 @@ export function parseNextHop(body: Buffer): NextHopObject {
   const attributes = decodeAttributes(body, HEADER_BYTES);
   const group = attributes.get(NHA.GROUP) ?? Buffer.alloc(0);
   const members = new Map<number, Buffer>();
-  for (let at = 0; at < group.length; at += MEMBER_BYTES) {
-    members.set(group.readUInt32LE(at), group.subarray(at, at + MEMBER_BYTES));
+  for (let offset = 0; offset < group.length; offset += MEMBER_BYTES) {
+    members.set(group.readUInt32LE(offset), group.subarray(offset, offset + MEMBER_BYTES));
   }
-  const number = (type: number): number => attributes.get(type)?.readUInt32LE(0) ?? 0;
-  return { body, id: number(NHA.ID), index: number(NHA.OIF), members };
+  const readU32 = (type: number): number => attributes.get(type)?.readUInt32LE(0) ?? 0;
+  return { body, id: readU32(NHA.ID), index: readU32(NHA.OIF), members };
 }
 
 export function listNextHops(socket: NetlinkSocket): readonly NextHopObject[] {
@@ -45,7 +45,7 @@ export function isStaticNextHop({ body }: NextHopObject): boolean {
 }
 
 /** The next hops on these interfaces, followed by the groups that contain them. */
-export function nextHopsOn(
+export function findNextHopsOn(
   all: readonly NextHopObject[],
   indexes: ReadonlySet<number>,
 ): readonly NextHopObject[] {
@@ -54,44 +54,44 @@ export function nextHopsOn(
 }
 
 /** Requests that add the missing next hops, except on interfaces that are still down. */
-export function nextHopRequests(
+export function buildNextHopRequests(
   saved: readonly NextHopObject[],
   current: readonly NextHopObject[],
   up: ReadonlySet<number>,
 ): readonly NetlinkRequest[] {
   return saved
     .filter(({ id, index }) => up.has(index) && !current.some((each) => each.id === id))
-    .map((nextHop) => requestFor(nextHop, []));
+    .map((nextHop) => buildRequest(nextHop, []));
 }
 
 /**
  * Requests that put the saved members back into their groups. Faults on several members can end in any order, so a group
  * keeps its current members and gets only the saved members that exist.
  */
-export function groupRequests(
+export function buildNextHopGroupRequests(
   saved: readonly NextHopObject[],
   current: readonly NextHopObject[],
 ): readonly NetlinkRequest[] {
   const byId = new Map(current.map((each) => [each.id, each]));
   return saved.flatMap((group) => {
     const present = byId.get(group.id)?.members ?? new Map<number, Buffer>();
-    const wanted = [...group.members].filter(([id]) => byId.has(id));
+    const restorable = [...group.members].filter(([id]) => byId.has(id));
     const others = [...present].filter(([id]) => !group.members.has(id));
-    const members = [...wanted, ...others];
+    const members = [...restorable, ...others];
     // the order decides which flows take which member, and only a message with all members has it
     const isComplete =
       others.length > 0
-        ? wanted.every(([id]) => present.has(id))
+        ? restorable.every(([id]) => present.has(id))
         : members.map(([id]) => id).join() === [...present.keys()].join();
     if (isComplete) return [];
-    return requestFor(
+    return buildRequest(
       group,
       members.map(([, entry]) => entry),
     );
   });
 }
 
-function requestFor({ body, id }: NextHopObject, members: readonly Buffer[]): NetlinkRequest {
+function buildRequest({ body, id }: NextHopObject, members: readonly Buffer[]): NetlinkRequest {
   // the kernel rejects the scope and the state flags that it reports
   const header = Buffer.of(body.readUInt8(0), 0, body.readUInt8(2), 0, 0, 0, 0, 0);
   header.writeUInt32LE(body.readUInt32LE(4) & RTNH_F_ONLINK, 4);

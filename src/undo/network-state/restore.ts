@@ -3,19 +3,24 @@ import { withNetlink, type NetlinkSocket } from '../../host/netlink-socket.ts';
 import { decodeLink, dumpLinks, getLink } from '../../host/rtnetlink-link.ts';
 import type { SavedNetwork } from '../undo-act.ts';
 import type { UndoNode } from '../undo-place.ts';
-import { addressRequests } from './addresses.ts';
-import { connectedRouteDeletions } from './connected-routes.ts';
-import { tryEach } from './messages.ts';
-import { neighborRequests } from './neighbors.ts';
-import { groupRequests, listNextHops, nextHopRequests, parseNextHop } from './next-hops.ts';
+import { buildAddressRequests } from './addresses.ts';
+import { buildConnectedRouteDeletions } from './connected-routes.ts';
+import { sendEachRequest } from './messages.ts';
+import { buildNeighborRequests } from './neighbors.ts';
+import {
+  buildNextHopGroupRequests,
+  listNextHops,
+  buildNextHopRequests,
+  parseNextHop,
+} from './next-hops.ts';
 import { listRoutes, parseRoute } from './route-message.ts';
-import { routeRequests } from './routes.ts';
+import { buildRouteRequests } from './routes.ts';
 import { monotonicMs } from './save.ts';
 
 /** A next-hop object needs carrier, and a route with an IPv6 `src` needs duplicate address detection to finish. */
 const WAIT_MS = 5000;
 const POLL_MS = 50;
-const SHOWN_ERRORS = 3;
+const MAX_SHOWN_ERRORS = 3;
 
 /**
  * Adds the saved objects that the node no longer has.
@@ -31,7 +36,8 @@ export async function restoreNetwork(
     if (errors.length === 0) return;
     // a gateway may be reachable only through a route that this pass has just added
     if (errors.length >= previous) {
-      if (monotonicMs() > deadlineMs) throw new Error(`could not restore ${summaryOf(errors)}`);
+      if (monotonicMs() > deadlineMs)
+        throw new Error(`could not restore ${summarizeErrors(errors)}`);
       await wait(POLL_MS);
     }
     previous = errors.length;
@@ -49,22 +55,27 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   const addresses = decode(saved.addresses).filter((body) => up.has(body.readUInt32LE(4)));
   const nextHops = decode(saved.nextHops).map(parseNextHop);
   const errors = [
-    ...tryEach(socket, addressRequests(addresses, elapsedS)),
-    ...tryEach(socket, neighborRequests(socket, decode(saved.neighbors), up)),
-    ...tryEach(socket, nextHopRequests(nextHops, listNextHops(socket), up)),
-    ...tryEach(socket, groupRequests(nextHops, listNextHops(socket))),
+    ...sendEachRequest(socket, buildAddressRequests(addresses, elapsedS)),
+    ...sendEachRequest(socket, buildNeighborRequests(socket, decode(saved.neighbors), up)),
+    ...sendEachRequest(socket, buildNextHopRequests(nextHops, listNextHops(socket), up)),
+    ...sendEachRequest(socket, buildNextHopGroupRequests(nextHops, listNextHops(socket))),
   ];
   const missingNextHops = new Set(nextHops.map(({ id }) => id));
   for (const { id } of listNextHops(socket)) missingNextHops.delete(id);
   const conditions = { current: listRoutes(socket), up, missingNextHops, elapsedS };
-  const routes = routeRequests(decode(saved.routes).map(parseRoute), conditions);
-  errors.push(...tryEach(socket, routes));
+  const routes = buildRouteRequests(decode(saved.routes).map(parseRoute), conditions);
+  errors.push(...sendEachRequest(socket, routes));
   if (errors.length > 0) return errors;
   // this comes last, because the kernel accepts a gateway only while it has a route to it
-  return tryEach(socket, connectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []));
+  return sendEachRequest(
+    socket,
+    buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []),
+  );
 }
 
-function summaryOf(errors: readonly string[]): string {
-  const more = errors.length - SHOWN_ERRORS;
-  return [...errors.slice(0, SHOWN_ERRORS), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
+function summarizeErrors(errors: readonly string[]): string {
+  const more = errors.length - MAX_SHOWN_ERRORS;
+  return [...errors.slice(0, MAX_SHOWN_ERRORS), ...(more > 0 ? [`and ${more} more`] : [])].join(
+    '; ',
+  );
 }

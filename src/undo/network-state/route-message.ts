@@ -1,6 +1,6 @@
 import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { align4, attribute, decodeAttributes, u32 } from '../../host/netlink.ts';
-import { addressText } from '../../host/rtnetlink-address.ts';
+import { align4, attribute, decodeAttributes, encodeU32 } from '../../host/netlink.ts';
+import { formatIpBytes } from '../../host/rtnetlink-address.ts';
 import { RTM_ROUTE } from '../../host/rtnetlink-route.ts';
 import { AF } from '../../host/socket.ts';
 import { dumpBodies, isIpMessage, NESTED, pickAttributes } from './messages.ts';
@@ -62,38 +62,42 @@ export function listRoutes(socket: NetlinkSocket): readonly RouteMessage[] {
 export function parseRoute(body: Buffer): RouteMessage {
   const [family, length, sourceLength, tos, , protocol = 0, , type = 0] = body;
   const attributes = decodeAttributes(body, HEADER_BYTES);
-  const number = (key: number): number => attributes.get(key)?.readUInt32LE(0) ?? 0;
+  const readU32 = (key: number): number => attributes.get(key)?.readUInt32LE(0) ?? 0;
   const destination = attributes.get(RTA.DST) ?? Buffer.alloc(family === AF.INET ? 4 : 16);
-  const prefix = `${addressText(destination)}/${String(length)}`;
+  const prefix = `${formatIpBytes(destination)}/${String(length)}`;
   const source = `${attributes.get(RTA.SRC)?.toString('hex') ?? ''}/${String(sourceLength)}`;
   const preferredSource = attributes.get(RTA.PREFSRC);
   const expiresTicks = attributes.get(RTA.CACHEINFO)?.readInt32LE(8) ?? 0;
   return {
-    ...{ body, prefix, protocol, type, table: number(RTA.TABLE), nextHopId: number(RTA.NH_ID) },
-    key: [number(RTA.TABLE), prefix, source, tos, number(RTA.PRIORITY)].join(),
+    ...{ body, prefix, protocol, type, table: readU32(RTA.TABLE), nextHopId: readU32(RTA.NH_ID) },
+    key: [readU32(RTA.TABLE), prefix, source, tos, readU32(RTA.PRIORITY)].join(),
     isForOwnAddress: OWN_ADDRESS_TYPES.includes(type),
-    preferredSource: preferredSource === undefined ? null : addressText(preferredSource),
-    hops: hopsOf(body, attributes),
+    preferredSource: preferredSource === undefined ? null : formatIpBytes(preferredSource),
+    hops: parseHops(body, attributes),
     expiresS: expiresTicks === 0 ? null : Math.ceil(expiresTicks / TICKS_PER_S),
   };
 }
 
-function hopsOf(body: Buffer, attributes: ReadonlyMap<number, Buffer>): readonly RouteHop[] {
+function parseHops(body: Buffer, attributes: ReadonlyMap<number, Buffer>): readonly RouteHop[] {
   const multipath = attributes.get(RTA.MULTIPATH);
   if (multipath === undefined) {
     const index = attributes.get(RTA.OIF)?.readUInt32LE(0);
-    return index === undefined ? [] : [hopOf(index, body.readUInt32LE(8), 0, attributes)];
+    return index === undefined ? [] : [parseHop(index, body.readUInt32LE(8), 0, attributes)];
   }
   const hops: RouteHop[] = [];
-  for (let at = 0; at < multipath.length; at += align4(multipath.readUInt16LE(at))) {
-    const hop = multipath.subarray(at, at + multipath.readUInt16LE(at));
-    const own = decodeAttributes(hop, HOP_HEADER_BYTES);
-    hops.push(hopOf(hop.readUInt32LE(4), hop.readUInt8(2), hop.readUInt8(3), own));
+  for (
+    let offset = 0;
+    offset < multipath.length;
+    offset += align4(multipath.readUInt16LE(offset))
+  ) {
+    const hop = multipath.subarray(offset, offset + multipath.readUInt16LE(offset));
+    const hopAttributes = decodeAttributes(hop, HOP_HEADER_BYTES);
+    hops.push(parseHop(hop.readUInt32LE(4), hop.readUInt8(2), hop.readUInt8(3), hopAttributes));
   }
   return hops;
 }
 
-function hopOf(
+function parseHop(
   index: number,
   flags: number,
   weight: number,
@@ -102,7 +106,7 @@ function hopOf(
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
   return {
     ...{ index, weight, flags: flags & RTNH_F_ONLINK },
-    gateway: gateway === undefined ? null : addressText(gateway),
+    gateway: gateway === undefined ? null : formatIpBytes(gateway),
     settings: pickAttributes(attributes, HOP_SETTINGS),
   };
 }
@@ -117,8 +121,10 @@ export function encodeRoute({ body, nextHopId, hops, expiresS }: RouteMessage): 
   return Buffer.concat([
     header,
     pickAttributes(decodeAttributes(body, HEADER_BYTES), ROUTE_SETTINGS),
-    ...(expiresS === null ? [] : [attribute(RTA.EXPIRES, u32(expiresS))]),
-    ...(isSingle ? [attribute(RTA.OIF, u32(first.index)), first.settings] : encodeHops(listed)),
+    ...(expiresS === null ? [] : [attribute(RTA.EXPIRES, encodeU32(expiresS))]),
+    ...(isSingle
+      ? [attribute(RTA.OIF, encodeU32(first.index)), first.settings]
+      : encodeHops(listed)),
   ]);
 }
 

@@ -18,7 +18,7 @@ interface RouteConditions {
  * Requests that add the saved routes that are missing or incomplete. Hops over an interface that is still down are left
  * to the fault that holds it down, which has saved the route too.
  */
-export function routeRequests(
+export function buildRouteRequests(
   saved: readonly RouteMessage[],
   { current, up, missingNextHops, elapsedS }: RouteConditions,
 ): readonly NetlinkRequest[] {
@@ -32,16 +32,16 @@ export function routeRequests(
     if ((expiresS ?? 1) <= 0 || missingNextHops.has(route.nextHopId)) return [];
     const hops = route.nextHopId === 0 ? route.hops : [];
     if (hops.length > 0 && !hops.some(isUp)) return [];
-    const remains = (byKey.get(route.key) ?? []).filter((each) => isSameRoute(route, each));
+    const existing = (byKey.get(route.key) ?? []).filter((each) => isSameRoute(route, each));
     const isComplete = (each: RouteMessage): boolean =>
       each.preferredSource === route.preferredSource &&
       hops.filter(isUp).every((hop) => hasHop(each, hop));
-    if (remains.some(isComplete)) return [];
-    const added = remains[0]?.hops.filter((hop) => !hasHop(route, hop)) ?? [];
+    if (existing.some(isComplete)) return [];
+    const added = existing[0]?.hops.filter((hop) => !hasHop(route, hop)) ?? [];
     return {
       about: `route ${route.prefix}`,
       type: RTM_ROUTE.NEW,
-      flags: NLM_F.CREATE | (remains.length > 0 ? NLM_F.REPLACE : position),
+      flags: NLM_F.CREATE | (existing.length > 0 ? NLM_F.REPLACE : position),
       body: encodeRoute({ ...route, expiresS, hops: [...hops, ...added].filter(isUp) }),
     };
   });

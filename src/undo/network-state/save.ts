@@ -4,17 +4,17 @@ import { decodeAddress, RTM_ADDRESS } from '../../host/rtnetlink-address.ts';
 import { decodeLink, dumpLinks } from '../../host/rtnetlink-link.ts';
 import type { SavedNetwork } from '../undo-act.ts';
 import { saveAddresses } from './addresses.ts';
-import { isManualKernelRoute, subnetsWithoutRoute } from './connected-routes.ts';
+import { isManualKernelRoute, findSubnetsWithoutRoute } from './connected-routes.ts';
 import { isStaticProtocol } from './messages.ts';
 import { saveNeighbors } from './neighbors.ts';
-import { isStaticNextHop, listNextHops, nextHopsOn, type NextHopObject } from './next-hops.ts';
+import { isStaticNextHop, listNextHops, findNextHopsOn, type NextHopObject } from './next-hops.ts';
 import { listRoutes, type RouteMessage } from './route-message.ts';
 
 /** linux/if_link.h */
 const LINK_HEADER_BYTES = 16;
 const IFLA = { LINK: 5, LINK_NETNSID: 37 } as const;
 
-interface Link {
+interface StackedInterface {
   readonly index: number;
   readonly adminUp: boolean;
   /** The interface of the same namespace that carries its frames, or 0. */
@@ -31,15 +31,19 @@ export function monotonicMs(): number {
 export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwork {
   const links = listLinks(socket);
   // VLANs go down with their parent. A bridge or a bond only loses carrier, which deletes its next-hop objects.
-  const stacked = closure(index, links, ({ index: own }, other) => other.lower === own);
-  const withoutCarrier = closure(
+  const stacked = findAffectedInterfaces(
+    index,
+    links,
+    ({ index: lowerIndex }, other) => other.lower === lowerIndex,
+  );
+  const withoutCarrier = findAffectedInterfaces(
     index,
     links,
     (link, other) => other.lower === link.index || other.index === link.master,
   );
   const addresses = saveAddresses(socket, stacked);
-  const sources = addresses.map(addressOf);
-  const nextHops = nextHopsOn(listNextHops(socket), withoutCarrier).filter(isStaticNextHop);
+  const sources = addresses.map(getAddress);
+  const nextHops = findNextHopsOn(listNextHops(socket), withoutCarrier).filter(isStaticNextHop);
   const isAffected = (route: RouteMessage): boolean =>
     nextHops.some(({ id }) => id === route.nextHopId) ||
     route.hops.some((hop) => stacked.has(hop.index)) ||
@@ -56,9 +60,9 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
       routes.filter(({ key }) => keys.has(key)),
       nextHops,
     ),
-    addresses: addresses.map(base64),
-    neighbors: saveNeighbors(socket, stacked).map(base64),
-    withoutConnectedRoute: subnetsWithoutRoute(socket, new Set(up.map((link) => link.index))),
+    addresses: addresses.map(toBase64),
+    neighbors: saveNeighbors(socket, stacked).map(toBase64),
+    withoutConnectedRoute: findSubnetsWithoutRoute(socket, new Set(up.map((link) => link.index))),
     stacked: links
       .filter((link) => link.index !== index && stacked.has(link.index))
       .map((link) => ({ index: link.index, wasUp: link.adminUp })),
@@ -71,13 +75,13 @@ export function saveRoutes(
 ): SavedNetwork {
   return {
     addresses: [],
-    routes: routes.map(({ body }) => base64(body)),
-    nextHops: nextHops.map(({ body }) => base64(body)),
+    routes: routes.map(({ body }) => toBase64(body)),
+    nextHops: nextHops.map(({ body }) => toBase64(body)),
     savedAtMs: monotonicMs(),
   };
 }
 
-function listLinks(socket: NetlinkSocket): readonly Link[] {
+function listLinks(socket: NetlinkSocket): readonly StackedInterface[] {
   return socket.dump(dumpLinks(), (message) => {
     const { index, adminUp, master } = decodeLink(message);
     const attributes = decodeAttributes(message.body, LINK_HEADER_BYTES);
@@ -87,10 +91,10 @@ function listLinks(socket: NetlinkSocket): readonly Link[] {
 }
 
 /** The interface and all interfaces that it affects, directly or through others. */
-function closure(
+function findAffectedInterfaces(
   start: number,
-  links: readonly Link[],
-  affects: (link: Link, other: Link) => boolean,
+  links: readonly StackedInterface[],
+  affects: (link: StackedInterface, other: StackedInterface) => boolean,
 ): ReadonlySet<number> {
   const found = new Set(links.filter(({ index }) => index === start));
   for (const link of found) {
@@ -99,7 +103,7 @@ function closure(
   return new Set([...found].map(({ index }) => index));
 }
 
-function addressOf(body: Buffer): string {
+function getAddress(body: Buffer): string {
   const { address } = decodeAddress({
     type: RTM_ADDRESS.NEW,
     flags: 0,
@@ -110,6 +114,6 @@ function addressOf(body: Buffer): string {
   return address.slice(0, address.indexOf('/'));
 }
 
-function base64(body: Buffer): string {
+function toBase64(body: Buffer): string {
   return body.toString('base64');
 }

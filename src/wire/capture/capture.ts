@@ -1,13 +1,17 @@
-import type { StampConverter } from '../../host/clock.ts';
-import { CONTROL_TRAFFIC, PacketCapture, type CapturedFrame } from '../../host/packet-capture.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
+import {
+  CONTROL_TRAFFIC_FILTER,
+  PacketCapture,
+  type InterfaceFrame,
+} from '../../host/packet-capture.ts';
 import { EPOLL, type Epoll } from '../../host/epoll.ts';
-import { MOST_FRAMES_BYTES } from '../../host/frame-file.ts';
+import { MAX_FRAMES_BYTES } from '../../host/frame-file.ts';
 import { inNetns } from '../../host/namespaces.ts';
 import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
-import type { RoomReport, WireEndSpec } from '../room.ts';
+import type { LinkNamespaceReport, WireEndSpec } from '../room.ts';
 import { bothEnds, isDirect, type Wire } from '../links/wire.ts';
-import { otherWay, type Direction, type WireDirection } from '../../want/want.ts';
+import { oppositeDirection, type Direction, type WireDirection } from '../../want/want.ts';
 
 const BUFFER_BYTES = 16 << 20;
 
@@ -17,23 +21,23 @@ const BUFFER_BYTES = 16 << 20;
  */
 const GATHER_NS = 5e6;
 
-interface Place {
+interface CapturePoint {
   readonly link: string;
   /** frames that come in at this device go this way */
   readonly direction: Direction;
 }
 
 /** A frame enters a wire, or leaves it. */
-export interface Passage extends WireDirection {
+export interface WirePassage extends WireDirection {
   readonly stage: 'in' | 'out';
 }
 
 /** The one capture: control frames of all wires, entering (before any fault) and leaving (after drop and delay). */
-export class RoomCapture {
-  readonly #clock: StampConverter;
+export class ControlCapture {
+  readonly #clock: TimestampConverter;
   readonly #epoll: Epoll;
   readonly #capture: PacketCapture;
-  readonly #places = new Map<number, Place>();
+  readonly #points = new Map<number, CapturePoint>();
   /** of direct wires, by node */
   readonly #nodes = new Map<string, NodeCapture>();
   readonly #fds = new Set<number>();
@@ -42,21 +46,21 @@ export class RoomCapture {
   /** when to take frames out; Infinity: none has been heard of */
   dueNs: number = Infinity;
 
-  constructor(clock: StampConverter, epoll: Epoll) {
+  constructor(clock: TimestampConverter, epoll: Epoll) {
     this.#clock = clock;
     this.#epoll = epoll;
-    this.#capture = new PacketCapture(clock, CONTROL_TRAFFIC, BUFFER_BYTES);
-    this.#hear(this.#capture.fd);
+    this.#capture = new PacketCapture(clock, CONTROL_TRAFFIC_FILTER, BUFFER_BYTES);
+    this.#watch(this.#capture.fd);
   }
 
-  #hear(fd: number): void {
+  #watch(fd: number): void {
     this.#fds.add(fd);
     this.#epoll.add(fd, EPOLL.IN + EPOLL.ONESHOT);
   }
 
   /** @param originNs CLOCK_MONOTONIC ns of lab ns 0 */
-  offerToHost(originNs: number): void {
-    this.#capture.offerToHost(originNs, MOST_FRAMES_BYTES);
+  exportToHost(originNs: number): void {
+    this.#capture.exportToHost(originNs, MAX_FRAMES_BYTES);
   }
 
   /** One of its sockets? */
@@ -65,49 +69,49 @@ export class RoomCapture {
   }
 
   /** Know the devices of a wire; to be called again when they have changed. */
-  place(wire: Wire): void {
+  registerWire(wire: Wire): void {
     const { link } = wire;
     if (isDirect(wire)) {
       for (const { side, spec, deviceIndex } of bothEnds(wire))
-        this.#ofNode(spec).place(deviceIndex, link, side === 'a' ? 'a>b' : 'b>a');
+        this.#nodeCapture(spec).registerInterface(deviceIndex, link, side === 'a' ? 'a>b' : 'b>a');
       return;
     }
-    this.#places.set(wire.ends.a.deviceIndex, { link, direction: 'a>b' });
-    this.#places.set(wire.ends.b.deviceIndex, { link, direction: 'b>a' });
+    this.#points.set(wire.ends.a.deviceIndex, { link, direction: 'a>b' });
+    this.#points.set(wire.ends.b.deviceIndex, { link, direction: 'b>a' });
   }
 
   /** Where a frame that was captured in the room is; undefined: on no wire. */
-  passageOf({ ifindex, outgoing }: CapturedFrame): Passage | undefined {
-    const place = this.#places.get(ifindex);
-    if (place === undefined) return undefined;
-    const { link, direction } = place;
+  locateFrame({ ifindex, outgoing }: InterfaceFrame): WirePassage | undefined {
+    const point = this.#points.get(ifindex);
+    if (point === undefined) return undefined;
+    const { link, direction } = point;
     return outgoing
-      ? { link, direction: otherWay(direction), stage: 'out' }
+      ? { link, direction: oppositeDirection(direction), stage: 'out' }
       : { link, direction, stage: 'in' };
   }
 
-  #ofNode({ node, netnsFd }: WireEndSpec): NodeCapture {
-    const known = this.#nodes.get(node);
-    if (known !== undefined) return known;
+  #nodeCapture({ node, netnsFd }: WireEndSpec): NodeCapture {
+    const existing = this.#nodes.get(node);
+    if (existing !== undefined) return existing;
     const capture = inNetns(netnsFd, () => new NodeCapture(this.#clock));
     this.#nodes.set(node, capture);
-    for (const fd of capture.fds) this.#hear(fd);
+    for (const fd of capture.fds) this.#watch(fd);
     return capture;
   }
 
   /** A socket has frames. */
-  heard(nowNs: number): void {
+  onReadable(nowNs: number): void {
     if (this.dueNs === Infinity) this.dueNs = nowNs + GATHER_NS;
   }
 
-  drain(nowNs: number, report: (report: RoomReport) => void): void {
+  drain(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     this.dueNs = Infinity;
-    const gated = (each: RoomReport): void => {
+    const gated = (each: LinkNamespaceReport): void => {
       if (each.type === 'frame') this.#gate.pass(each, report);
       else report(each);
     };
     this.#capture.drain((frame) => {
-      const passage = this.passageOf(frame);
+      const passage = this.locateFrame(frame);
       if (passage !== undefined)
         gated({ type: 'frame', tNs: frame.tNs, ...passage, bytes: frame.bytes });
     });
@@ -116,7 +120,7 @@ export class RoomCapture {
       report({ type: 'gap', source: 'capture', lost, sinceNs: this.#sinceNs, tNs: nowNs });
     this.#sinceNs = nowNs;
     for (const node of this.#nodes.values()) node.drain(nowNs, gated);
-    this.#gate.tell(nowNs, report);
+    this.#gate.reportOmitted(nowNs, report);
     for (const fd of this.#fds) this.#epoll.change(fd, EPOLL.IN + EPOLL.ONESHOT);
   }
 

@@ -1,22 +1,22 @@
-import type { RoomReport } from '../room.ts';
+import type { LinkNamespaceReport } from '../room.ts';
 import type { WireDirection } from '../../want/want.ts';
 
 /** Twice what the quickest protocols say at one end of a wire in a window, far fewer than go round in a loop */
-const MOST_PER_WINDOW = 20;
+const MAX_PER_WINDOW = 20;
 const WINDOW_NS = 100e6;
 /** Less than the shortest time in which a protocol repeats itself: 10 ms of VRRPv3's adverts and BFD's hellos */
-const REPEATED_NS = 9e6;
+const DUPLICATE_WINDOW_NS = 9e6;
 
-type Report = (report: RoomReport) => void;
-type FrameReport = Extract<RoomReport, { type: 'frame' }>;
+type FloodGateSink = (report: LinkNamespaceReport) => void;
+type FrameReport = Extract<LinkNamespaceReport, { type: 'frame' }>;
 
-interface Flood {
+interface FloodState {
   readonly at: WireDirection & Pick<FrameReport, 'stage'>;
   windowNs: number;
   frames: number;
   /** by content: when a frame was last let through */
   passed: Map<string, number>;
-  leftOut: number;
+  omitted: number;
   sinceNs: number;
 }
 
@@ -27,50 +27,52 @@ interface Flood {
  */
 export class FloodGate {
   /** by link; each has two directions, of two stages */
-  readonly #floods = new Map<string, (Flood | undefined)[]>();
+  readonly #floods = new Map<string, (FloodState | undefined)[]>();
 
   /** What is let through is a copy. */
-  pass(frame: FrameReport, report: Report): void {
+  pass(frame: FrameReport, report: FloodGateSink): void {
     const { tNs, bytes } = frame;
-    const flood = this.#floodOf(frame);
+    const flood = this.#stateFor(frame);
     if (tNs >= flood.windowNs + WINDOW_NS) {
       flood.windowNs = tNs;
       flood.frames = 0;
-      flood.passed = new Map([...flood.passed].filter(([, atNs]) => tNs < atNs + REPEATED_NS));
+      flood.passed = new Map(
+        [...flood.passed].filter(([, atNs]) => tNs < atNs + DUPLICATE_WINDOW_NS),
+      );
     }
     flood.frames += 1;
     const buffer = Buffer.isBuffer(bytes)
       ? bytes
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const content = buffer.toString('latin1');
-    const beforeNs = flood.passed.get(content) ?? -Infinity;
-    if (flood.frames > MOST_PER_WINDOW && tNs < beforeNs + REPEATED_NS) {
-      if (flood.leftOut === 0) flood.sinceNs = tNs;
-      flood.leftOut += 1;
+    const lastPassedNs = flood.passed.get(content) ?? -Infinity;
+    if (flood.frames > MAX_PER_WINDOW && tNs < lastPassedNs + DUPLICATE_WINDOW_NS) {
+      if (flood.omitted === 0) flood.sinceNs = tNs;
+      flood.omitted += 1;
       return;
     }
     flood.passed.set(content, tNs);
     report({ ...frame, bytes: new Uint8Array(bytes) });
   }
 
-  #floodOf({ tNs, link, direction, stage }: FrameReport): Flood {
-    let places = this.#floods.get(link);
-    if (places === undefined) this.#floods.set(link, (places = []));
-    const place = (direction === 'a>b' ? 0 : 2) + (stage === 'in' ? 0 : 1);
-    return (places[place] ??= {
+  #stateFor({ tNs, link, direction, stage }: FrameReport): FloodState {
+    let states = this.#floods.get(link);
+    if (states === undefined) this.#floods.set(link, (states = []));
+    const index = (direction === 'a>b' ? 0 : 2) + (stage === 'in' ? 0 : 1);
+    return (states[index] ??= {
       ...{ at: { link, direction, stage }, windowNs: tNs, sinceNs: tNs },
-      ...{ frames: 0, passed: new Map(), leftOut: 0 },
+      ...{ frames: 0, passed: new Map(), omitted: 0 },
     });
   }
 
   /** Say how many were left out since the last call. */
-  tell(nowNs: number, report: Report): void {
+  reportOmitted(nowNs: number, report: FloodGateSink): void {
     for (const flood of [...this.#floods.values()].flat()) {
       if (flood === undefined) continue;
-      const { at, leftOut: count, sinceNs } = flood;
+      const { at, omitted: count, sinceNs } = flood;
       if (count === 0) continue;
       report({ type: 'frames-left-out', ...at, count, sinceNs, tNs: nowNs });
-      flood.leftOut = 0;
+      flood.omitted = 0;
     }
   }
 }

@@ -1,9 +1,9 @@
-import type { StampConverter } from '../../host/clock.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
 import { NflogSocket } from '../../host/nflog-socket.ts';
-import { CONTROL_TRAFFIC, PacketCapture } from '../../host/packet-capture.ts';
-import { LOG_GROUP } from '../rules/nft-node-text.ts';
-import type { RoomReport } from '../room.ts';
-import { otherWay, type Direction } from '../../want/want.ts';
+import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../host/packet-capture.ts';
+import { CONTROL_LOG_GROUP } from '../rules/nft-node-text.ts';
+import type { LinkNamespaceReport } from '../room.ts';
+import { oppositeDirection, type Direction } from '../../want/want.ts';
 
 const BUFFER_BYTES = 4 << 20;
 const COPY_BYTES = 256;
@@ -16,32 +16,32 @@ export class NodeCapture {
   readonly #logger: NflogSocket;
   readonly #capture: PacketCapture;
   /** by interface: its link, and the direction of what leaves there */
-  readonly #places = new Map<number, { readonly link: string; readonly direction: Direction }>();
+  readonly #points = new Map<number, { readonly link: string; readonly direction: Direction }>();
   #sinceNs = 0;
 
-  constructor(clock: StampConverter) {
-    this.#logger = new NflogSocket(clock, LOG_GROUP, COPY_BYTES);
-    this.#capture = new PacketCapture(clock, CONTROL_TRAFFIC, BUFFER_BYTES);
+  constructor(clock: TimestampConverter) {
+    this.#logger = new NflogSocket(clock, CONTROL_LOG_GROUP, COPY_BYTES);
+    this.#capture = new PacketCapture(clock, CONTROL_TRAFFIC_FILTER, BUFFER_BYTES);
   }
 
   get fds(): readonly number[] {
     return [this.#logger.fd, this.#capture.fd];
   }
 
-  place(ifindex: number, link: string, direction: Direction): void {
-    this.#places.set(ifindex, { link, direction });
+  registerInterface(ifindex: number, link: string, direction: Direction): void {
+    this.#points.set(ifindex, { link, direction });
   }
 
-  drain(nowNs: number, report: (report: RoomReport) => void): void {
+  drain(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     this.#logger.drain(nowNs, ({ tNs, ifindex, bytes }) => {
-      const place = this.#places.get(ifindex);
-      if (place !== undefined) report({ type: 'frame', tNs, ...place, stage: 'in', bytes });
+      const point = this.#points.get(ifindex);
+      if (point !== undefined) report({ type: 'frame', tNs, ...point, stage: 'in', bytes });
     });
     this.#capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
-      const place = this.#places.get(ifindex);
-      if (outgoing || place === undefined) return;
-      const direction = otherWay(place.direction);
-      report({ type: 'frame', tNs, link: place.link, direction, stage: 'out', bytes });
+      const point = this.#points.get(ifindex);
+      if (outgoing || point === undefined) return;
+      const direction = oppositeDirection(point.direction);
+      report({ type: 'frame', tNs, link: point.link, direction, stage: 'out', bytes });
     });
     const lost = this.#capture.takeDrops() + this.#logger.takeLosses();
     if (lost > 0)

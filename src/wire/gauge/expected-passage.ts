@@ -1,20 +1,20 @@
-import type { DirectionState, ImpairRule, Netem } from '../../want/direction-state.ts';
+import type { DirectionState, ImpairRule, NetemSettings } from '../../want/direction-state.ts';
 import { NEUTRAL_NETEM } from '../../want/direction-state.ts';
 import { frameClassKey } from '../../want/frame-class-key.ts';
-import { inARow, netemDelay, varianceOf, type NetemDelay } from './netem-delay.ts';
-import { BAND_MASK, bandOfMark, bandNetems, type SteeredState } from '../../want/steering.ts';
+import { addDelays, expectedNetemDelay, jitterVariance, type NetemDelay } from './netem-delay.ts';
+import { BAND_MASK, markToBand, bandNetems, type SteeredState } from '../../want/steering.ts';
 
 /** What frames with one mark (steering.ts) meet on a direction. */
-export interface Passage {
+export interface TransitModel {
   readonly delay: NetemDelay;
   /** netem's own rate for them; 0: none */
   readonly rateBitPerSec: number;
   /** where frames overtake each other or go in slots, the delay of one says nothing */
-  readonly isReadable: boolean;
+  readonly isMeasurable: boolean;
 }
 
 /** What one fault asks of the frames that it means. */
-export interface AskedPart {
+export interface FaultTiming {
   readonly fault: string;
   /** the bit of its class in the mark; null: every frame */
   readonly bit: number | null;
@@ -27,14 +27,14 @@ export interface AskedPart {
 }
 
 /** What is expected of frames that enter a direction, as long as its impairments stay as they are. */
-export interface ExpectedPassage {
+export interface ExpectedTransit {
   /** equal expectations have equal keys */
   readonly key: string;
   readonly whole: NetemDelay;
   /** what makes it so */
-  readonly wholeNetem: Netem;
-  readonly byMark: ReadonlyMap<number, Passage>;
-  readonly parts: readonly AskedPart[];
+  readonly wholeNetem: NetemSettings;
+  readonly byMark: ReadonlyMap<number, TransitModel>;
+  readonly parts: readonly FaultTiming[];
   readonly link: LinkRate;
 }
 
@@ -44,69 +44,76 @@ export interface LinkRate {
   readonly burstBytes: number;
 }
 
-const known = new WeakMap<readonly ImpairRule[], ExpectedPassage | null>();
+const cache = new WeakMap<readonly ImpairRule[], ExpectedTransit | null>();
 
 /** undefined: nothing is asked of the direction that can be read from the times of frames */
-export function expectedPassage(state: SteeredState, link: LinkRate): ExpectedPassage | undefined {
+export function expectedTransit(state: SteeredState, link: LinkRate): ExpectedTransit | undefined {
   // equal wants have the same rules (compose): a burst that comes and goes costs a look
-  const before = known.get(state.impairs);
-  if (before === null) return undefined;
-  if (before?.key === keyOf(state, link)) return before;
-  const found = workOut(state, link);
-  known.set(state.impairs, found ?? null);
+  const cached = cache.get(state.impairs);
+  if (cached === null) return undefined;
+  if (cached?.key === cacheKey(state, link)) return cached;
+  const found = computeExpectedTransit(state, link);
+  cache.set(state.impairs, found ?? null);
   return found;
 }
 
-function keyOf({ whole, steered, impairs }: SteeredState, link: LinkRate): string {
+function cacheKey({ whole, steered, impairs }: SteeredState, link: LinkRate): string {
   return JSON.stringify([whole, steered.map(({ key, bit }) => [key, bit]), impairs, link]);
 }
 
-function workOut(state: SteeredState, link: LinkRate): ExpectedPassage | undefined {
-  const parts = state.impairs.map((rule) => askedPart(rule, state));
-  const isAsked = ({ delayNs, rateBitPerSec }: AskedPart): boolean =>
+function computeExpectedTransit(state: SteeredState, link: LinkRate): ExpectedTransit | undefined {
+  const parts = state.impairs.map((rule) => toFaultTiming(rule, state));
+  const affectsTiming = ({ delayNs, rateBitPerSec }: FaultTiming): boolean =>
     delayNs > 0 || rateBitPerSec > 0;
-  if (!parts.some(isAsked)) return undefined;
-  const whole = netemDelay(state.whole);
-  const byMark = new Map<number, Passage>([[0, passageOf(state.whole, NEUTRAL_NETEM)]]);
+  if (!parts.some(affectsTiming)) return undefined;
+  const whole = expectedNetemDelay(state.whole);
+  const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.whole, NEUTRAL_NETEM)]]);
   const bands = bandNetems(state.steered);
   for (let mark = 1; mark <= BAND_MASK; mark++) {
-    const band = bands.get(bandOfMark(mark));
-    if (band !== undefined) byMark.set(mark, passageOf(state.whole, band));
+    const band = bands.get(markToBand(mark));
+    if (band !== undefined) byMark.set(mark, toTransitModel(state.whole, band));
   }
-  const asked = parts.filter(isAsked);
-  return { key: keyOf(state, link), whole, wholeNetem: state.whole, byMark, parts: asked, link };
+  const timingParts = parts.filter(affectsTiming);
+  return {
+    key: cacheKey(state, link),
+    whole,
+    wholeNetem: state.whole,
+    byMark,
+    parts: timingParts,
+    link,
+  };
 }
 
-function passageOf(whole: Netem, band: Netem): Passage {
+function toTransitModel(whole: NetemSettings, band: NetemSettings): TransitModel {
   const netems = [whole, band];
   return {
-    delay: inARow(netemDelay(whole), netemDelay(band)),
+    delay: addDelays(expectedNetemDelay(whole), expectedNetemDelay(band)),
     rateBitPerSec: band.rateBitPerSec,
-    isReadable: netems.every(
+    isMeasurable: netems.every(
       ({ reorderRatio, slotMaxNs }) => reorderRatio === 0 && slotMaxNs === 0,
     ),
   };
 }
 
-function askedPart({ fault, match, impairment }: ImpairRule, state: SteeredState): AskedPart {
+function toFaultTiming({ fault, match, impairment }: ImpairRule, state: SteeredState): FaultTiming {
   const { delayNs = 0, jitterNs = 0, distribution = 'uniform', rateBitPerSec = 0 } = impairment;
   const key = frameClassKey(match);
   const bit = state.steered.find((each) => each.key === key)?.bit ?? null;
-  const least = key === '' ? state.rateBitPerSec : leastRate(state, key);
+  const minRate = key === '' ? state.rateBitPerSec : minClassRate(state, key);
   return {
     ...{ fault, bit, delayNs, jitterNs },
-    varianceNs2: jitterNs > 0 ? varianceOf({ jitterNs, distribution }) : 0,
-    rateBitPerSec: rateBitPerSec === least ? rateBitPerSec : 0,
+    varianceNs2: jitterNs > 0 ? jitterVariance({ jitterNs, distribution }) : 0,
+    rateBitPerSec: rateBitPerSec === minRate ? rateBitPerSec : 0,
   };
 }
 
 /** Of what is asked for a class, netem does the least. */
-function leastRate({ impairs }: DirectionState, classKey: string): number {
-  const own = impairs.filter(({ match }) => frameClassKey(match) === classKey);
-  return Math.min(...own.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
+function minClassRate({ impairs }: DirectionState, classKey: string): number {
+  const classRules = impairs.filter(({ match }) => frameClassKey(match) === classKey);
+  return Math.min(...classRules.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
 }
 
 /** The frames with this mark are among those that the fault means. */
-export function concerns({ bit }: AskedPart, mark: number): boolean {
+export function appliesToMark({ bit }: FaultTiming, mark: number): boolean {
   return bit === null || (mark & (1 << bit)) !== 0;
 }

@@ -1,89 +1,95 @@
 import { directionKey } from '../../want/direction-state.ts';
-import type { AskedPart } from './expected-passage.ts';
-import { DelayAccount, RateAccount, type MeasuredFigure } from './gauge-account.ts';
-import type { GaugeSink } from './gauge-window.ts';
-import type { DoseReport } from '../room.ts';
-import type { AskedDose, WireDirection } from '../../want/want.ts';
+import type { FaultTiming } from './expected-passage.ts';
+import { DelayEstimator, RateEstimator, type TimingEstimate } from './gauge-account.ts';
+import type { MeterSink } from './gauge-window.ts';
+import type { VerificationReport } from '../room.ts';
+import type { ExpectedEffect, WireDirection } from '../../want/want.ts';
 
-interface Account {
+interface FaultMeterStats {
   readonly at: WireDirection;
   readonly fault: string;
-  readonly delay: DelayAccount;
-  readonly rate: RateAccount;
+  readonly delay: DelayEstimator;
+  readonly rate: RateEstimator;
   /** it has asked for it at some time */
-  asksDelay: boolean;
-  asksJitter: boolean;
-  asksRate: boolean;
+  hasDelay: boolean;
+  hasJitter: boolean;
+  hasRate: boolean;
 }
 
 /** What was read of every fault on every direction. */
-export class GaugeAccounts {
-  readonly #accounts = new Map<string, Account>();
+export class MeterStats {
+  readonly #stats = new Map<string, FaultMeterStats>();
 
   /** The fault is in force: it is accounted for, whether a frame meets it or not. */
-  expect(at: WireDirection, part: AskedPart): void {
-    const account = this.#of(at, part);
-    account.asksDelay ||= part.delayNs > 0;
-    account.asksJitter ||= part.jitterNs > 0;
-    account.asksRate ||= part.rateBitPerSec > 0;
+  register(at: WireDirection, part: FaultTiming): void {
+    const stats = this.#statsFor(at, part);
+    stats.hasDelay ||= part.delayNs > 0;
+    stats.hasJitter ||= part.jitterNs > 0;
+    stats.hasRate ||= part.rateBitPerSec > 0;
   }
 
-  #of(at: WireDirection, { fault }: AskedPart): Account {
+  #statsFor(at: WireDirection, { fault }: FaultTiming): FaultMeterStats {
     const key = `${directionKey(at)} ${fault}`;
-    let account = this.#accounts.get(key);
-    if (account === undefined) {
-      const accounts = { delay: new DelayAccount(), rate: new RateAccount() };
-      const asks = { asksDelay: false, asksJitter: false, asksRate: false };
-      account = { at, fault, ...accounts, ...asks };
-      this.#accounts.set(key, account);
+    let stats = this.#stats.get(key);
+    if (stats === undefined) {
+      const estimators = { delay: new DelayEstimator(), rate: new RateEstimator() };
+      const flags = { hasDelay: false, hasJitter: false, hasRate: false };
+      stats = { at, fault, ...estimators, ...flags };
+      this.#stats.set(key, stats);
     }
-    return account;
+    return stats;
   }
 
-  sinkOf(at: WireDirection): GaugeSink {
+  createSink(at: WireDirection): MeterSink {
     return {
-      saw: (part) => {
-        const { delay, rate } = this.#of(at, part);
-        delay.saw();
-        rate.saw();
+      countFrame: (part) => {
+        const { delay, rate } = this.#statsFor(at, part);
+        delay.countFrame();
+        rate.countFrame();
       },
-      delay: (part, offNs, varianceNs2, weight) => {
-        this.#of(at, part).delay.read(part, offNs, varianceNs2, weight);
+      delay: (part, residualNs, varianceNs2, weight) => {
+        this.#statsFor(at, part).delay.addSample(part, residualNs, varianceNs2, weight);
       },
       rate: (part, bytes, ns) => {
-        this.#of(at, part).rate.read(part, bytes, ns);
+        this.#statsFor(at, part).rate.addSample(part, bytes, ns);
       },
       close: () => {
-        for (const account of this.#accounts.values()) {
-          if (directionKey(account.at) === directionKey(at)) account.rate.close();
+        for (const stats of this.#stats.values()) {
+          if (directionKey(stats.at) === directionKey(at)) stats.rate.endWindow();
         }
       },
     };
   }
 
-  has(wanted: (fault: string, at: WireDirection) => boolean): boolean {
-    return [...this.#accounts.values()].some(({ fault, at }) => wanted(fault, at));
+  has(isSelected: (fault: string, at: WireDirection) => boolean): boolean {
+    return [...this.#stats.values()].some(({ fault, at }) => isSelected(fault, at));
   }
 
-  doses(wanted: (fault: string, at: WireDirection) => boolean): DoseReport[] {
-    return [...this.#accounts.values()]
-      .filter(({ fault, at }) => wanted(fault, at))
-      .flatMap((account) => {
-        const { delay, rate, asksDelay, asksJitter, asksRate } = account;
+  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+    return [...this.#stats.values()]
+      .filter(({ fault, at }) => isSelected(fault, at))
+      .flatMap((stats) => {
+        const {
+          delay,
+          rate,
+          hasDelay: asksDelay,
+          hasJitter: asksJitter,
+          hasRate: asksRate,
+        } = stats;
         return [
-          ...(asksDelay ? [reportOf(account, 'delay', delay.delay())] : []),
-          ...(asksJitter ? [reportOf(account, 'jitter', delay.jitter())] : []),
-          ...(asksRate ? [reportOf(account, 'rate', rate.rate())] : []),
+          ...(asksDelay ? [toReport(stats, 'delay', delay.delay())] : []),
+          ...(asksJitter ? [toReport(stats, 'jitter', delay.jitter())] : []),
+          ...(asksRate ? [toReport(stats, 'rate', rate.rate())] : []),
         ];
       });
   }
 }
 
-function reportOf(
-  { at, fault }: Account,
-  quantity: AskedDose['quantity'],
-  { asked, measured, interval, seen, used }: MeasuredFigure,
-): DoseReport {
+function toReport(
+  { at, fault }: FaultMeterStats,
+  quantity: ExpectedEffect['quantity'],
+  { asked, measured, interval, seen, used }: TimingEstimate,
+): VerificationReport {
   return {
     type: 'dose',
     ...at,

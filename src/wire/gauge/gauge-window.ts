@@ -1,15 +1,15 @@
 import {
-  concerns,
-  type AskedPart,
-  type ExpectedPassage,
+  appliesToMark,
+  type FaultTiming,
+  type ExpectedTransit,
   type LinkRate,
-  type Passage,
+  type TransitModel,
 } from './expected-passage.ts';
-import { heldDelay } from './netem-delay.ts';
+import { expectedBlockedDelay } from './netem-delay.ts';
 import { BAND_MASK } from '../../want/steering.ts';
 
 /** A frame where it left a direction. */
-export interface FrameLeft {
+export interface FrameDeparture {
   readonly tNs: number;
   /** the beginning of it: equal frames cannot be told apart */
   readonly key: string;
@@ -18,76 +18,76 @@ export interface FrameLeft {
 }
 
 /** What was expected of frames that entered from then on. */
-export interface Epoch {
+export interface TransitEpoch {
   readonly fromNs: number;
   readonly untilNs: number;
-  readonly expected: ExpectedPassage | undefined;
+  readonly expected: ExpectedTransit | undefined;
 }
 
 /** What is made of the frames. */
-export interface GaugeSink {
+export interface MeterSink {
   /** a frame of a fault passed */
-  saw(part: AskedPart): void;
+  countFrame(part: FaultTiming): void;
   /** `weight`: by how much of a longer delay a frame like this is later, 1 where nothing held it up */
-  delay(part: AskedPart, offNs: number, varianceNs2: number, weight: number): void;
-  rate(part: AskedPart, bytes: number, ns: number): void;
+  delay(part: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
+  rate(part: FaultTiming, bytes: number, ns: number): void;
   /** the window is over */
   close(): void;
 }
 
-interface Entered {
+interface FrameArrival {
   readonly tNs: number;
-  times: number;
+  count: number;
 }
 
 /** A frame that leaves by its own time less often than this tells too little. */
-const LEAST_FREE = 0.05;
+const MIN_UNBLOCKED_PROBABILITY = 0.05;
 /** A timer that is late gives the bucket tokens; within this a frame counts as one that waited for them. */
-const LATE_NS = 1e6;
+const TIMER_LATENESS_NS = 1e6;
 
 /**
  * Frames of one direction in an interval of time, where they entered and where they left: how late each is, where
  * nothing but the impairments can have held it up.
  */
-export class GaugeWindow {
+export class MeterWindow {
   /** frames that entered before it may have twins that entered before the window did */
   readonly #samplesFromNs: number;
-  readonly #entered = new Map<string, Entered>();
-  readonly #left: FrameLeft[] = [];
-  readonly #timesLeft = new Map<string, number>();
+  readonly #entered = new Map<string, FrameArrival>();
+  readonly #left: FrameDeparture[] = [];
+  readonly #departureCounts = new Map<string, number>();
 
   constructor(samplesFromNs: number) {
     this.#samplesFromNs = samplesFromNs;
   }
 
   entered(tNs: number, key: string): void {
-    const known = this.#entered.get(key);
-    if (known === undefined) this.#entered.set(key, { tNs, times: 1 });
-    else known.times++;
+    const arrival = this.#entered.get(key);
+    if (arrival === undefined) this.#entered.set(key, { tNs, count: 1 });
+    else arrival.count++;
   }
 
-  left(frame: FrameLeft): void {
+  left(frame: FrameDeparture): void {
     this.#left.push(frame);
-    this.#timesLeft.set(frame.key, (this.#timesLeft.get(frame.key) ?? 0) + 1);
+    this.#departureCounts.set(frame.key, (this.#departureCounts.get(frame.key) ?? 0) + 1);
   }
 
   /** @param epochs in order of time, not overlapping */
-  evaluate(epochs: readonly Epoch[], sink: GaugeSink): void {
-    const reader = new Reader(epochs, sink, this.#samplesFromNs);
-    for (const frame of this.#left) reader.frame(frame, this.#enteredAt(frame.key));
+  evaluate(epochs: readonly TransitEpoch[], sink: MeterSink): void {
+    const extractor = new SampleExtractor(epochs, sink, this.#samplesFromNs);
+    for (const frame of this.#left) extractor.process(frame, this.#enteredAt(frame.key));
     sink.close();
   }
 
   /** undefined: it was not seen, or it has a twin */
   #enteredAt(key: string): number | undefined {
     const entered = this.#entered.get(key);
-    return entered?.times === 1 && this.#timesLeft.get(key) === 1 ? entered.tNs : undefined;
+    return entered?.count === 1 && this.#departureCounts.get(key) === 1 ? entered.tNs : undefined;
   }
 }
 
-class Reader {
-  readonly #epochs: readonly Epoch[];
-  readonly #sink: GaugeSink;
+class SampleExtractor {
+  readonly #epochs: readonly TransitEpoch[];
+  readonly #sink: MeterSink;
   readonly #samplesFromNs: number;
   #lastLeftNs = -Infinity;
   readonly #lastByMark = new Map<number, number>();
@@ -98,24 +98,24 @@ class Reader {
   #waitedOnLink = false;
   readonly #waitedInBand = new Set<number>();
 
-  constructor(epochs: readonly Epoch[], sink: GaugeSink, samplesFromNs: number) {
+  constructor(epochs: readonly TransitEpoch[], sink: MeterSink, samplesFromNs: number) {
     this.#epochs = epochs;
     this.#sink = sink;
     this.#samplesFromNs = samplesFromNs;
   }
 
-  frame(frame: FrameLeft, enteredNs: number | undefined): void {
+  process(frame: FrameDeparture, enteredNs: number | undefined): void {
     const mark = frame.mark & BAND_MASK;
-    const out = this.#epochAt(frame.tNs);
-    const enough = this.#spend(frame, out?.link);
+    const atDeparture = this.#epochAt(frame.tNs);
+    const hadTokens = this.#spendTokens(frame, atDeparture?.link);
     const expected = enteredNs === undefined ? undefined : this.#epochAt(enteredNs);
-    const passage = expected?.byMark.get(mark);
-    if (enteredNs !== undefined && expected !== undefined && passage !== undefined) {
+    const transit = expected?.byMark.get(mark);
+    if (enteredNs !== undefined && expected !== undefined && transit !== undefined) {
       if (enteredNs >= this.#samplesFromNs) {
-        for (const part of partsOf(expected, mark)) this.#sink.saw(part);
-        if (enough) this.#readDelay(frame, enteredNs, expected, passage);
+        for (const part of timingsForMark(expected, mark)) this.#sink.countFrame(part);
+        if (hadTokens) this.#readDelay(frame, enteredNs, expected, transit);
       }
-      this.#readRates(frame, enteredNs, passage, out);
+      this.#readRates(frame, enteredNs, transit, atDeparture);
     } else {
       this.#waitedOnLink = false;
       this.#waitedInBand.delete(mark);
@@ -124,12 +124,12 @@ class Reader {
     this.#lastByMark.set(mark, frame.tNs);
   }
 
-  #epochAt(ns: number): ExpectedPassage | undefined {
+  #epochAt(ns: number): ExpectedTransit | undefined {
     return this.#epochs.findLast(({ fromNs, untilNs }) => fromNs <= ns && ns <= untilNs)?.expected;
   }
 
   /** Had the link's bucket more than enough for this frame? Then the link did not hold it up. */
-  #spend({ tNs, bytes }: FrameLeft, link: LinkRate | undefined): boolean {
+  #spendTokens({ tNs, bytes }: FrameDeparture, link: LinkRate | undefined): boolean {
     if (link?.rateBitPerSec !== this.#link?.rateBitPerSec) {
       this.#link = link;
       this.#tokens = 0;
@@ -141,7 +141,7 @@ class Reader {
     const tokens = Math.min(link.burstBytes, this.#tokens + bytesPerNs * sinceNs);
     this.#tokens = Math.max(0, tokens - bytes);
     this.#tokensAtNs = tNs;
-    return tokens >= bytes + Math.min(link.burstBytes / 2, bytesPerNs * LATE_NS);
+    return tokens >= bytes + Math.min(link.burstBytes / 2, bytesPerNs * TIMER_LATENESS_NS);
   }
 
   /**
@@ -149,56 +149,62 @@ class Reader {
    * their times. What held it up was known before its own delay was drawn, so what is off is chance, or the delay.
    */
   #readDelay(
-    frame: FrameLeft,
+    frame: FrameDeparture,
     enteredNs: number,
-    expected: ExpectedPassage,
-    passage: Passage,
+    expected: ExpectedTransit,
+    transit: TransitModel,
   ): void {
     const mark = frame.mark & BAND_MASK;
-    const { delay, isReadable, rateBitPerSec } = passage;
+    const { delay, isMeasurable: isReadable, rateBitPerSec } = transit;
     if (!isReadable) return;
-    const behind = mark === 0 ? this.#lastLeftNs : (this.#lastByMark.get(mark) ?? -Infinity);
-    if (mark === 0 && behind > enteredNs + delay.leastNs) {
-      this.#readHeld(frame, enteredNs, expected, behind - enteredNs);
+    const previousLeftNs =
+      mark === 0 ? this.#lastLeftNs : (this.#lastByMark.get(mark) ?? -Infinity);
+    if (mark === 0 && previousLeftNs > enteredNs + delay.minNs) {
+      this.#readBlockedDelay(frame, enteredNs, expected, previousLeftNs - enteredNs);
       return;
     }
-    if (behind > enteredNs + delay.leastNs) return;
-    if (expected.whole.mostNs > 0 && this.#lastLeftNs > enteredNs + expected.whole.leastNs) return;
-    const sendingNs = rateBitPerSec > 0 ? (frame.bytes * 8e9) / rateBitPerSec : 0;
-    const offNs = frame.tNs - enteredNs - delay.meanNs - sendingNs;
-    for (const part of partsOf(expected, mark)) {
-      if (part.delayNs > 0) this.#sink.delay(part, offNs, delay.varianceNs2, 1);
+    if (previousLeftNs > enteredNs + delay.minNs) return;
+    if (expected.whole.maxNs > 0 && this.#lastLeftNs > enteredNs + expected.whole.minNs) return;
+    const serializationNs = rateBitPerSec > 0 ? (frame.bytes * 8e9) / rateBitPerSec : 0;
+    const residualNs = frame.tNs - enteredNs - delay.meanNs - serializationNs;
+    for (const part of timingsForMark(expected, mark)) {
+      if (part.delayNs > 0) this.#sink.delay(part, residualNs, delay.varianceNs2, 1);
     }
   }
 
-  #readHeld(
-    frame: FrameLeft,
+  #readBlockedDelay(
+    frame: FrameDeparture,
     enteredNs: number,
-    { wholeNetem, parts }: ExpectedPassage,
+    { wholeNetem, parts }: ExpectedTransit,
     heldNs: number,
   ): void {
-    const { meanNs, varianceNs2, free } = heldDelay(wholeNetem, heldNs);
-    if (free < LEAST_FREE) return;
-    const offNs = frame.tNs - enteredNs - meanNs;
+    const {
+      meanNs,
+      varianceNs2,
+      unblockedProbability: free,
+    } = expectedBlockedDelay(wholeNetem, heldNs);
+    if (free < MIN_UNBLOCKED_PROBABILITY) return;
+    const residualNs = frame.tNs - enteredNs - meanNs;
     for (const part of parts) {
-      if (part.bit === null && part.delayNs > 0) this.#sink.delay(part, offNs, varianceNs2, free);
+      if (part.bit === null && part.delayNs > 0)
+        this.#sink.delay(part, residualNs, varianceNs2, free);
     }
   }
 
   /** Frames that were there before the one before them left: what is between them is the rate. */
   #readRates(
-    frame: FrameLeft,
+    frame: FrameDeparture,
     enteredNs: number,
-    passage: Passage,
-    out: ExpectedPassage | undefined,
+    transit: TransitModel,
+    atDeparture: ExpectedTransit | undefined,
   ): void {
     const mark = frame.mark & BAND_MASK;
-    const readyNs = enteredNs + passage.delay.mostNs;
-    const inBand = passage.rateBitPerSec > 0;
+    const readyNs = enteredNs + transit.delay.maxNs;
+    const inBand = transit.rateBitPerSec > 0;
     const waitedOnLink = !inBand && readyNs <= this.#lastLeftNs;
     const behindNs = this.#lastByMark.get(mark) ?? -Infinity;
     const waitedInBand = inBand && readyNs <= behindNs;
-    for (const part of out === undefined ? [] : partsOf(out, mark)) {
+    for (const part of atDeparture === undefined ? [] : timingsForMark(atDeparture, mark)) {
       if (part.rateBitPerSec === 0) continue;
       if (part.bit === null && waitedOnLink && this.#waitedOnLink)
         this.#sink.rate(part, frame.bytes, frame.tNs - this.#lastLeftNs);
@@ -206,14 +212,14 @@ class Reader {
         this.#sink.rate(part, frame.bytes, frame.tNs - behindNs);
     }
     // of the first that waits it is not known how many tokens were left: it begins a run when it lacked some
-    const link = out?.link.rateBitPerSec ?? 0;
-    const lacked = (frame.tNs - this.#lastLeftNs) * link >= frame.bytes * 4e9;
-    this.#waitedOnLink = waitedOnLink && (this.#waitedOnLink || lacked);
+    const link = atDeparture?.link.rateBitPerSec ?? 0;
+    const lackedTokens = (frame.tNs - this.#lastLeftNs) * link >= frame.bytes * 4e9;
+    this.#waitedOnLink = waitedOnLink && (this.#waitedOnLink || lackedTokens);
     if (waitedInBand) this.#waitedInBand.add(mark);
     else this.#waitedInBand.delete(mark);
   }
 }
 
-function partsOf({ parts }: ExpectedPassage, mark: number): readonly AskedPart[] {
-  return parts.filter((part) => concerns(part, mark));
+function timingsForMark({ parts }: ExpectedTransit, mark: number): readonly FaultTiming[] {
+  return parts.filter((part) => appliesToMark(part, mark));
 }

@@ -1,10 +1,10 @@
-import { readCounters } from '../../host/nft-counters.ts';
+import { readNftCounters } from '../../host/nft-counters.ts';
 import { decodeQdisc, dumpQdiscs, getQdisc, type QdiscState } from '../../host/qdisc.ts';
-import { byStation, type Station } from '../links/station.ts';
-import { queuePlace } from '../queue/tree.ts';
-import { bothEnds, entering, isDirect, queueing, type WireEnd } from '../links/wire.ts';
-import type { RoomWires } from '../links/wires.ts';
-import type { RoomAbilities, RoomReport, SegmentTraffic } from '../room.ts';
+import { groupByNetns, type NetnsHandle } from '../links/station.ts';
+import { queueLocation } from '../queue/tree.ts';
+import { bothEnds, entryEnd, isDirect, queueEnd, type WireEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wires.ts';
+import type { QdiscSupport, LinkNamespaceReport, SegmentTraffic } from '../room.ts';
 import { STORM_SOURCE, type Direction, type WireDirection } from '../../want/want.ts';
 
 const TABLE = 'netdev traffic';
@@ -12,13 +12,13 @@ const DIRECTIONS: readonly Direction[] = ['a>b', 'b>a'];
 const IS_STORM = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_SOURCE}:00:00:00`;
 
 export interface TrafficContext {
-  readonly room: Station;
-  readonly wires: RoomWires;
-  readonly abilities: RoomAbilities;
+  readonly linkNamespace: NetnsHandle;
+  readonly wires: WireSet;
+  readonly qdiscSupport: QdiscSupport;
 }
 
 /** What passes on every wire: all frames, and those of storms; how often a storm's frames pass a segment. */
-export class RoomTraffic {
+export class TrafficCounter {
   readonly #context: TrafficContext;
   readonly #counted = new Set<string>();
   #blocked = false;
@@ -50,37 +50,37 @@ export class RoomTraffic {
     const lines = devices.flatMap((device) => [
       `add counter ${TABLE} ${stormCounter(device)}`,
       `add chain ${TABLE} ${device} { type filter hook ingress device "${device}" priority -10 ; }`,
-      ruleOf(device, this.#blocked),
+      stormRule(device, this.#blocked),
     ]);
-    this.#context.room.nft.run(`add table ${TABLE}\n${lines.join('\n')}\n`);
+    this.#context.linkNamespace.nft.run(`add table ${TABLE}\n${lines.join('\n')}\n`);
     for (const device of devices) this.#counted.add(device);
   }
 
   /** Take the frames of storms out of every wire, or let them pass again. */
-  block(blocked: boolean): void {
+  setStormsBlocked(blocked: boolean): void {
     if (blocked === this.#blocked) return;
     this.#blocked = blocked;
     const lines = [...this.#counted].flatMap((device) => [
       `flush chain ${TABLE} ${device}`,
-      ruleOf(device, blocked),
+      stormRule(device, blocked),
     ]);
-    this.#context.room.nft.run(`${lines.join('\n')}\n`);
+    this.#context.linkNamespace.nft.run(`${lines.join('\n')}\n`);
   }
 
   /** Those of the room: no storm is sent on a direct wire. */
   #devices(): readonly string[] {
-    const through = [...this.#context.wires].filter((wire) => !isDirect(wire));
-    return through.flatMap((wire) => bothEnds(wire).map(({ device }) => device));
+    const indirect = [...this.#context.wires].filter((wire) => !isDirect(wire));
+    return indirect.flatMap((wire) => bothEnds(wire).map(({ device }) => device));
   }
 
   /** A device that was made anew has lost its hook. */
-  wireBuilt(devices: readonly string[]): void {
-    const known = devices.filter((device) => this.#counted.delete(device));
-    if (known.length > 0) this.prepare();
+  onWireBuilt(devices: readonly string[]): void {
+    const counted = devices.filter((device) => this.#counted.delete(device));
+    if (counted.length > 0) this.prepare();
   }
 
   /** The storms begin here: amplification counts from now on. */
-  mark(): void {
+  markStormStart(): void {
     this.#markedSent = this.sent;
     this.#marked = this.#stormCounts();
   }
@@ -88,22 +88,26 @@ export class RoomTraffic {
   /** by device */
   #stormCounts(): ReadonlyMap<string, number> {
     const devices = this.#devices();
-    const found = readCounters(this.#context.room.filter, 'traffic', devices.map(stormCounter));
+    const found = readNftCounters(
+      this.#context.linkNamespace.filter,
+      'traffic',
+      devices.map(stormCounter),
+    );
     return new Map(devices.map((device) => [device, found.get(stormCounter(device)) ?? 0]));
   }
 
   /** All frames that entered, by device. */
   #frameCounts(): ReadonlyMap<string, number> {
     const ends = [...this.#segments()].map(({ end }) => end);
-    const found = [...byStation(ends, ({ station }) => station)].flatMap(([station, own]) => {
-      const names = own.map(({ device }) => `seen_${device}`);
-      return [...readCounters(station.filter, station.rules.table, names)];
+    const found = [...groupByNetns(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
+      const names = group.map(({ device }) => `seen_${device}`);
+      return [...readNftCounters(netns.filter, netns.rules.table, names)];
     });
     return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
   }
 
   /** The segment that storm frames pass most often, since the mark. In a network without a loop no more than once each. */
-  worst(): (WireDirection & { readonly amplification: number }) | null {
+  worstSegment(): (WireDirection & { readonly amplification: number }) | null {
     if (this.sent <= this.#markedSent) return null;
     const counts = this.#stormCounts();
     let worst: (WireDirection & { readonly amplification: number }) | null = null;
@@ -124,12 +128,12 @@ export class RoomTraffic {
   *#segments(): Generator<{ readonly at: WireDirection; readonly end: WireEnd }> {
     for (const wire of this.#context.wires) {
       for (const direction of DIRECTIONS) {
-        yield { at: { link: wire.link, direction }, end: entering(wire, direction) };
+        yield { at: { link: wire.link, direction }, end: entryEnd(wire, direction) };
       }
     }
   }
 
-  act(nowNs: number, report: (report: RoomReport) => void): void {
+  tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     const tNs = this.dueNs;
     this.dueNs = Math.max(tNs, nowNs) + this.#everyNs - (Math.max(tNs, nowNs) % this.#everyNs);
     const all = this.#frameCounts();
@@ -147,22 +151,22 @@ export class RoomTraffic {
 
   /** By the device where the direction enters. A direct wire has one only while a fault needs it. */
   #queues(): ReadonlyMap<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>> {
-    const { abilities, wires } = this.#context;
+    const { qdiscSupport, wires } = this.#context;
     const found = new Map<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>>();
     const all = [...this.#segments()].map(({ at, end }) => {
-      const { station, deviceIndex } = queueing(wires.get(at.link), at.direction);
-      return { end, station, place: queuePlace(deviceIndex, abilities) };
+      const { netns, deviceIndex } = queueEnd(wires.get(at.link), at.direction);
+      return { end, station: netns, place: queueLocation(deviceIndex, qdiscSupport) };
     });
-    for (const [station, own] of byStation(all, (each) => each.station)) {
+    for (const [netns, group] of groupByNetns(all, (each) => each.station)) {
       const states =
-        station.node === null
-          ? station.socket.get(
-              own.map(({ place }) => getQdisc(place)),
+        netns.node === null
+          ? netns.socket.get(
+              group.map(({ place: location }) => getQdisc(location)),
               decodeQdisc,
             )
-          : station.socket.dump(dumpQdiscs(), decodeQdisc);
-      for (const { end, place } of own) {
-        const state = states.find((each) => isAt(each, place));
+          : netns.socket.dump(dumpQdiscs(), decodeQdisc);
+      for (const { end, place: location } of group) {
+        const state = states.find((each) => isAt(each, location));
         if (state !== undefined)
           found.set(end.device, { overflowed: state.drops, waiting: state.queuePackets });
       }
@@ -173,15 +177,15 @@ export class RoomTraffic {
 
 const NO_QUEUE = { overflowed: 0, waiting: 0 } as const;
 
-function isAt({ place }: QdiscState, { device, handle }: QdiscState['place']): boolean {
-  return place.device === device && place.handle === handle;
+function isAt({ place: location }: QdiscState, { device, handle }: QdiscState['place']): boolean {
+  return location.device === device && location.handle === handle;
 }
 
 function stormCounter(device: string): string {
   return `in_${device}`;
 }
 
-function ruleOf(device: string, blocked: boolean): string {
+function stormRule(device: string, blocked: boolean): string {
   const rule = `add rule ${TABLE} ${device} ${IS_STORM} counter name "${stormCounter(device)}"`;
   return blocked ? `${rule} drop` : rule;
 }

@@ -1,20 +1,20 @@
 import { DatagramReceiver } from '../../host/datagram-receiver.ts';
 import { ERRNO, lastErrno, libc } from '../../host/libc.ts';
-import { subscribe } from '../../host/netlink-events.ts';
+import { subscribeToNetlinkGroups } from '../../host/netlink-events.ts';
 import { NETLINK_OPTION, setNetlinkOption } from '../../host/netlink-socket.ts';
 import { FILTER_GROUPS, isMissingFromKernel } from '../../host/packet-filters.ts';
 import { SOL } from '../../host/socket.ts';
-import type { RoomNodes, WatchedNode } from './nodes.ts';
+import type { WatchedNodes, WatchedNode } from './nodes.ts';
 
 /** Reports the nodes whose nftables rules or IPsec policies have changed. */
 export class FilterListener {
   readonly fds: readonly number[] = FILTER_GROUPS.flatMap(([family, group]) =>
-    listen(family, group),
+    subscribeIfSupported(family, group),
   );
   // Only the namespace of a message matters, so its content may be truncated.
   readonly #receiver = new DatagramReceiver({ batch: 32, dataBytes: 64, nameBytes: 0 });
 
-  takeChanged(nodes: RoomNodes): ReadonlySet<WatchedNode> {
+  takeChanged(nodes: WatchedNodes): ReadonlySet<WatchedNode> {
     const changed = new Set<WatchedNode>();
     for (const fd of this.fds) {
       for (;;) {
@@ -37,9 +37,9 @@ export class FilterListener {
   }
 }
 
-function listen(family: number, group: number): readonly number[] {
+function subscribeIfSupported(family: number, group: number): readonly number[] {
   try {
-    const fd = subscribe(family, [group]);
+    const fd = subscribeToNetlinkGroups(family, [group]);
     setNetlinkOption(fd, NETLINK_OPTION.LISTEN_ALL_NSID, 1);
     return [fd];
   } catch (error) {

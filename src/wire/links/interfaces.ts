@@ -1,6 +1,6 @@
 import type { AddressMessage } from '../../host/rtnetlink-address.ts';
 import type { LinkMessage, LinkStack } from '../../host/rtnetlink-link.ts';
-import type { RoomReport } from '../room.ts';
+import type { LinkNamespaceReport } from '../room.ts';
 
 /** What is known about one interface of one namespace. */
 export interface InterfaceState {
@@ -14,10 +14,10 @@ export interface InterfaceState {
   readonly stack: LinkStack;
 }
 
-const ON_NOTHING: LinkStack = { lower: 0, vlan: null };
+const NOT_STACKED: LinkStack = { lower: 0, vlan: null };
 
 /** The interfaces of all watched namespaces, kept up to date by the listener's messages. */
-export class RoomInterfaces {
+export class InterfaceTable {
   readonly #byNsid = new Map<number, Map<number, InterfaceState>>();
   /** what a running dump has not yet named */
   readonly #unseen = new Map<number, Set<number>>();
@@ -45,9 +45,9 @@ export class RoomInterfaces {
       mac: message.mac ?? before?.mac ?? '',
       master: leftBridge ? 0 : aboutItself ? (before?.master ?? 0) : message.master,
       portState: leftBridge ? null : aboutItself ? (before?.portState ?? null) : message.portState,
-      stack: message.stack ?? before?.stack ?? ON_NOTHING,
+      stack: message.stack ?? before?.stack ?? NOT_STACKED,
     };
-    if (before !== undefined && same(before, after)) return undefined;
+    if (before !== undefined && isSameState(before, after)) return undefined;
     interfaces.set(message.index, after);
     return { before, after };
   }
@@ -64,7 +64,7 @@ export class RoomInterfaces {
   }
 
   /** An interface as the report that the engine gets. */
-  report(tNs: number, node: string, nsid: number, change: InterfaceChange): RoomReport {
+  toReport(tNs: number, node: string, nsid: number, change: InterfaceChange): LinkNamespaceReport {
     const state = change.after ?? change.before;
     if (state === undefined)
       throw new Error('an interface change has neither an old nor a new state');
@@ -98,7 +98,7 @@ export interface InterfaceChange {
   readonly after: InterfaceState | undefined;
 }
 
-function same(a: InterfaceState, b: InterfaceState): boolean {
+function isSameState(a: InterfaceState, b: InterfaceState): boolean {
   return (
     a.name === b.name &&
     a.adminUp === b.adminUp &&
@@ -118,25 +118,25 @@ export interface AddressState {
 }
 
 /** The addresses of all watched namespaces: the kernel repeats itself, a report says only what is new. */
-export class RoomAddresses {
+export class AddressTable {
   readonly #byNsid = new Map<number, Map<string, AddressState>>();
   /** what a running dump has not yet named */
   readonly #unseen = new Map<number, Set<string>>();
 
   /** What came or went; undefined when the message says nothing new. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
-    const own = this.#byNsid.get(nsid) ?? new Map<string, AddressState>();
-    this.#byNsid.set(nsid, own);
+    const addresses = this.#byNsid.get(nsid) ?? new Map<string, AddressState>();
+    this.#byNsid.set(nsid, addresses);
     const key = `${String(message.index)}/${message.address}`;
     this.#unseen.get(nsid)?.delete(key);
-    const known = own.get(key);
-    if (message.present === (known !== undefined)) return undefined;
-    if (known !== undefined) {
-      own.delete(key);
-      return known;
+    const existing = addresses.get(key);
+    if (message.present === (existing !== undefined)) return undefined;
+    if (existing !== undefined) {
+      addresses.delete(key);
+      return existing;
     }
     const state = { interface: name, address: message.address };
-    own.set(key, state);
+    addresses.set(key, state);
     return state;
   }
 
@@ -146,12 +146,12 @@ export class RoomAddresses {
 
   /** The addresses that went away unheard. */
   dumpEnded(nsid: number): AddressState[] {
-    const own = this.#byNsid.get(nsid);
+    const addresses = this.#byNsid.get(nsid);
     const gone = [...(this.#unseen.get(nsid) ?? [])];
     this.#unseen.delete(nsid);
     return gone.flatMap((key) => {
-      const state = own?.get(key);
-      own?.delete(key);
+      const state = addresses?.get(key);
+      addresses?.delete(key);
       return state ?? [];
     });
   }

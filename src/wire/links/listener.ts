@@ -5,7 +5,7 @@ import {
   NETLINK_FAMILY,
   NETLINK_OPTION,
   NetlinkError,
-  decodeError,
+  decodeNetlinkError,
   openNetlink,
   setNetlinkOption,
 } from '../../host/netlink-socket.ts';
@@ -19,7 +19,7 @@ import { RTM_LINK, decodeLink, dumpLinks, type LinkMessage } from '../../host/rt
 import { SOL, setReceiveBuffer } from '../../host/socket.ts';
 
 /** The room's own namespace, where one is asked for by id: it has none. */
-export const ROOM_NSID = -1;
+export const LOCAL_NSID = -1;
 
 const NLM_F_DUMP_INTR = 0x10;
 /** RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR */
@@ -29,23 +29,23 @@ const BATCH = 8;
 /** the kernel makes dump messages of at most 32 kB */
 const MESSAGE_BYTES = 32768;
 
-export interface ListenerEvents {
+export interface RtnetlinkHandler {
   link(nsid: number, link: LinkMessage): void;
   address(nsid: number, address: AddressMessage): void;
   /** whatever it is about */
   message?(nsid: number, message: NetlinkMessage): void;
   /** a dump of this namespace begins: what it does not name by `dumpEnded` is gone */
-  dumpBegan(nsid: number, what: Dumped): void;
-  dumpEnded(nsid: number, what: Dumped): void;
+  dumpBegan(nsid: number, kind: DumpKind): void;
+  dumpEnded(nsid: number, kind: DumpKind): void;
   /** the socket had no room: an unknown number of events is lost; dumps follow */
   lost(): void;
 }
 
-export type Dumped = 'links' | 'addresses';
+export type DumpKind = 'links' | 'addresses';
 
-interface Dump {
+interface PendingDump {
   readonly nsid: number;
-  readonly what: Dumped;
+  readonly kind: DumpKind;
   readonly done: () => void;
 }
 
@@ -53,11 +53,11 @@ interface Dump {
  * One rtnetlink socket hears all namespaces that have an id here. Dumps go through the same socket, so that what they
  * say and what the events say comes in one order.
  */
-export class RoomListener {
+export class RtnetlinkListener {
   readonly fd: number;
-  readonly #events: ListenerEvents;
-  readonly #watched = new Set<number>([ROOM_NSID]);
-  readonly #dumps: Dump[] = [];
+  readonly #handler: RtnetlinkHandler;
+  readonly #watched = new Set<number>([LOCAL_NSID]);
+  readonly #dumps: PendingDump[] = [];
   /** an event carries the sequence number of the request that caused it: stay clear of everybody's first thousands */
   #sequence = 0x5a00_0000;
   #interrupted = false;
@@ -67,8 +67,8 @@ export class RoomListener {
     nameBytes: 0,
   });
 
-  constructor(events: ListenerEvents, bufferBytes: number = BUFFER_BYTES) {
-    this.#events = events;
+  constructor(handler: RtnetlinkHandler, bufferBytes: number = BUFFER_BYTES) {
+    this.#handler = handler;
     this.fd = openNetlink(NETLINK_FAMILY.ROUTE);
     setReceiveBuffer(this.fd, bufferBytes);
     setNetlinkOption(this.fd, NETLINK_OPTION.LISTEN_ALL_NSID, 1);
@@ -83,8 +83,8 @@ export class RoomListener {
   /** Report a namespace from now on; `done` is called when what was there has been reported. */
   watch(nsid: number, done: () => void): void {
     this.#watched.add(nsid);
-    this.#dump({ nsid, what: 'links', done: () => undefined });
-    this.#dump({ nsid, what: 'addresses', done });
+    this.#dump({ nsid, kind: 'links', done: () => undefined });
+    this.#dump({ nsid, kind: 'addresses', done });
   }
 
   /** Take in everything that has come. */
@@ -93,10 +93,10 @@ export class RoomListener {
       const count = this.#receiver.receive(this.fd);
       if (count < 0) {
         if (lastErrno() !== ERRNO.ENOBUFS) return;
-        this.#afterLoss();
+        this.#resynchronize();
         continue;
       }
-      for (let k = 0; k < count; k++) this.#take(k);
+      for (let k = 0; k < count; k++) this.#handleDatagram(k);
     }
   }
 
@@ -104,59 +104,59 @@ export class RoomListener {
     libc.close(this.fd);
   }
 
-  #take(k: number): void {
+  #handleDatagram(k: number): void {
     const { data, control } = this.#receiver;
     const start = this.#receiver.dataOffset(k);
     const length = this.#receiver.length(k);
     const at = this.#receiver.controlOffset(k, SOL.NETLINK, NETLINK_OPTION.LISTEN_ALL_NSID);
-    const eventNsid = at < 0 ? ROOM_NSID : control.readInt32LE(at);
+    const eventNsid = at < 0 ? LOCAL_NSID : control.readInt32LE(at);
     for (const message of decodeMessages(data.subarray(start, start + length), length)) {
       const dump = this.#dumps[0];
-      const ofDump = dump !== undefined && message.sequence === this.#sequence;
-      if (ofDump && message.flags & NLM_F_DUMP_INTR) this.#interrupted = true;
-      if (ofDump && (message.type === NLMSG.DONE || message.type === NLMSG.ERROR)) {
+      const isDumpReply = dump !== undefined && message.sequence === this.#sequence;
+      if (isDumpReply && message.flags & NLM_F_DUMP_INTR) this.#interrupted = true;
+      if (isDumpReply && (message.type === NLMSG.DONE || message.type === NLMSG.ERROR)) {
         this.#dumpEnded(dump, message);
       } else {
-        this.#one(ofDump ? dump.nsid : eventNsid, message);
+        this.#dispatch(isDumpReply ? dump.nsid : eventNsid, message);
       }
     }
   }
 
-  #one(nsid: number, message: NetlinkMessage): void {
+  #dispatch(nsid: number, message: NetlinkMessage): void {
     if (!this.#watched.has(nsid)) return;
-    this.#events.message?.(nsid, message);
+    this.#handler.message?.(nsid, message);
     if (message.type === RTM_LINK.NEW || message.type === RTM_LINK.DEL) {
-      this.#events.link(nsid, decodeLink(message));
+      this.#handler.link(nsid, decodeLink(message));
     } else if (message.type === RTM_ADDRESS.NEW || message.type === RTM_ADDRESS.DEL) {
-      this.#events.address(nsid, decodeAddress(message));
+      this.#handler.address(nsid, decodeAddress(message));
     }
   }
 
   /** The kernel does one dump at a time on a socket. */
-  #dump(dump: Dump): void {
+  #dump(dump: PendingDump): void {
     this.#dumps.push(dump);
     if (this.#dumps.length === 1) this.#sendDump(dump);
   }
 
-  #sendDump(dump: Dump): void {
-    const nsid = dump.nsid === ROOM_NSID ? undefined : dump.nsid;
-    this.#events.dumpBegan(dump.nsid, dump.what);
+  #sendDump(dump: PendingDump): void {
+    const nsid = dump.nsid === LOCAL_NSID ? undefined : dump.nsid;
+    this.#handler.dumpBegan(dump.nsid, dump.kind);
     this.#interrupted = false;
-    const request = dump.what === 'links' ? dumpLinks(nsid) : dumpAddresses(nsid);
+    const request = dump.kind === 'links' ? dumpLinks(nsid) : dumpAddresses(nsid);
     const data = encodeMessage(request, ++this.#sequence);
     libc.send(this.fd, data, data.length, 0);
   }
 
-  #dumpEnded(dump: Dump, message: NetlinkMessage): void {
-    const { errno, kernelSays } = decodeError(message);
+  #dumpEnded(dump: PendingDump, message: NetlinkMessage): void {
+    const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
     if (errno === 0 && this.#interrupted) {
       this.#sendDump(dump);
       return;
     }
     this.#dumps.shift();
     try {
-      if (errno !== 0) this.#failed(dump, errno, kernelSays);
-      this.#events.dumpEnded(dump.nsid, dump.what);
+      if (errno !== 0) this.#handleDumpError(dump, errno, kernelMessage);
+      this.#handler.dumpEnded(dump.nsid, dump.kind);
       dump.done();
     } finally {
       const next = this.#dumps[0];
@@ -165,13 +165,14 @@ export class RoomListener {
   }
 
   /** A namespace that has gone meanwhile has no id any more: there is nothing in it, and nothing to hear of it. */
-  #failed({ nsid, what }: Dump, errno: number, kernelSays: string): void {
-    if (errno === ERRNO.EINVAL && nsid !== ROOM_NSID) this.#watched.delete(nsid);
-    else throw new NetlinkError(`list the ${what} of namespace ${String(nsid)}`, errno, kernelSays);
+  #handleDumpError({ nsid, kind }: PendingDump, errno: number, kernelMessage: string): void {
+    if (errno === ERRNO.EINVAL && nsid !== LOCAL_NSID) this.#watched.delete(nsid);
+    else
+      throw new NetlinkError(`list the ${kind} of namespace ${String(nsid)}`, errno, kernelMessage);
   }
 
-  #afterLoss(): void {
-    this.#events.lost();
+  #resynchronize(): void {
+    this.#handler.lost();
     // dumps are never lost (the kernel goes on with one when there is room), only events: ask for all again
     for (const nsid of this.#watched) this.watch(nsid, () => undefined);
   }

@@ -5,21 +5,21 @@ import { NETWORK_GROUPS } from '../../host/node-network.ts';
 import type { NetlinkMessage } from '../../host/netlink.ts';
 import type { NetlinkSocket } from '../../host/netlink-socket.ts';
 import {
-  RoomAddresses,
-  RoomInterfaces,
+  AddressTable,
+  InterfaceTable,
   type AddressState,
   type InterfaceChange,
 } from './interfaces.ts';
 import { FilterListener } from './filter-listener.ts';
-import { RoomListener, type Dumped, type ListenerEvents } from './listener.ts';
-import { RoomNodes } from './nodes.ts';
-import type { RoomReport } from '../room.ts';
-import { RoomRoutes } from './routes.ts';
+import { RtnetlinkListener, type DumpKind, type RtnetlinkHandler } from './listener.ts';
+import { WatchedNodes } from './nodes.ts';
+import type { LinkNamespaceReport } from '../room.ts';
+import { RouteMonitor } from './routes.ts';
 
-export interface NewsContext {
+export interface NetworkMonitorContext {
   readonly socket: NetlinkSocket;
   readonly now: () => number;
-  readonly report: (report: RoomReport) => void;
+  readonly report: (report: LinkNamespaceReport) => void;
   /** an interface of a node or of the room is not as it was */
   readonly onInterface: (nsid: number, change: InterfaceChange) => void;
   /** room for events that wait; default: enough for the largest lab */
@@ -27,21 +27,21 @@ export interface NewsContext {
 }
 
 /** What the kernel tells of the interfaces, addresses and routes of all nodes: kept, and reported where it is new. */
-export class RoomNews implements ListenerEvents {
-  readonly nodes: RoomNodes;
-  readonly interfaces: RoomInterfaces = new RoomInterfaces();
-  readonly #context: NewsContext;
-  readonly #addresses = new RoomAddresses();
-  readonly #listener: RoomListener;
+export class NetworkMonitor implements RtnetlinkHandler {
+  readonly nodes: WatchedNodes;
+  readonly interfaces: InterfaceTable = new InterfaceTable();
+  readonly #context: NetworkMonitorContext;
+  readonly #addresses = new AddressTable();
+  readonly #listener: RtnetlinkListener;
   /** rtnetlink has no time stamps: when its messages were taken out of the socket */
-  #heardNs = 0;
-  #routes: RoomRoutes | undefined;
+  #receivedNs = 0;
+  #routes: RouteMonitor | undefined;
   #filters: FilterListener | undefined;
 
-  constructor(context: NewsContext) {
+  constructor(context: NetworkMonitorContext) {
     this.#context = context;
-    this.nodes = new RoomNodes(context.socket);
-    this.#listener = new RoomListener(this, context.bufferBytes);
+    this.nodes = new WatchedNodes(context.socket);
+    this.#listener = new RtnetlinkListener(this, context.bufferBytes);
   }
 
   get fd(): number {
@@ -63,41 +63,41 @@ export class RoomNews implements ListenerEvents {
    * the id of the one before it, and what happened before it had one was not heard.
    */
   watch(node: string, netnsFd: number, done: () => void): void {
-    this.nodes.meet(node, netnsFd);
+    this.nodes.register(node, netnsFd);
     const nsid = this.nodes.byName(node)?.nsid;
     if (nsid !== undefined) this.#listener.watch(nsid, done);
   }
 
   /** The same for a node that may be watched already, and then is left at that. */
-  meet(node: string, netnsFd: number): void {
-    const nsid = this.nodes.meet(node, netnsFd);
+  ensureWatched(node: string, netnsFd: number): void {
+    const nsid = this.nodes.register(node, netnsFd);
     if (nsid !== undefined) this.#listener.watch(nsid, () => undefined);
   }
 
   /** Take in everything that has come. */
-  take(): void {
-    this.#heardNs = this.#context.now();
+  drain(): void {
+    this.#receivedNs = this.#context.now();
     this.#listener.drain();
-    for (const node of this.#filters?.takeChanged(this.nodes) ?? []) this.#routes?.readAgain(node);
-    for (const seen of this.#routes?.reports(this.#heardNs) ?? []) {
-      this.#context.report({ type: 'routes', ...seen });
+    for (const node of this.#filters?.takeChanged(this.nodes) ?? []) this.#routes?.markStale(node);
+    for (const update of this.#routes?.reports(this.#receivedNs) ?? []) {
+      this.#context.report({ type: 'routes', ...update });
     }
   }
 
   watchRoutes(epoll: Epoll): void {
     if (this.#routes === undefined) {
-      this.#routes = new RoomRoutes(this.#context.now);
+      this.#routes = new RouteMonitor(this.#context.now);
       this.#listener.join(NETWORK_GROUPS);
       this.#filters = new FilterListener();
       for (const fd of this.#filters.fds) epoll.add(fd, EPOLL.IN);
     }
-    for (const node of this.nodes.all()) this.#routes.readAgain(node);
-    this.take();
+    for (const node of this.nodes.all()) this.#routes.markStale(node);
+    this.drain();
   }
 
   message(nsid: number, message: NetlinkMessage): void {
     const node = this.nodes.byNsid(nsid);
-    if (node !== undefined) this.#routes?.hear(node, message);
+    if (node !== undefined) this.#routes?.handleMessage(node, message);
   }
 
   close(): void {
@@ -107,22 +107,22 @@ export class RoomNews implements ListenerEvents {
 
   link(nsid: number, message: LinkMessage): void {
     const change = this.interfaces.apply(nsid, message);
-    if (change !== undefined) this.#changed(nsid, change);
+    if (change !== undefined) this.#reportInterface(nsid, change);
   }
 
-  dumpBegan(nsid: number, what: Dumped): void {
+  dumpBegan(nsid: number, kind: DumpKind): void {
     // A dump follows a new namespace or lost events.
     const node = this.nodes.byNsid(nsid);
-    if (node !== undefined) this.#routes?.readAgain(node);
-    if (what === 'links') this.interfaces.dumpBegan(nsid);
+    if (node !== undefined) this.#routes?.markStale(node);
+    if (kind === 'links') this.interfaces.dumpBegan(nsid);
     else this.#addresses.dumpBegan(nsid);
   }
 
-  dumpEnded(nsid: number, what: Dumped): void {
-    if (what === 'links') {
-      for (const change of this.interfaces.dumpEnded(nsid)) this.#changed(nsid, change);
+  dumpEnded(nsid: number, kind: DumpKind): void {
+    if (kind === 'links') {
+      for (const change of this.interfaces.dumpEnded(nsid)) this.#reportInterface(nsid, change);
     } else {
-      for (const state of this.#addresses.dumpEnded(nsid)) this.#tell(nsid, state, false);
+      for (const state of this.#addresses.dumpEnded(nsid)) this.#reportAddress(nsid, state, false);
     }
   }
 
@@ -130,24 +130,24 @@ export class RoomNews implements ListenerEvents {
     if (this.nodes.byNsid(nsid) === undefined) return;
     const name = this.interfaces.get(nsid, message.index)?.name ?? `if${String(message.index)}`;
     const state = this.#addresses.apply(nsid, message, name);
-    if (state !== undefined) this.#tell(nsid, state, message.present);
+    if (state !== undefined) this.#reportAddress(nsid, state, message.present);
   }
 
-  #tell(nsid: number, state: AddressState, present: boolean): void {
+  #reportAddress(nsid: number, state: AddressState, present: boolean): void {
     const node = this.nodes.byNsid(nsid)?.name;
     if (node === undefined) return;
-    this.#context.report({ type: 'address', tNs: this.#heardNs, node, ...state, present });
+    this.#context.report({ type: 'address', tNs: this.#receivedNs, node, ...state, present });
   }
 
   lost(): void {
     const { now, report } = this.#context;
-    report({ type: 'gap', source: 'netlink', lost: 1, sinceNs: this.#heardNs, tNs: now() });
+    report({ type: 'gap', source: 'netlink', lost: 1, sinceNs: this.#receivedNs, tNs: now() });
   }
 
-  #changed(nsid: number, change: InterfaceChange): void {
+  #reportInterface(nsid: number, change: InterfaceChange): void {
     this.#context.onInterface(nsid, change);
     const node = this.nodes.byNsid(nsid);
     if (node === undefined) return;
-    this.#context.report(this.interfaces.report(this.#heardNs, node.name, nsid, change));
+    this.#context.report(this.interfaces.toReport(this.#receivedNs, node.name, nsid, change));
   }
 }

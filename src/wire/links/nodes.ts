@@ -9,7 +9,7 @@ export interface WatchedNode {
 }
 
 /** The nodes that the room knows, and the ids by which it knows their network namespaces. */
-export class RoomNodes {
+export class WatchedNodes {
   readonly #socket: NetlinkSocket;
   readonly #byName = new Map<string, WatchedNode>();
   readonly #byNsid = new Map<number, WatchedNode>();
@@ -37,15 +37,15 @@ export class RoomNodes {
   }
 
   /** Know a node by its namespace. Its id, when that is new here: its links have yet to be heard of. */
-  meet(name: string, netnsFd: number): number | undefined {
-    const nsid = this.#idOf(netnsFd);
-    const known = this.#byName.get(name);
-    if (known?.nsid === nsid && this.#byNsid.get(nsid) === known) return undefined;
+  register(name: string, netnsFd: number): number | undefined {
+    const nsid = this.#ensureNsid(netnsFd);
+    const previous = this.#byName.get(name);
+    if (previous?.nsid === nsid && this.#byNsid.get(nsid) === previous) return undefined;
     // raised again: another namespace under the same name. The kernel may have given its old id to somebody else
-    if (known !== undefined && this.#byNsid.get(known.nsid) === known) {
-      this.#byNsid.delete(known.nsid);
+    if (previous !== undefined && this.#byNsid.get(previous.nsid) === previous) {
+      this.#byNsid.delete(previous.nsid);
     }
-    const node = known ?? { name, nsid, netnsFd, alive: true };
+    const node = previous ?? { name, nsid, netnsFd, alive: true };
     node.nsid = nsid;
     node.netnsFd = netnsFd;
     this.#byName.set(name, node);
@@ -53,7 +53,7 @@ export class RoomNodes {
     return nsid;
   }
 
-  #idOf(netnsFd: number): number {
+  #ensureNsid(netnsFd: number): number {
     for (;;) {
       const nsid = this.#lastNsid + 1;
       try {

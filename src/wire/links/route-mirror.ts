@@ -1,7 +1,7 @@
 import { groupBy } from '../../group-by.ts';
 import { NLM_F, type NetlinkMessage } from '../../host/netlink.ts';
 import { RTM_ROUTE, type KernelRoute } from '../../host/rtnetlink-route.ts';
-import { familyOf } from '../../ip-address.ts';
+import { getIpFamily } from '../../ip-address.ts';
 import type { Route, RouteChange } from '../../route.ts';
 
 /** A copy of a node's routing tables. It records each change of the best route for a prefix. */
@@ -10,22 +10,23 @@ export class RouteMirror {
   readonly #changes: RouteChange[] = [];
 
   /** Applies an event. Returns false if the event is ambiguous and the tables must be read again. */
-  apply(told: KernelRoute, { type, flags }: NetlinkMessage): boolean {
-    const before = this.#routes.get(keyOf(told)) ?? [];
-    if ([told, ...before].some((each) => each.isConditional || each.lifetimeNs !== 0)) return false;
-    const others = before.filter(({ metric }) => metric !== told.metric);
-    const [equal, ...more] = before.filter(({ metric }) => metric === told.metric);
+  apply(route: KernelRoute, { type, flags }: NetlinkMessage): boolean {
+    const before = this.#routes.get(routeKey(route)) ?? [];
+    if ([route, ...before].some((each) => each.isConditional || each.lifetimeNs !== 0))
+      return false;
+    const others = before.filter(({ metric }) => metric !== route.metric);
+    const [equal, ...more] = before.filter(({ metric }) => metric === route.metric);
     const isRemoval = type === RTM_ROUTE.DEL;
-    const isClear = isRemoval
-      ? isSame(equal, told)
+    const isUnambiguous = isRemoval
+      ? isSame(equal, route)
       : equal === undefined || (flags & NLM_F.REPLACE) !== 0;
-    if (!isClear || more.length > 0) return false;
-    this.#put(keyOf(told), isRemoval ? others : [...others, told]);
+    if (!isUnambiguous || more.length > 0) return false;
+    this.#put(routeKey(route), isRemoval ? others : [...others, route]);
     return true;
   }
 
   replaceAll(routes: readonly KernelRoute[]): void {
-    const found = groupBy(routes, keyOf);
+    const found = groupBy(routes, routeKey);
     for (const key of new Set([...this.#routes.keys(), ...found.keys()]))
       this.#put(key, found.get(key) ?? []);
   }
@@ -36,20 +37,20 @@ export class RouteMirror {
 
   #put(key: string, routes: readonly KernelRoute[]): void {
     const old = this.#routes.get(key) ?? [];
-    const any = routes[0] ?? old[0];
+    const sample = routes[0] ?? old[0];
     if (routes.length === 0) this.#routes.delete(key);
     else this.#routes.set(key, routes);
-    const best = bestOf(routes);
-    if (any !== undefined && !isSame(bestOf(old), best))
-      this.#changes.push([any.table, any.prefix, best]);
+    const best = bestRoute(routes);
+    if (sample !== undefined && !isSame(bestRoute(old), best))
+      this.#changes.push([sample.table, sample.prefix, best]);
   }
 }
 
-function keyOf({ table, prefix }: KernelRoute): string {
+function routeKey({ table, prefix }: KernelRoute): string {
   return `${table} ${prefix}`;
 }
 
-function bestOf(routes: readonly KernelRoute[]): Route | null {
+function bestRoute(routes: readonly KernelRoute[]): Route | null {
   // The kernel stops using an expired route at once, but lists it until the next garbage collection.
   const usable = routes
     .filter(
@@ -62,7 +63,7 @@ function bestOf(routes: readonly KernelRoute[]): Route | null {
   const { action, hops, unsupported, prefix } = best;
   if (unsupported !== undefined) return { action, hops, unsupported };
   if (second === undefined || action !== 'forward') return { action, hops };
-  const isIpv6 = familyOf(prefix) === 'ipv6';
+  const isIpv6 = getIpFamily(prefix) === 'ipv6';
   // The kernel chooses among such routes by the state of their gateways. In other cases the first route wins.
   const isTie =
     second.metric === best.metric &&

@@ -1,16 +1,16 @@
 import { EPOLL, type Epoll } from '../../host/epoll.ts';
 import { libc } from '../../host/libc.ts';
-import { takeEvents } from '../../host/netlink-events.ts';
-import type { RoomReport } from '../room.ts';
+import { readNetlinkEvents } from '../../host/netlink-events.ts';
+import type { LinkNamespaceReport } from '../room.ts';
 
 export interface SubscriptionsContext {
   readonly epoll: Epoll;
   readonly now: () => number;
-  readonly report: (report: RoomReport) => void;
+  readonly report: (report: LinkNamespaceReport) => void;
 }
 
 /** Netlink sockets of observers. Netlink has no time stamps, so the thread that is never busy for long reads them. */
-export class RoomSubscriptions {
+export class NetlinkSubscriptions {
   readonly #context: SubscriptionsContext;
   /** by descriptor */
   readonly #ids = new Map<number, string>();
@@ -29,12 +29,12 @@ export class RoomSubscriptions {
   }
 
   /** Report what waits in a socket. */
-  take(fd: number): void {
+  drain(fd: number): void {
     const id = this.#ids.get(fd);
     if (id === undefined) return;
     const { now, report } = this.#context;
     const tNs = now();
-    const { bytes, isWhole } = takeEvents(fd);
+    const { bytes, isWhole } = readNetlinkEvents(fd);
     if (bytes.length === 0 && isWhole) return;
     // a small Buffer is a view of Node's pool, all of which would be sent
     report({ type: 'netlink', id, tNs, bytes: new Uint8Array(bytes), isWhole });

@@ -1,8 +1,8 @@
 import type { Direction } from '../../want/want.ts';
-import type { Station } from './station.ts';
+import type { NetnsHandle } from './station.ts';
 import type { WireEndSpec, WireSpec } from '../room.ts';
 
-export type Side = 'a' | 'b';
+export type WireSide = 'a' | 'b';
 
 /** Interface indexes of wires start here: what nodes make themselves counts from 1. */
 const FIRST_INDEX = 1000;
@@ -13,7 +13,7 @@ const FIRST_INDEX = 1000;
  * without passing through the room: the node's interface itself.
  */
 export interface WireEnd {
-  readonly side: Side;
+  readonly side: WireSide;
   /** the room's device: 'w1a'; of a direct wire only a name, of chains and counters */
   readonly device: string;
   /** where in its station: changes only when somebody else makes the device anew */
@@ -21,15 +21,15 @@ export interface WireEnd {
   /** of a direct wire: the interface's own, which the kernel changes when a queueing tree is planted there */
   queueLength: number;
   /** where what enters here is acted on */
-  readonly station: Station;
+  readonly netns: NetnsHandle;
   /** ours, unless somebody else made the pair: then it is unique in the node only */
   nodeIndex: number;
   spec: WireEndSpec;
   nsid: number;
   /** the pair exists and its chains and qdiscs stand */
-  inPlace: boolean;
+  isBuilt: boolean;
   /** the room's device is admin-up */
-  raised: boolean;
+  isAdminUp: boolean;
   /** faults that take this end's carrier */
   carrierLost: boolean;
 }
@@ -41,33 +41,33 @@ export interface Wire {
   /** 'w1' */
   readonly name: string;
   spec: WireSpec;
-  readonly ends: Readonly<Record<Side, WireEnd>>;
+  readonly ends: Readonly<Record<WireSide, WireEnd>>;
 }
 
 /** An end with the wire that it is of. */
-export interface WirePlace {
+export interface WireEndpoint {
   readonly wire: Wire;
   readonly end: WireEnd;
 }
 
-export function newWire(
+export function createWire(
   spec: WireSpec,
   number: number,
-  stationOf: (end: WireEndSpec) => Station,
+  getNetns: (end: WireEndSpec) => NetnsHandle,
 ): Wire {
   const name = `w${String(number)}`;
   const first = FIRST_INDEX + 4 * (number - 1);
-  const end = (side: Side, deviceIndex: number, nodeIndex: number): WireEnd => ({
+  const end = (side: WireSide, deviceIndex: number, nodeIndex: number): WireEnd => ({
     side,
     device: name + side,
     deviceIndex,
     nodeIndex,
     queueLength: 0,
-    station: stationOf(spec[side]),
+    netns: getNetns(spec[side]),
     spec: spec[side],
     nsid: -1,
-    inPlace: false,
-    raised: false,
+    isBuilt: false,
+    isAdminUp: false,
     carrierLost: false,
   });
   return {
@@ -79,22 +79,22 @@ export function newWire(
   };
 }
 
-export function otherSide(side: Side): Side {
+export function otherSide(side: WireSide): WireSide {
   return side === 'a' ? 'b' : 'a';
 }
 
 /** The end where frames of a direction come in; they leave at the other. */
-export function entering(wire: Wire, direction: Direction): WireEnd {
+export function entryEnd(wire: Wire, direction: Direction): WireEnd {
   return direction === 'a>b' ? wire.ends.a : wire.ends.b;
 }
 
-export function leaving(wire: Wire, direction: Direction): WireEnd {
+export function exitEnd(wire: Wire, direction: Direction): WireEnd {
   return direction === 'a>b' ? wire.ends.b : wire.ends.a;
 }
 
 /** The end on whose device the queueing tree of a direction stands: what leaves there waits in it. */
-export function queueing(wire: Wire, direction: Direction): WireEnd {
-  return isDirect(wire) ? entering(wire, direction) : leaving(wire, direction);
+export function queueEnd(wire: Wire, direction: Direction): WireEnd {
+  return isDirect(wire) ? entryEnd(wire, direction) : exitEnd(wire, direction);
 }
 
 /** It joins two nodes without passing through the room. */

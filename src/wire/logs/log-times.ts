@@ -5,23 +5,23 @@ import { SystemCallError } from '../../host/libc.ts';
 import type { WatchedLogs } from '../room.ts';
 
 /** What daemons print comes a few lines at a time: each gets its own moment. */
-const LOOKS_AT_ONCE = 200;
+const MAX_POLL_BURST = 200;
 /** Who prints without end is looked at so often, and no more. */
-const PAUSE_NS = 5e6;
+const POLL_INTERVAL_NS = 5e6;
 
 /**
  * When the logs of daemons grew. Their own time stamps are of whole seconds, by clocks that faults may have set; and daemons
  * see nothing of this. Who grows is told by the kernel as it happens, and the room's thread takes no lab time in the
  * warp clock, so there a line's moment is exact.
  */
-export class RoomLogTimes {
+export class LogTimeRecorder {
   /** undefined: other programs of the user have all that the machine gives */
-  readonly #watch = orNone(() => new DirectoryWatch());
+  readonly #watch = ignoreSystemCallError(() => new DirectoryWatch());
   readonly #now: () => number;
   readonly #directories = new Map<number, string>();
   readonly #bytes = new Map<string, number>();
   #logs: { readonly root: string; readonly file: number } | undefined;
-  #looksLeft = LOOKS_AT_ONCE;
+  #pollsLeft = MAX_POLL_BURST;
   #refilledNs = 0;
   /** when to look; Infinity: nothing has grown */
   dueNs: number = Infinity;
@@ -39,51 +39,51 @@ export class RoomLogTimes {
     if (this.#watch === undefined) return;
     this.#logs = { root, file: openSync(timesPath, 'w', 0o600) };
     this.#write({ startedNs });
-    this.#follow(root, '', DirectoryWatch.created);
-    for (const name of readdirSync(root)) this.#meet(name);
+    this.#addWatch(root, '', DirectoryWatch.created);
+    for (const name of readdirSync(root)) this.#addNodeDirectory(name);
   }
 
   /** Something has happened: look at once, or soon. */
-  heard(nowNs: number): void {
+  onReadable(nowNs: number): void {
     if (this.dueNs !== Infinity) return;
-    const refill = Math.floor((nowNs - this.#refilledNs) / PAUSE_NS);
+    const refill = Math.floor((nowNs - this.#refilledNs) / POLL_INTERVAL_NS);
     if (refill > 0) {
-      this.#looksLeft = Math.min(LOOKS_AT_ONCE, this.#looksLeft + refill);
+      this.#pollsLeft = Math.min(MAX_POLL_BURST, this.#pollsLeft + refill);
       this.#refilledNs = nowNs;
     }
-    this.dueNs = this.#looksLeft > 0 ? nowNs : nowNs + PAUSE_NS;
+    this.dueNs = this.#pollsLeft > 0 ? nowNs : nowNs + POLL_INTERVAL_NS;
   }
 
-  look(): void {
+  poll(): void {
     this.dueNs = Infinity;
-    this.#looksLeft = Math.max(0, this.#looksLeft - 1);
+    this.#pollsLeft = Math.max(0, this.#pollsLeft - 1);
     const grown = new Set<string>();
     this.#watch?.take(({ watch, name }) => {
       const directory = this.#directories.get(watch);
-      if (directory === '') this.#meet(name);
+      if (directory === '') this.#addNodeDirectory(name);
       else if (directory !== undefined) grown.add(join(directory, name));
       // nobody knows whose it was
       else for (const log of this.#bytes.keys()) grown.add(log);
     });
-    for (const log of grown) this.#note(log);
+    for (const log of grown) this.#recordSize(log);
   }
 
   /** Of a node: its logs are in a directory, maybe already. */
-  #meet(name: string): void {
+  #addNodeDirectory(name: string): void {
     if (this.#logs === undefined) return;
     const path = join(this.#logs.root, name);
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
-    this.#follow(path, name, DirectoryWatch.created + DirectoryWatch.modified);
-    for (const log of readdirSync(path)) this.#note(join(name, log));
+    this.#addWatch(path, name, DirectoryWatch.created + DirectoryWatch.modified);
+    for (const log of readdirSync(path)) this.#recordSize(join(name, log));
   }
 
   /** Where there is no watch left, the logs of this node have no times. */
-  #follow(path: string, name: string, events: number): void {
-    const watch = orNone(() => this.#watch?.add(path, events));
+  #addWatch(path: string, name: string, events: number): void {
+    const watch = ignoreSystemCallError(() => this.#watch?.add(path, events));
     if (watch !== undefined) this.#directories.set(watch, name);
   }
 
-  #note(log: string): void {
+  #recordSize(log: string): void {
     if (this.#logs === undefined) return;
     const bytes = statSync(join(this.#logs.root, log), { throwIfNoEntry: false })?.size ?? 0;
     if (bytes === (this.#bytes.get(log) ?? 0)) return;
@@ -113,9 +113,9 @@ export class RoomLogTimes {
 }
 
 /** A run is worth more than the moments of its logs. */
-function orNone<T>(make: () => T): T | undefined {
+function ignoreSystemCallError<T>(action: () => T): T | undefined {
   try {
-    return make();
+    return action();
   } catch (error) {
     if (error instanceof SystemCallError) return undefined;
     throw error;

@@ -7,111 +7,111 @@ import {
   deleteQdisc,
   getQdisc,
   packetFifo,
-  packetsIn,
+  queuedPackets,
   tokenBucket,
 } from '../../host/qdisc.ts';
 import { setQueueLength } from '../../host/rtnetlink-link.ts';
 import { composeNetem } from '../../want/compose.ts';
 import { NEUTRAL_NETEM, type DirectionState } from '../../want/direction-state.ts';
-import { netemOptions } from './netem-options.ts';
-import type { RoomRules } from '../rules/rules.ts';
-import { RoomNetem } from './netem.ts';
+import { encodeNetemOptions } from './netem-options.ts';
+import type { FaultRules } from '../rules/rules.ts';
+import { NetemQdisc } from './netem.ts';
 import { readNetemDrops, type NetemDrops } from './netem-drops.ts';
 import {
-  bandPlace,
-  bandsPlace,
+  bandNetemLocation,
+  bandsLocation,
   burstBytes,
-  plantTree,
-  queuePlace,
-  ratePlace,
-  wholePlace,
+  installQdiscTree,
+  queueLocation,
+  rateLocation,
+  wholeNetemLocation,
 } from './tree.ts';
-import type { Station } from '../links/station.ts';
-import { entering, isDirect, queueing, type Wire } from '../links/wire.ts';
-import type { RoomWires } from '../links/wires.ts';
-import { BAND_MASK, bandOfMark, bandNetems, type SteeredState } from '../../want/steering.ts';
-import type { RoomAbilities } from '../room.ts';
+import type { NetnsHandle } from '../links/station.ts';
+import { entryEnd, isDirect, queueEnd, type Wire } from '../links/wire.ts';
+import type { WireSet } from '../links/wires.ts';
+import { BAND_MASK, markToBand, bandNetems, type SteeredState } from '../../want/steering.ts';
+import type { QdiscSupport } from '../room.ts';
 import type { Direction } from '../../want/want.ts';
 
 /**
  * The queueing tree of one direction of one wire, on the device where its frames leave the room; of a direct wire on the
  * node's own interface, where it is planted when a fault needs it and taken away when none does.
  */
-export class RoomDirection {
+export class DirectionQueue {
   readonly link: string;
   readonly direction: Direction;
   readonly #wire: Wire;
-  readonly #abilities: RoomAbilities;
-  #whole: RoomNetem | undefined;
-  readonly #bands = new Map<number, RoomNetem>();
+  readonly #qdiscSupport: QdiscSupport;
+  #whole: NetemQdisc | undefined;
+  readonly #bands = new Map<number, NetemQdisc>();
   #rateBitPerSec: number;
   #limitPackets: number;
-  #isPlanted: boolean;
+  #isInstalled: boolean;
   /** some fault in force needs the tree */
   #isNeeded = false;
 
-  constructor(wire: Wire, direction: Direction, abilities: RoomAbilities) {
+  constructor(wire: Wire, direction: Direction, qdiscSupport: QdiscSupport) {
     this.#wire = wire;
     this.link = wire.link;
     this.direction = direction;
-    this.#abilities = abilities;
-    this.#whole = this.#newWhole();
+    this.#qdiscSupport = qdiscSupport;
+    this.#whole = this.#createWholeNetem();
     this.#rateBitPerSec = wire.spec.rateBitPerSec;
     this.#limitPackets = wire.spec.queueLimitPackets;
-    this.#isPlanted = !isDirect(wire);
+    this.#isInstalled = !isDirect(wire);
   }
 
-  #newWhole(): RoomNetem | undefined {
-    if (!this.#abilities.netem) return undefined;
-    return new RoomNetem(() => wholePlace(this.#device), true);
+  #createWholeNetem(): NetemQdisc | undefined {
+    if (!this.#qdiscSupport.netem) return undefined;
+    return new NetemQdisc(() => wholeNetemLocation(this.#device), true);
   }
 
   /** Make the tables of delay distributions that this state needs. */
   static warmUp(state: DirectionState): void {
-    netemOptions(state.whole);
-    for (const { impairments } of state.classes) netemOptions(composeNetem(impairments));
+    encodeNetemOptions(state.whole);
+    for (const { impairments } of state.classes) encodeNetemOptions(composeNetem(impairments));
   }
 
   get #device(): number {
-    return queueing(this.#wire, this.direction).deviceIndex;
+    return queueEnd(this.#wire, this.direction).deviceIndex;
   }
 
   /** Where the tree stands. */
-  get station(): Station {
-    return queueing(this.#wire, this.direction).station;
+  get netns(): NetnsHandle {
+    return queueEnd(this.#wire, this.direction).netns;
   }
 
   /** The requests that bring the tree to `state`; none where it is there already. */
   changes(state: SteeredState): NetlinkRequest[] {
     this.#isNeeded = needsTree(state);
-    if (!this.#isPlanted && !this.#isNeeded) return [];
-    const requests = this.#isPlanted ? [] : this.#plant();
+    if (!this.#isInstalled && !this.#isNeeded) return [];
+    const requests = this.#isInstalled ? [] : this.#install();
     requests.push(...this.#linkChanges(state));
-    if (this.#whole !== undefined) push(requests, this.#whole.change(state.whole));
+    if (this.#whole !== undefined) pushIfDefined(requests, this.#whole.change(state.whole));
     const netems = bandNetems(state.steered);
     // a netem that nobody wants any more stays where it is: nothing is steered there
-    for (const [band, netem] of netems) push(requests, this.#band(band).change(netem));
+    for (const [band, netem] of netems) pushIfDefined(requests, this.#band(band).change(netem));
     return requests;
   }
 
-  #plant(): NetlinkRequest[] {
-    this.#isPlanted = true;
+  #install(): NetlinkRequest[] {
+    this.#isInstalled = true;
     const { rateBitPerSec, queueLimitPackets } = this.#wire.spec;
-    const { mtu } = queueing(this.#wire, this.direction).spec;
+    const { mtu } = queueEnd(this.#wire, this.direction).spec;
     const tree = { device: this.#device, rateBitPerSec, queueLimitPackets, mtu };
-    return plantTree(tree, this.#abilities, netemOptions(NEUTRAL_NETEM));
+    return installQdiscTree(tree, this.#qdiscSupport, encodeNetemOptions(NEUTRAL_NETEM));
   }
 
   /** The node's interface is as it was before; what waited in the tree has left. */
-  #uproot(): NetlinkRequest[] {
-    this.#isPlanted = false;
-    this.#whole = this.#newWhole();
+  #uninstall(): NetlinkRequest[] {
+    this.#isInstalled = false;
+    this.#whole = this.#createWholeNetem();
     this.#bands.clear();
     this.#rateBitPerSec = this.#wire.spec.rateBitPerSec;
     this.#limitPackets = this.#wire.spec.queueLimitPackets;
-    const { device, queueLength } = queueing(this.#wire, this.direction);
+    const { device, queueLength } = queueEnd(this.#wire, this.direction);
     return [
-      deleteQdisc(ratePlace(this.#device)),
+      deleteQdisc(rateLocation(this.#device)),
       setQueueLength(this.#device, queueLength, device),
     ];
   }
@@ -127,28 +127,28 @@ export class RoomDirection {
     }
     if (limitPackets !== this.#limitPackets) {
       this.#limitPackets = limitPackets;
-      yield changeQdisc(queuePlace(this.#device, this.#abilities), packetFifo(limitPackets));
+      yield changeQdisc(queueLocation(this.#device, this.#qdiscSupport), packetFifo(limitPackets));
     }
   }
 
   #rateRequest(): NetlinkRequest {
     const rateBitPerSec = this.#rateBitPerSec;
-    const { mtu } = queueing(this.#wire, this.direction).spec;
+    const { mtu } = queueEnd(this.#wire, this.direction).spec;
     return changeQdisc(
-      ratePlace(this.#device),
+      rateLocation(this.#device),
       tokenBucket({
         rateBitPerSec,
         burstBytes: burstBytes(rateBitPerSec, mtu),
         // the bucket passes it on to a fifo right below it
-        queueBytes: this.#abilities.netem ? 0 : this.#limitPackets,
+        queueBytes: this.#qdiscSupport.netem ? 0 : this.#limitPackets,
       }),
     );
   }
 
-  #band(band: number): RoomNetem {
+  #band(band: number): NetemQdisc {
     let netem = this.#bands.get(band);
     if (netem === undefined) {
-      netem = new RoomNetem(() => bandPlace(this.#device, band), false);
+      netem = new NetemQdisc(() => bandNetemLocation(this.#device, band), false);
       this.#bands.set(band, netem);
     }
     return netem;
@@ -156,24 +156,24 @@ export class RoomDirection {
 
   /** Frames of an earlier delay may still be in one of its netems; or the tree is no longer needed where it stands. */
   get draining(): boolean {
-    return this.#isSpare || [...this.#netems()].some((netem) => netem.draining);
+    return this.#isUnused || [...this.#netems()].some((netem) => netem.draining);
   }
 
-  get #isSpare(): boolean {
-    return isDirect(this.#wire) && this.#isPlanted && !this.#isNeeded;
+  get #isUnused(): boolean {
+    return isDirect(this.#wire) && this.#isInstalled && !this.#isNeeded;
   }
 
-  *#netems(): Generator<RoomNetem> {
+  *#netems(): Generator<NetemQdisc> {
     if (this.#whole !== undefined) yield this.#whole;
     yield* this.#bands.values();
   }
 
   /** Nothing waits in any band of the class with this bit. */
-  drained(bit: number): boolean {
-    const { socket } = this.station;
+  isDrained(bit: number): boolean {
+    const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {
-      const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bands.get(bandOfMark(mark));
-      if (netem !== undefined && (netem.draining || packetsIn(socket, netem.place) > 0))
+      const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bands.get(markToBand(mark));
+      if (netem !== undefined && (netem.draining || queuedPackets(socket, netem.location) > 0))
         return false;
     }
     return true;
@@ -181,51 +181,56 @@ export class RoomDirection {
 
   /** The requests that make netems bare in which nothing waits any more. */
   relax(): NetlinkRequest[] {
-    const { socket } = this.station;
+    const { socket } = this.netns;
     const requests: NetlinkRequest[] = [];
-    if (this.#isSpare && packetsIn(socket, ratePlace(this.#device)) === 0) return this.#uproot();
+    if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0)
+      return this.#uninstall();
     for (const netem of this.#netems()) {
-      if (netem.draining && packetsIn(socket, netem.place) === 0) push(requests, netem.relax());
+      if (netem.draining && queuedPackets(socket, netem.location) === 0)
+        pushIfDefined(requests, netem.relax());
     }
     return requests;
   }
 
   /** Frames that its netems have dropped themselves: a parent's counter includes its children's. */
   netemDrops(): NetemDrops {
-    if (this.#whole === undefined || !this.#isPlanted) return { whole: 0, bands: new Map() };
-    const below = this.#abilities.bands
-      ? bandsPlace(this.#device)
-      : queuePlace(this.#device, this.#abilities);
-    const made = [...this.#bands].filter(([, netem]) => netem.isMade);
-    const bands = made.map(([band, { place }]) => [band, place] as const);
-    return readNetemDrops(this.station.socket, { whole: this.#whole.place, below, bands });
+    if (this.#whole === undefined || !this.#isInstalled) return { whole: 0, bands: new Map() };
+    const below = this.#qdiscSupport.bands
+      ? bandsLocation(this.#device)
+      : queueLocation(this.#device, this.#qdiscSupport);
+    const installed = [...this.#bands].filter(([, netem]) => netem.isInstalled);
+    const bands = installed.map(([band, { location }]) => [band, location] as const);
+    return readNetemDrops(this.netns.socket, { whole: this.#whole.location, below, bands });
   }
 
   /** The device is new and has the tree of a new wire. */
-  renew(): NetlinkRequest[] {
+  reapply(): NetlinkRequest[] {
     const requests: NetlinkRequest[] = [];
     const { spec } = this.#wire;
     if (this.#rateBitPerSec !== spec.rateBitPerSec) requests.push(this.#rateRequest());
     if (this.#limitPackets !== spec.queueLimitPackets) {
-      const place = queuePlace(this.#device, this.#abilities);
-      requests.push(changeQdisc(place, packetFifo(this.#limitPackets)));
+      const location = queueLocation(this.#device, this.#qdiscSupport);
+      requests.push(changeQdisc(location, packetFifo(this.#limitPackets)));
     }
-    for (const netem of this.#netems()) push(requests, netem.renew(netem === this.#whole));
+    for (const netem of this.#netems())
+      pushIfDefined(requests, netem.reapply(netem === this.#whole));
     return requests;
   }
 
   /** What the kernel says that this direction does: rules, netems, carrier. 'no faults' for nothing. */
-  readBack(rules: RoomRules, wires: RoomWires): string {
+  readBack(rules: FaultRules, wires: WireSet): string {
     const wire = wires.get(this.link);
-    const enters = entering(wire, this.direction);
-    const { socket } = this.station;
-    const netems = this.#isPlanted ? [...this.#netems()].filter((netem) => netem.isMade) : [];
+    const entry = entryEnd(wire, this.direction);
+    const { socket } = this.netns;
+    const netems = this.#isInstalled
+      ? [...this.#netems()].filter((netem) => netem.isInstalled)
+      : [];
     const options = socket.get(
-      netems.map((netem) => getQdisc(netem.place)),
+      netems.map((netem) => getQdisc(netem.location)),
       (message) => describeNetem(decodeQdisc(message).options),
     );
     const parts = [
-      ...(enters.carrierLost ? [`${enters.device} down`] : []),
+      ...(entry.carrierLost ? [`${entry.device} down`] : []),
       ...rules.readBack(this),
       ...options.filter((text) => text !== '').map((text) => `netem ${text}`),
       ...(this.#rateBitPerSec === wire.spec.rateBitPerSec
@@ -241,6 +246,6 @@ function needsTree({ whole, steered, rateBitPerSec, limitPackets }: SteeredState
   return !isDeepStrictEqual(whole, NEUTRAL_NETEM);
 }
 
-function push(requests: NetlinkRequest[], request: NetlinkRequest | undefined): void {
+function pushIfDefined(requests: NetlinkRequest[], request: NetlinkRequest | undefined): void {
   if (request !== undefined) requests.push(request);
 }

@@ -1,13 +1,13 @@
 import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { decodeQdisc, getQdisc, type QdiscPlace } from '../../host/qdisc.ts';
-import { bandOfMark } from '../../want/steering.ts';
+import { decodeQdisc, getQdisc, type QdiscLocation } from '../../host/qdisc.ts';
+import { markToBand } from '../../want/steering.ts';
 
 /** Where the netems of a tree stand. */
-export interface NetemPlaces {
-  readonly whole: QdiscPlace;
+export interface NetemLocations {
+  readonly whole: QdiscLocation;
   /** what the netem for all frames leads to */
-  readonly below: QdiscPlace;
-  readonly bands: readonly (readonly [band: number, place: QdiscPlace])[];
+  readonly below: QdiscLocation;
+  readonly bands: readonly (readonly [band: number, place: QdiscLocation])[];
 }
 
 /** Drops so far; `bands` by the mark that steers to them. */
@@ -17,21 +17,21 @@ export interface NetemDrops {
 }
 
 /** The other way round than bandOfMark. */
-function markOfBand(band: number): number {
-  return band - bandOfMark(0);
+function bandToMark(band: number): number {
+  return band - markToBand(0);
 }
 
 export function readNetemDrops(
   socket: NetlinkSocket,
-  { whole, below, bands }: NetemPlaces,
+  { whole, below, bands }: NetemLocations,
 ): NetemDrops {
-  const places = [whole, below, ...bands.map(([, place]) => place)];
-  const [all = 0, inner = 0, ...own] = socket.get(
-    places.map(getQdisc),
+  const locations = [whole, below, ...bands.map(([, location]) => location)];
+  const [all = 0, inner = 0, ...bandDrops] = socket.get(
+    locations.map(getQdisc),
     (message) => decodeQdisc(message).drops,
   );
   return {
     whole: all - inner,
-    bands: new Map(bands.map(([band], k) => [markOfBand(band), own[k] ?? 0])),
+    bands: new Map(bands.map(([band], k) => [bandToMark(band), bandDrops[k] ?? 0])),
   };
 }

@@ -1,8 +1,8 @@
 import { NETEM_LOSS, TCA_NETEM } from '../../host/netem-read.ts';
 import { U32_MAX, attribute } from '../../host/netlink.ts';
-import { delayTable } from '../../want/delay-table.ts';
+import { buildDelayTable } from '../../want/delay-table.ts';
 import type { DelayTable, JitterPart } from '../../want/delay-table.ts';
-import type { LossModel, Netem } from '../../want/direction-state.ts';
+import type { LossModel, NetemSettings } from '../../want/direction-state.ts';
 
 /**
  * TCA_OPTIONS of netem (linux/pkt_sched.h, sch_netem.c `netem_change`), little-endian hosts. A change is not "set":
@@ -29,7 +29,7 @@ export interface NetemOptions {
 }
 
 /** The payload of TCA_OPTIONS for a netem that does exactly this. */
-export function netemOptions(netem: Netem, options: NetemOptions = {}): Buffer {
+export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions = {}): Buffer {
   const { limitPackets = NETEM_LIMIT_PACKETS, keepOrder = false, seed } = options;
   const jitter = jitterTable(netem.jitters);
   const ordered = keepOrder || netem.delayNs > 0 || jitter.jitterNs > 0;
@@ -37,26 +37,26 @@ export function netemOptions(netem: Netem, options: NetemOptions = {}): Buffer {
     netem.rateBitPerSec > 0 ? netem.rateBitPerSec : ordered ? HITLESS_RATE_BIT_PER_SEC : 0;
   return Buffer.concat([
     // the 64-bit attributes carry delay and jitter; here in ticks of 64 ns for kernels that lack them
-    words([
-      ticks(netem.delayNs),
+    encodeWords([
+      toTicks(netem.delayNs),
       limitPackets,
       0, // loss: the plain ratio is a rule of nftables
       netem.reorderRatio > 0 ? netem.reorderGap : 0,
       0, // duplicate: nftables again; netem's copies would start over at the root
-      ticks(jitter.jitterNs),
+      toTicks(jitter.jitterNs),
     ]),
-    attribute(TCA_NETEM.CORR, words([0, 0, 0])),
-    attribute(TCA_NETEM.REORDER, words([share(netem.reorderRatio), 0])),
-    attribute(TCA_NETEM.CORRUPT, words([share(netem.corruptRatio), 0])),
+    attribute(TCA_NETEM.CORR, encodeWords([0, 0, 0])),
+    attribute(TCA_NETEM.REORDER, encodeWords([encodeProbability(netem.reorderRatio), 0])),
+    attribute(TCA_NETEM.CORRUPT, encodeWords([encodeProbability(netem.corruptRatio), 0])),
     ...lossAttributes(netem.loss),
     ...rateAttributes(rate),
-    attribute(TCA_NETEM.ECN, words([0])),
-    attribute(TCA_NETEM.LATENCY64, long(netem.delayNs)),
-    attribute(TCA_NETEM.JITTER64, long(jitter.jitterNs)),
-    attribute(TCA_NETEM.SLOT, slot(netem.slotMinNs, netem.slotMaxNs)),
-    ...(seed === undefined ? [] : [attribute(TCA_NETEM.PRNG_SEED, unsignedLong(seed))]),
+    attribute(TCA_NETEM.ECN, encodeWords([0])),
+    attribute(TCA_NETEM.LATENCY64, encodeInt64(netem.delayNs)),
+    attribute(TCA_NETEM.JITTER64, encodeInt64(jitter.jitterNs)),
+    attribute(TCA_NETEM.SLOT, encodeSlot(netem.slotMinNs, netem.slotMaxNs)),
+    ...(seed === undefined ? [] : [attribute(TCA_NETEM.PRNG_SEED, encodeUint64(seed))]),
     // without jitter the table is not looked at
-    ...(jitter.jitterNs === 0 ? [] : [attribute(TCA_NETEM.DELAY_DIST, bytesOf(jitter.table))]),
+    ...(jitter.jitterNs === 0 ? [] : [attribute(TCA_NETEM.DELAY_DIST, encodeTable(jitter.table))]),
   ]);
 }
 
@@ -67,7 +67,7 @@ export function jitterTable(jitters: readonly JitterPart[]): DelayTable {
   const key = JSON.stringify(jitters);
   let table = tables.get(key);
   if (table === undefined) {
-    table = delayTable(jitters);
+    table = buildDelayTable(jitters);
     tables.set(key, table);
   }
   return table;
@@ -79,13 +79,13 @@ function lossAttributes(loss: LossModel): readonly Buffer[] {
       // no attribute: this is how a model is taken away
       return [];
     case 'gemodel': {
-      const model = [loss.p, loss.r, 1 - loss.lossBad, loss.lossGood].map(share);
-      return [attribute(TCA_NETEM.LOSS, attribute(NETEM_LOSS.GEMODEL, words(model)))];
+      const model = [loss.p, loss.r, 1 - loss.lossBad, loss.lossGood].map(encodeProbability);
+      return [attribute(TCA_NETEM.LOSS, attribute(NETEM_LOSS.GEMODEL, encodeWords(model)))];
     }
     case 'four-state': {
       // struct tc_netem_gimodel has p14 before p23
-      const model = [loss.p13, loss.p31, loss.p32, loss.p14, loss.p23].map(share);
-      return [attribute(TCA_NETEM.LOSS, attribute(NETEM_LOSS.FOUR_STATE, words(model)))];
+      const model = [loss.p13, loss.p31, loss.p32, loss.p14, loss.p23].map(encodeProbability);
+      return [attribute(TCA_NETEM.LOSS, attribute(NETEM_LOSS.FOUR_STATE, encodeWords(model)))];
     }
     default:
       return loss satisfies never;
@@ -96,42 +96,48 @@ function lossAttributes(loss: LossModel): readonly Buffer[] {
 function rateAttributes(bitPerSec: number): readonly Buffer[] {
   const bytes = bitPerSec === 0 ? 0 : Math.max(1, Math.round(bitPerSec / 8));
   return [
-    attribute(TCA_NETEM.RATE, words([Math.min(bytes, U32_MAX), 0, 0, 0])),
-    attribute(TCA_NETEM.RATE64, long(bytes)),
+    attribute(TCA_NETEM.RATE, encodeWords([Math.min(bytes, U32_MAX), 0, 0, 0])),
+    attribute(TCA_NETEM.RATE64, encodeInt64(bytes)),
   ];
 }
 
 /** struct tc_netem_slot: min_delay, max_delay, max_packets, max_bytes, dist_delay, dist_jitter */
-function slot(minNs: number, maxNs: number): Buffer {
-  return Buffer.concat([long(minNs), long(maxNs), words([0, 0]), long(0), long(0)]);
+function encodeSlot(minNs: number, maxNs: number): Buffer {
+  return Buffer.concat([
+    encodeInt64(minNs),
+    encodeInt64(maxNs),
+    encodeWords([0, 0]),
+    encodeInt64(0),
+    encodeInt64(0),
+  ]);
 }
 
 /** A ratio as netem has it: 2^32 - 1 is always. */
-function share(ratio: number): number {
+function encodeProbability(ratio: number): number {
   return Math.max(0, Math.min(U32_MAX, Math.round(ratio * U32_MAX)));
 }
 
-function ticks(ns: number): number {
+function toTicks(ns: number): number {
   return Math.min(U32_MAX, Math.round(ns / 64));
 }
 
-function words(values: readonly number[]): Buffer {
+function encodeWords(values: readonly number[]): Buffer {
   const buffer = Buffer.alloc(values.length * 4);
   for (const [i, value] of values.entries()) buffer.writeUInt32LE(value, i * 4);
   return buffer;
 }
 
-function long(value: number): Buffer {
-  return unsignedLong(BigInt(Math.round(value)));
+function encodeInt64(value: number): Buffer {
+  return encodeUint64(BigInt(Math.round(value)));
 }
 
-function unsignedLong(value: bigint): Buffer {
+function encodeUint64(value: bigint): Buffer {
   const buffer = Buffer.alloc(8);
   buffer.writeBigUInt64LE(BigInt.asUintN(64, value));
   return buffer;
 }
 
 /** The table as it is in memory: hosts are little-endian. */
-function bytesOf(table: Int16Array): Buffer {
+function encodeTable(table: Int16Array): Buffer {
   return Buffer.from(table.buffer, table.byteOffset, table.byteLength);
 }

@@ -6,10 +6,10 @@ import {
   packetFifo,
   priorityBands,
   tokenBucket,
-  type QdiscPlace,
+  type QdiscLocation,
 } from '../../host/qdisc.ts';
 import type { NetlinkRequest } from '../../host/netlink.ts';
-import type { RoomAbilities } from '../room.ts';
+import type { QdiscSupport } from '../room.ts';
 
 /**
  * The queueing tree on each room end, for the direction that leaves there:
@@ -22,7 +22,7 @@ import type { RoomAbilities } from '../room.ts';
  *
  * A token bucket lets a frame pass at once while it has tokens; netem with a rate makes a timer for each frame.
  */
-export const TREE = {
+export const TREE_HANDLE = {
   RATE: 0xca01,
   WHOLE: 0xca10,
   BANDS: 0xca05,
@@ -31,82 +31,87 @@ export const TREE = {
 } as const;
 
 /** Room ends take frames of up to this size; a larger one in the bucket keeps more than the longest frame. */
-export const ROOM_MTU = 9500;
+export const WIRE_DEVICE_MTU = 9500;
 /** Ethernet header and one VLAN tag */
 export const FRAME_OVERHEAD_BYTES = 18;
 
-export function longestFrameBytes(mtu: number): number {
-  return Math.max(ROOM_MTU, mtu) + FRAME_OVERHEAD_BYTES;
+export function maxFrameBytes(mtu: number): number {
+  return Math.max(WIRE_DEVICE_MTU, mtu) + FRAME_OVERHEAD_BYTES;
 }
 
 /** Any frame passes, and the bucket lasts for the 1 ms that a timer may be late. */
 export function burstBytes(rateBitPerSec: number, mtu: number): number {
-  return Math.max(longestFrameBytes(mtu), Math.ceil(rateBitPerSec / 8 / 1000));
+  return Math.max(maxFrameBytes(mtu), Math.ceil(rateBitPerSec / 8 / 1000));
 }
 
-export interface TreeSpec {
+export interface QdiscTreeSpec {
   readonly device: number;
   readonly rateBitPerSec: number;
   readonly queueLimitPackets: number;
   readonly mtu: number;
 }
 
-function placeOf(device: number, handle: number, parent: number): QdiscPlace {
+function toLocation(device: number, handle: number, parent: number): QdiscLocation {
   return { device, handle: classId(handle, 0), parent };
 }
 
-export function ratePlace(device: number): QdiscPlace {
-  return placeOf(device, TREE.RATE, TC_ROOT);
+export function rateLocation(device: number): QdiscLocation {
+  return toLocation(device, TREE_HANDLE.RATE, TC_ROOT);
 }
 
 /** The netem for every frame. */
-export function wholePlace(device: number): QdiscPlace {
-  return placeOf(device, TREE.WHOLE, classId(TREE.RATE, 1));
+export function wholeNetemLocation(device: number): QdiscLocation {
+  return toLocation(device, TREE_HANDLE.WHOLE, classId(TREE_HANDLE.RATE, 1));
 }
 
-export function bandsPlace(device: number): QdiscPlace {
-  return placeOf(device, TREE.BANDS, classId(TREE.WHOLE, 1));
+export function bandsLocation(device: number): QdiscLocation {
+  return toLocation(device, TREE_HANDLE.BANDS, classId(TREE_HANDLE.WHOLE, 1));
 }
 
 /** The netem of a band, 2..16. */
-export function bandPlace(device: number, band: number): QdiscPlace {
-  return placeOf(device, TREE.QUEUE + band, classId(TREE.BANDS, band));
+export function bandNetemLocation(device: number, band: number): QdiscLocation {
+  return toLocation(device, TREE_HANDLE.QUEUE + band, classId(TREE_HANDLE.BANDS, band));
 }
 
 /** The link's queue, in band 1 or (without netem) right below the rate. */
-export function queuePlace(device: number, abilities: RoomAbilities): QdiscPlace {
-  const parent = abilities.bands
-    ? classId(TREE.HELLOS, 2)
-    : abilities.netem
-      ? classId(TREE.WHOLE, 1)
-      : classId(TREE.RATE, 1);
-  return placeOf(device, TREE.QUEUE, parent);
+export function queueLocation(device: number, qdiscSupport: QdiscSupport): QdiscLocation {
+  const parent = qdiscSupport.bands
+    ? classId(TREE_HANDLE.HELLOS, 2)
+    : qdiscSupport.netem
+      ? classId(TREE_HANDLE.WHOLE, 1)
+      : classId(TREE_HANDLE.RATE, 1);
+  return toLocation(device, TREE_HANDLE.QUEUE, parent);
 }
 
-const HELLOS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL ? 0 : 1));
+const BPDUS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL ? 0 : 1));
 
 /** Everything that stands on a room end before it is raised. `neutral` is the netem that does nothing. */
-export function plantTree(
-  spec: TreeSpec,
-  abilities: RoomAbilities,
+export function installQdiscTree(
+  spec: QdiscTreeSpec,
+  qdiscSupport: QdiscSupport,
   neutral: Buffer,
 ): NetlinkRequest[] {
   const { device } = spec;
   return [
     addQdisc(
-      ratePlace(device),
+      rateLocation(device),
       tokenBucket({
         rateBitPerSec: spec.rateBitPerSec,
         burstBytes: burstBytes(spec.rateBitPerSec, spec.mtu),
       }),
     ),
-    ...(abilities.netem ? [addQdisc(wholePlace(device), { kind: 'netem', options: neutral })] : []),
-    ...(abilities.bands
+    ...(qdiscSupport.netem
+      ? [addQdisc(wholeNetemLocation(device), { kind: 'netem', options: neutral })]
+      : []),
+    ...(qdiscSupport.bands
       ? [
-          addQdisc(bandsPlace(device), priorityBands(16)),
-          addQdisc(placeOf(device, TREE.HELLOS, classId(TREE.BANDS, 1)), HELLOS_FIRST),
+          addQdisc(bandsLocation(device), priorityBands(16)),
+          addQdisc(
+            toLocation(device, TREE_HANDLE.HELLOS, classId(TREE_HANDLE.BANDS, 1)),
+            BPDUS_FIRST,
+          ),
         ]
       : []),
-    addQdisc(queuePlace(device, abilities), packetFifo(spec.queueLimitPackets)),
+    addQdisc(queueLocation(device, qdiscSupport), packetFifo(spec.queueLimitPackets)),
   ];
 }

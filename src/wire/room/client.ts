@@ -1,69 +1,74 @@
 import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
 import { ChaosError } from '../../errors.ts';
-import { openEventFd, ringEventFd } from '../../host/epoll.ts';
+import { openEventFd, signalEventFd } from '../../host/epoll.ts';
 import { libc } from '../../host/libc.ts';
 import { startWorker } from '../../host/start-worker.ts';
 import type {
   StreamSpec,
-  Room,
-  RoomAbilities,
-  RoomEdge,
-  RoomOptions,
-  RoomReport,
+  LinkNamespace,
+  QdiscSupport,
+  ScheduledBoundary,
+  LinkNamespaceOptions,
+  LinkNamespaceReport,
   WatchedLogs,
   WireSpec,
 } from '../room.ts';
-import type { CallCommand, RoomCommand, RoomMessage, RoomStart } from './protocol.ts';
-import type { WireWant } from '../../want/want.ts';
+import type {
+  LinkWorkerCall,
+  LinkWorkerCommand,
+  LinkWorkerMessage,
+  LinkWorkerData,
+} from './protocol.ts';
+import type { DesiredEffect } from '../../want/want.ts';
 
 /**
  * Start the room's worker in the network namespace that this thread is in: call it before the first node is raised
  * (a thread is born where its parent is). What is asked of it waits until it has started, so nodes can be raised
  * meanwhile. `origin` is the CLOCK_MONOTONIC time (process.hrtime.bigint()) that is lab ns 0.
  */
-export function startRoom(origin: bigint, options: RoomOptions): Room {
-  return new WorkerRoom(Number(origin), options);
+export function startLinkNamespace(origin: bigint, options: LinkNamespaceOptions): LinkNamespace {
+  return new LinkNamespaceClient(Number(origin), options);
 }
 
-type WithoutCall<C> = C extends CallCommand ? Omit<C, 'call'> : never;
+type WithoutCall<C> = C extends LinkWorkerCall ? Omit<C, 'call'> : never;
 
 interface PendingCall {
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
 
-class WorkerRoom implements Room {
-  readonly started: Promise<RoomAbilities>;
+class LinkNamespaceClient implements LinkNamespace {
+  readonly started: Promise<QdiscSupport>;
   readonly #originNs: number;
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #eventFd: number;
   readonly #stop = new SharedArrayBuffer(4);
   readonly #calls = new Map<number, PendingCall>();
-  readonly #listeners: ((reports: readonly RoomReport[]) => void)[] = [];
-  #hasStarted!: (abilities: RoomAbilities) => void;
-  #hasNotStarted!: (error: Error) => void;
+  readonly #listeners: ((reports: readonly LinkNamespaceReport[]) => void)[] = [];
+  #resolveStarted!: (qdiscSupport: QdiscSupport) => void;
+  #rejectStarted!: (error: Error) => void;
   #failure: Error | undefined;
-  #lastCall = 0;
+  #lastCallId = 0;
   #closed = false;
 
-  constructor(originNs: number, options: RoomOptions) {
+  constructor(originNs: number, options: LinkNamespaceOptions) {
     this.#originNs = originNs;
     this.#eventFd = openEventFd();
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    const start: RoomStart = { originNs, eventFd: this.#eventFd, stop: this.#stop, options };
+    const start: LinkWorkerData = { originNs, eventFd: this.#eventFd, stop: this.#stop, options };
     this.#worker = startWorker('./worker', import.meta.url, {
       workerData: { start, port: port2 },
       transferList: [port2],
     });
     this.started = new Promise((resolve, reject) => {
-      this.#hasStarted = resolve;
-      this.#hasNotStarted = reject;
+      this.#resolveStarted = resolve;
+      this.#rejectStarted = reject;
     });
     // who does not wait for it is told at the first call
     this.started.catch(() => undefined);
-    port1.on('message', (message: RoomMessage) => {
+    port1.on('message', (message: LinkWorkerMessage) => {
       this.#receive(message);
     });
     this.#worker.on('error', (error) => {
@@ -92,16 +97,16 @@ class WorkerRoom implements Room {
     this.#send({ type: 'set-node-alive', node, alive });
   }
 
-  schedule(edge: RoomEdge): void {
-    this.#send({ type: 'schedule', edge });
+  schedule(boundary: ScheduledBoundary): void {
+    this.#send({ type: 'schedule', edge: boundary });
   }
 
-  replaceEdges(edges: readonly RoomEdge[]): void {
-    this.#send({ type: 'replace-edges', edges });
+  replaceBoundaries(boundaries: readonly ScheduledBoundary[]): void {
+    this.#send({ type: 'replace-edges', edges: boundaries });
   }
 
-  warmUp(wants: readonly WireWant[]): void {
-    this.#send({ type: 'warm-up', wants });
+  warmUp(effects: readonly DesiredEffect[]): void {
+    this.#send({ type: 'warm-up', wants: effects });
   }
 
   startStream(stream: StreamSpec): void {
@@ -136,17 +141,17 @@ class WorkerRoom implements Room {
     this.#send({ type: 'close-netlink', fd });
   }
 
-  onReport(listener: (reports: readonly RoomReport[]) => void): void {
+  onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void {
     this.#listeners.push(listener);
   }
 
   async close(): Promise<void> {
     if (this.#closed) return;
-    const ended = new Promise((resolve) => this.#worker.once('exit', resolve));
-    const answered = this.#call({ type: 'close' });
+    const exited = new Promise((resolve) => this.#worker.once('exit', resolve));
+    const replied = this.#call({ type: 'close' });
     this.#closed = true;
-    await answered;
-    await ended;
+    await replied;
+    await exited;
     process.off('exit', this.#onProcessExit);
     this.#port.close();
     libc.close(this.#eventFd);
@@ -155,39 +160,39 @@ class WorkerRoom implements Room {
   /** The process waits for its threads when it ends, and this one sleeps in a system call: wake it. */
   readonly #onProcessExit = (): void => {
     Atomics.store(new Int32Array(this.#stop), 0, 1);
-    ringEventFd(this.#eventFd);
+    signalEventFd(this.#eventFd);
   };
 
-  #call(command: WithoutCall<RoomCommand>): Promise<void> {
+  #call(command: WithoutCall<LinkWorkerCommand>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const call = ++this.#lastCall;
+    const call = ++this.#lastCallId;
     return new Promise((resolve, reject) => {
       this.#calls.set(call, { resolve, reject });
       this.#send({ ...command, call });
     });
   }
 
-  #send(command: RoomCommand): void {
+  #send(command: LinkWorkerCommand): void {
     if (this.#closed) return;
     this.#port.postMessage(command);
-    ringEventFd(this.#eventFd);
+    signalEventFd(this.#eventFd);
   }
 
-  #receive(message: RoomMessage): void {
+  #receive(message: LinkWorkerMessage): void {
     switch (message.type) {
       case 'started':
-        this.#hasStarted(message.abilities);
+        this.#resolveStarted(message.abilities);
         return;
       case 'reports':
         for (const listener of this.#listeners) listener(message.reports);
         return;
       case 'returned':
-        this.#settle(message.call)?.resolve();
+        this.#takePendingCall(message.call)?.resolve();
         return;
       case 'failed': {
         const cause = new Error(message.stack);
         const error = new ChaosError('lab-failed', `link namespace: ${message.message}`, { cause });
-        this.#settle(message.call)?.reject(error);
+        this.#takePendingCall(message.call)?.reject(error);
         return;
       }
       default:
@@ -195,7 +200,7 @@ class WorkerRoom implements Room {
     }
   }
 
-  #settle(call: number): PendingCall | undefined {
+  #takePendingCall(call: number): PendingCall | undefined {
     const pending = this.#calls.get(call);
     this.#calls.delete(call);
     return pending;
@@ -205,11 +210,11 @@ class WorkerRoom implements Room {
   #fail(cause: Error): void {
     const error = new ChaosError('bug', `link namespace: ${cause.message}`, { cause });
     this.#failure = error;
-    this.#hasNotStarted(error);
+    this.#rejectStarted(error);
     const waiting = [...this.#calls.values()];
     this.#calls.clear();
     for (const call of waiting) call.reject(error);
-    const report: RoomReport = { type: 'error', message: error.message };
+    const report: LinkNamespaceReport = { type: 'error', message: error.message };
     for (const listener of this.#listeners) listener([report]);
   }
 }

@@ -1,57 +1,58 @@
 import type { Epoll } from '../../host/epoll.ts';
-import type { RoomParts } from './parts.ts';
-import type { RoomReport, WireSpec } from '../room.ts';
-import type { CallCommand, RoomCommand, RoomMessage } from './protocol.ts';
+import type { LinkNamespaceComponents } from './parts.ts';
+import type { LinkNamespaceReport, WireSpec } from '../room.ts';
+import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
 
 /** What is near is made ready when a list comes; what is added to it, when it comes. */
 const WARM_AHEAD = 8;
 
-export interface CommandsContext {
-  readonly parts: RoomParts;
+export interface LinkCommandContext {
+  readonly parts: LinkNamespaceComponents;
   readonly epoll: Epoll;
   readonly now: () => number;
-  readonly report: (report: RoomReport) => void;
+  readonly report: (report: LinkNamespaceReport) => void;
   /** to the main thread, after the reports that wait */
-  readonly say: (message: RoomMessage) => void;
+  readonly post: (message: LinkWorkerMessage) => void;
   readonly close: () => void;
 }
 
 /** What the main thread tells the room, done. */
-export class RoomCommands {
-  readonly #context: CommandsContext;
+export class LinkCommandHandler {
+  readonly #context: LinkCommandContext;
 
-  constructor(context: CommandsContext) {
+  constructor(context: LinkCommandContext) {
     this.#context = context;
   }
 
   /** A call that fails is answered so; a failed order is thrown. */
-  obey(command: RoomCommand): void {
+  handle(command: LinkWorkerCommand): void {
     if (!('call' in command)) {
-      this.#order(command);
+      this.#handleOneWay(command);
       return;
     }
     try {
-      this.#call(command);
+      this.#handleCall(command);
     } catch (error) {
       const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
-      this.#context.say({ type: 'failed', call: command.call, message, stack });
+      this.#context.post({ type: 'failed', call: command.call, message, stack });
     }
   }
 
-  #order(command: Exclude<RoomCommand, CallCommand>): void {
+  #handleOneWay(command: Exclude<LinkWorkerCommand, LinkWorkerCall>): void {
     const { parts, now, report } = this.#context;
     switch (command.type) {
       case 'set-node-alive':
-        parts.news.nodes.setAlive(command.node, command.alive);
+        parts.network.nodes.setAlive(command.node, command.alive);
         parts.wires.nodeChanged(command.node);
         return;
       case 'schedule':
         parts.applier.warmUp(command.edge.wants);
-        parts.edges.add(command.edge);
+        parts.boundaries.add(command.edge);
         return;
       case 'replace-edges':
-        parts.edges.replace(command.edges, now());
-        for (const { wants } of parts.edges.first(WARM_AHEAD)) parts.applier.warmUp(wants);
+        parts.boundaries.replace(command.edges, now());
+        for (const { wants: effects } of parts.boundaries.peek(WARM_AHEAD))
+          parts.applier.warmUp(effects);
         return;
       case 'warm-up':
         parts.applier.warmUp(command.wants);
@@ -79,26 +80,26 @@ export class RoomCommands {
     }
   }
 
-  #call(command: CallCommand): void {
-    const { parts, say, close } = this.#context;
+  #handleCall(command: LinkWorkerCall): void {
+    const { parts, post, close } = this.#context;
     const { call } = command;
     const done = (failure?: string): void => {
-      if (failure === undefined) say({ type: 'returned', call });
-      else say({ type: 'failed', call, message: failure, stack: '' });
+      if (failure === undefined) post({ type: 'returned', call });
+      else post({ type: 'failed', call, message: failure, stack: '' });
     };
     switch (command.type) {
       case 'watch-node':
-        parts.news.watch(command.node, command.netnsFd, done);
+        parts.network.watch(command.node, command.netnsFd, done);
         return;
       case 'add-wires':
         this.#addWires(command.wires, done);
         return;
       case 'watch-routes':
-        parts.news.watchRoutes(this.#context.epoll);
+        parts.network.watchRoutes(this.#context.epoll);
         done();
         return;
       case 'drain-netlink':
-        parts.subscriptions.take(command.fd);
+        parts.subscriptions.drain(command.fd);
         done();
         return;
       case 'close':
@@ -112,14 +113,14 @@ export class RoomCommands {
 
   #addWires(specs: readonly WireSpec[], done: (failure?: string) => void): void {
     const { parts, now } = this.#context;
-    const { news, wires, carrierWait } = parts;
+    const { network, wires, carrierWait } = parts;
     for (const end of specs.flatMap(({ a, b }) => [a, b])) {
-      news.meet(end.node, end.netnsFd);
+      network.ensureWatched(end.node, end.netnsFd);
     }
     // what happened before is to be known before: an end that went away, say
-    news.take();
+    network.drain();
     const added = wires.add(specs, () => {
-      news.take();
+      network.drain();
     });
     carrierWait.add(added, now(), done);
   }

@@ -1,46 +1,48 @@
-import type { RoomEdge } from '../room.ts';
+import type { ScheduledBoundary } from '../room.ts';
 
 /** Edges that are not yet due, in order of time; equal times in the order in which they were given. */
-export class RoomEdges {
-  #waiting: RoomEdge[] = [];
+export class BoundaryQueue {
+  #pending: ScheduledBoundary[] = [];
   /** keys of edges that were taken */
-  readonly #taken = new Set<string>();
+  readonly #appliedKeys = new Set<string>();
 
   /** Infinity without any. */
   get nextNs(): number {
-    return this.#waiting[0]?.atNs ?? Infinity;
+    return this.#pending[0]?.atNs ?? Infinity;
   }
 
-  add(edge: RoomEdge): void {
-    const at = this.#waiting.findLastIndex((other) => other.atNs <= edge.atNs);
-    this.#waiting.splice(at + 1, 0, edge);
+  add(boundary: ScheduledBoundary): void {
+    const at = this.#pending.findLastIndex((other) => other.atNs <= boundary.atNs);
+    this.#pending.splice(at + 1, 0, boundary);
   }
 
   /**
    * These instead of those that wait. One that should have been before now and was not, because nobody knew of it, is
    * to do what is wanted now: what was wanted then may be over.
    */
-  replace(edges: readonly RoomEdge[], nowNs: number): void {
-    const latest = edges.findLast(({ atNs }) => atNs <= nowNs);
-    this.#waiting = edges
-      .filter((edge) => !this.#taken.has(keyOf(edge)))
-      .map((edge) => (edge.atNs <= nowNs && latest ? { ...edge, wants: latest.wants } : edge));
+  replace(boundaries: readonly ScheduledBoundary[], nowNs: number): void {
+    const latest = boundaries.findLast(({ atNs }) => atNs <= nowNs);
+    this.#pending = boundaries
+      .filter((boundary) => !this.#appliedKeys.has(boundaryKey(boundary)))
+      .map((boundary) =>
+        boundary.atNs <= nowNs && latest ? { ...boundary, wants: latest.wants } : boundary,
+      );
   }
 
   /** The next ones. */
-  first(count: number): readonly RoomEdge[] {
-    return this.#waiting.slice(0, count);
+  peek(count: number): readonly ScheduledBoundary[] {
+    return this.#pending.slice(0, count);
   }
 
   /** The first one that is due, if one is. */
-  takeDue(nowNs: number): RoomEdge | undefined {
+  takeDue(nowNs: number): ScheduledBoundary | undefined {
     if (this.nextNs > nowNs) return undefined;
-    const edge = this.#waiting.shift();
-    if (edge !== undefined) this.#taken.add(keyOf(edge));
-    return edge;
+    const boundary = this.#pending.shift();
+    if (boundary !== undefined) this.#appliedKeys.add(boundaryKey(boundary));
+    return boundary;
   }
 }
 
-function keyOf({ id, key }: RoomEdge): string {
+function boundaryKey({ id, key }: ScheduledBoundary): string {
   return key ?? id;
 }

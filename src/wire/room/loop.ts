@@ -1,46 +1,46 @@
-import { ChaosError, messageOf } from '../../errors.ts';
+import { ChaosError, errorMessage } from '../../errors.ts';
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import { StampConverter, monotonicNs } from '../../host/clock.ts';
+import { TimestampConverter, monotonicNs } from '../../host/clock.ts';
 import { DeadlineTimer, EPOLL, Epoll, clearEventFd } from '../../host/epoll.ts';
 import { libc, SystemCallError } from '../../host/libc.ts';
-import { transferable } from '../stream/stream.ts';
-import { RoomCommands } from './commands.ts';
-import { makeParts, type RoomParts } from './parts.ts';
-import type { RoomReport } from '../room.ts';
-import type { RoomCommand, RoomMessage, RoomStart } from './protocol.ts';
+import { transferableBuffers } from '../stream/stream.ts';
+import { LinkCommandHandler } from './commands.ts';
+import { createComponents, type LinkNamespaceComponents } from './parts.ts';
+import type { LinkNamespaceReport } from '../room.ts';
+import type { LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './protocol.ts';
 
 const PR_SET_TIMERSLACK = 29;
 const SCHED_FIFO = 1;
 /** how often the distance between the two clocks is measured again */
-const SYNCHRONISE_NS = 10e9;
+const CLOCK_SYNC_INTERVAL_NS = 10e9;
 
 /**
  * The room's thread: one epoll over the commands, the links of all namespaces, the capture, and one timer for edges,
  * streams and everything else that has its time. All of it is synchronous.
  */
-export class RoomLoop {
-  readonly #start: RoomStart;
+export class LinkNamespaceLoop {
+  readonly #start: LinkWorkerData;
   readonly #port: MessagePort;
   readonly #stop: Int32Array;
   readonly #epoll = new Epoll();
   readonly #timer = new DeadlineTimer();
-  readonly #clock: StampConverter;
-  readonly #parts: RoomParts;
-  readonly #commands: RoomCommands;
-  #reports: RoomReport[] = [];
-  #nextSynchroniseNs: number;
+  readonly #clock: TimestampConverter;
+  readonly #parts: LinkNamespaceComponents;
+  readonly #commands: LinkCommandHandler;
+  #reports: LinkNamespaceReport[] = [];
+  #nextClockSyncNs: number;
   /** when the timer fires; Infinity: it is not set */
   #armedNs = Infinity;
   #open = true;
 
-  constructor(start: RoomStart, port: MessagePort) {
+  constructor(start: LinkWorkerData, port: MessagePort) {
     this.#start = start;
     this.#port = port;
     this.#stop = new Int32Array(start.stop);
-    this.#clock = new StampConverter(start.originNs);
-    this.#nextSynchroniseNs = this.#now() + SYNCHRONISE_NS;
+    this.#clock = new TimestampConverter(start.originNs);
+    this.#nextClockSyncNs = this.#now() + CLOCK_SYNC_INTERVAL_NS;
     const report = this.#report;
-    this.#parts = makeParts({
+    this.#parts = createComponents({
       clock: this.#clock,
       now: this.#now,
       report,
@@ -48,32 +48,32 @@ export class RoomLoop {
       originNs: start.originNs,
       options: start.options,
     });
-    this.#commands = new RoomCommands({
+    this.#commands = new LinkCommandHandler({
       parts: this.#parts,
       epoll: this.#epoll,
       now: this.#now,
       report,
-      say: this.#say,
+      post: this.#post,
       close: () => {
         this.#open = false;
         this.#drainCapture(this.#now());
       },
     });
-    comeFirst();
-    this.#say({ type: 'started', abilities: this.#parts.abilities });
+    raiseThreadPriority();
+    this.#post({ type: 'started', abilities: this.#parts.qdiscSupport });
   }
 
   /** Until the room is closed or the process ends. */
   run(): void {
-    const { news, streams, logTimes } = this.#parts;
+    const { network, streams, logTimes } = this.#parts;
     this.#epoll.add(this.#start.eventFd, EPOLL.IN);
-    this.#epoll.add(news.fd, EPOLL.IN);
+    this.#epoll.add(network.fd, EPOLL.IN);
     if (logTimes.fd !== undefined) this.#epoll.add(logTimes.fd, EPOLL.IN + EPOLL.EDGE);
     this.#epoll.add(this.#timer.fd, EPOLL.IN + EPOLL.EDGE);
     while (this.#open && Atomics.load(this.#stop, 0) === 0) {
       this.#arm();
-      (streams.train ?? this.#epoll).wait(this.#ready);
-      this.#guarded(this.#act);
+      (streams.sendChain ?? this.#epoll).wait(this.#onReady);
+      this.#guarded(this.#runDueWork);
       this.#flush();
     }
     this.#parts.close();
@@ -83,7 +83,7 @@ export class RoomLoop {
 
   readonly #now = (): number => monotonicNs() - this.#start.originNs;
 
-  readonly #report = (report: RoomReport): void => {
+  readonly #report = (report: LinkNamespaceReport): void => {
     this.#reports.push(report);
   };
 
@@ -93,55 +93,56 @@ export class RoomLoop {
       body();
     } catch (error) {
       const { code, hint } = error instanceof ChaosError ? error : {};
-      const message = [messageOf(error), ...(hint === undefined ? [] : [hint])].join('\n');
+      const message = [errorMessage(error), ...(hint === undefined ? [] : [hint])].join('\n');
       this.#report({ type: 'error', message, isLimit: code === 'cannot-run-here' });
     }
   }
 
-  readonly #ready = (fd: number): void => {
-    const { news, capture, refusals, logTimes, subscriptions } = this.#parts;
+  readonly #onReady = (fd: number): void => {
+    const { network, capture, rejecter, logTimes, subscriptions } = this.#parts;
     if (fd === this.#timer.fd) this.#armedNs = Infinity;
-    else if (capture.has(fd)) capture.heard(this.#now());
-    else if (refusals.has(fd)) this.#guarded(this.#refuse);
-    else if (news.has(fd)) this.#guarded(this.#hear);
-    else if (subscriptions.has(fd)) subscriptions.take(fd);
-    else if (fd === logTimes.fd) logTimes.heard(this.#now());
-    else if (fd === this.#start.eventFd) this.#takeCommands();
+    else if (capture.has(fd)) capture.onReadable(this.#now());
+    else if (rejecter.has(fd)) this.#guarded(this.#sendRejectReplies);
+    else if (network.has(fd)) this.#guarded(this.#drainNetworkEvents);
+    else if (subscriptions.has(fd)) subscriptions.drain(fd);
+    else if (fd === logTimes.fd) logTimes.onReadable(this.#now());
+    else if (fd === this.#start.eventFd) this.#drainCommands();
   };
 
-  readonly #hear = (): void => {
-    this.#parts.news.take();
-    this.#parts.carrierWait.look(this.#now());
+  readonly #drainNetworkEvents = (): void => {
+    this.#parts.network.drain();
+    this.#parts.carrierWait.poll(this.#now());
   };
 
-  readonly #refuse = (): void => {
-    this.#parts.refusals.answer();
+  readonly #sendRejectReplies = (): void => {
+    this.#parts.rejecter.sendReplies();
   };
 
   /** Everything whose time has come. */
-  readonly #act = (): void => {
-    const { edges, applier, streams, capture, carrierWait, senders, traffic, gauge } = this.#parts;
-    const { logTimes, wholeCapture, news } = this.#parts;
+  readonly #runDueWork = (): void => {
+    const { boundaries, applier, streams, capture, carrierWait, senders, traffic, meter } =
+      this.#parts;
+    const { logTimes, fullCapture, network } = this.#parts;
     let nowNs = this.#now();
     for (;;) {
-      const edge = edges.takeDue(nowNs);
-      if (edge === undefined) break;
-      this.#reports.push(...applier.apply(edge));
+      const boundary = boundaries.takeDue(nowNs);
+      if (boundary === undefined) break;
+      this.#reports.push(...applier.apply(boundary));
       nowNs = this.#now();
     }
-    if (news.dueNs <= nowNs) news.take();
-    if (senders.dueNs <= nowNs) senders.act(nowNs);
-    if (traffic.dueNs <= nowNs) traffic.act(nowNs, this.#report);
-    if (streams.isDue(nowNs)) streams.act(nowNs, this.#report);
-    if (applier.dueNs <= nowNs) applier.settle();
-    if (gauge.dueNs <= nowNs) gauge.act(nowNs);
+    if (network.dueNs <= nowNs) network.drain();
+    if (senders.dueNs <= nowNs) senders.tick(nowNs);
+    if (traffic.dueNs <= nowNs) traffic.tick(nowNs, this.#report);
+    if (streams.isDue(nowNs)) streams.tick(nowNs, this.#report);
+    if (applier.dueNs <= nowNs) applier.cleanUpDrained();
+    if (meter.dueNs <= nowNs) meter.tick(nowNs);
     if (capture.dueNs <= nowNs) this.#drainCapture(nowNs);
-    if (carrierWait.dueNs <= nowNs) carrierWait.look(nowNs);
-    if (logTimes.dueNs <= nowNs) logTimes.look();
-    wholeCapture?.act(nowNs);
-    if (this.#nextSynchroniseNs <= nowNs) {
-      this.#clock.synchronise();
-      this.#nextSynchroniseNs = nowNs + SYNCHRONISE_NS;
+    if (carrierWait.dueNs <= nowNs) carrierWait.poll(nowNs);
+    if (logTimes.dueNs <= nowNs) logTimes.poll();
+    fullCapture?.drainIfDue(nowNs);
+    if (this.#nextClockSyncNs <= nowNs) {
+      this.#clock.synchronize();
+      this.#nextClockSyncNs = nowNs + CLOCK_SYNC_INTERVAL_NS;
     }
   };
 
@@ -150,19 +151,28 @@ export class RoomLoop {
   }
 
   #arm(): void {
-    const { edges, applier, streams, capture, carrierWait, senders, traffic, gauge, logTimes } =
-      this.#parts;
+    const {
+      boundaries,
+      applier,
+      streams,
+      capture,
+      carrierWait,
+      senders,
+      traffic,
+      meter,
+      logTimes,
+    } = this.#parts;
     const at = Math.min(
       streams.nextNs,
-      edges.nextNs,
+      boundaries.nextNs,
       applier.dueNs,
       capture.dueNs,
       carrierWait.dueNs,
       senders.dueNs,
       traffic.dueNs,
-      gauge.dueNs,
+      meter.dueNs,
       logTimes.dueNs,
-      this.#parts.news.dueNs,
+      this.#parts.network.dueNs,
     );
     if (this.#armedNs === at) return;
     this.#armedNs = at;
@@ -170,13 +180,14 @@ export class RoomLoop {
     else this.#timer.arm(at + this.#start.originNs);
   }
 
-  #takeCommands(): void {
+  #drainCommands(): void {
     clearEventFd(this.#start.eventFd);
     for (;;) {
-      const received = receiveMessageOnPort(this.#port) as { message: RoomCommand } | undefined;
+      const received = receiveMessageOnPort(this.#port) as
+        { message: LinkWorkerCommand } | undefined;
       if (received === undefined) return;
       this.#guarded(() => {
-        this.#commands.obey(received.message);
+        this.#commands.handle(received.message);
       });
     }
   }
@@ -185,12 +196,12 @@ export class RoomLoop {
     if (this.#reports.length === 0) return;
     const reports = this.#reports;
     this.#reports = [];
-    const message: RoomMessage = { type: 'reports', reports };
-    this.#port.postMessage(message, transferable(reports));
+    const message: LinkWorkerMessage = { type: 'reports', reports };
+    this.#port.postMessage(message, transferableBuffers(reports));
   }
 
   /** Reports that wait go first: whoever gets an answer has heard what led to it. */
-  readonly #say = (message: RoomMessage): void => {
+  readonly #post = (message: LinkWorkerMessage): void => {
     this.#flush();
     this.#port.postMessage(message);
   };
@@ -200,11 +211,11 @@ export class RoomLoop {
  * This thread mostly sleeps, and is to run when its time comes: a sleep is late by 50 us otherwise, or by as long as the
  * engine's own thread goes on (8 ms were seen in the warp clock). Without the right to it, it is late now and then.
  */
-function comeFirst(): void {
+function raiseThreadPriority(): void {
   libc.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
-  const lowestOfThem = Buffer.from([1, 0, 0, 0]);
+  const lowestPriority = Buffer.from([1, 0, 0, 0]);
   try {
-    libc.sched_setscheduler(0, SCHED_FIFO, lowestOfThem);
+    libc.sched_setscheduler(0, SCHED_FIFO, lowestPriority);
   } catch (error) {
     if (!(error instanceof SystemCallError) || error.code !== 'EPERM') throw error;
   }

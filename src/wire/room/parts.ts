@@ -1,70 +1,70 @@
 import { closeSync, openSync } from 'node:fs';
-import type { StampConverter } from '../../host/clock.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
 import type { Epoll } from '../../host/epoll.ts';
 import { NEUTRAL_NETEM } from '../../want/direction-state.ts';
-import { netemOptions } from '../queue/netem-options.ts';
-import { tryAbilities } from './abilities.ts';
-import { RoomApplier } from './applier.ts';
-import { RoomLogTimes } from '../logs/log-times.ts';
-import { RoomStreams } from '../stream/streams.ts';
-import { RoomTracer } from '../stream/tracer.ts';
-import { RoomBuilder } from '../links/builder.ts';
-import { RoomCapture } from '../capture/capture.ts';
-import { WholeCapture } from '../capture/whole-capture.ts';
+import { encodeNetemOptions } from '../queue/netem-options.ts';
+import { detectQdiscSupport } from './abilities.ts';
+import { StateApplier } from './applier.ts';
+import { LogTimeRecorder } from '../logs/log-times.ts';
+import { StreamScheduler } from '../stream/streams.ts';
+import { PacketTracer } from '../stream/tracer.ts';
+import { WireBuilder } from '../links/builder.ts';
+import { ControlCapture } from '../capture/capture.ts';
+import { FullCapture } from '../capture/whole-capture.ts';
 import { CarrierWait } from '../links/carrier-wait.ts';
-import { RoomEdges } from './edges.ts';
-import { RoomGauge } from '../gauge/gauge.ts';
-import { RoomNews } from '../links/news.ts';
-import { RoomRefusals } from '../send/refusals.ts';
-import { RoomSenders } from '../send/senders.ts';
-import { RoomStations } from '../links/station.ts';
-import { RoomSubscriptions } from '../links/subscriptions.ts';
-import { RoomTraffic } from '../gauge/traffic.ts';
+import { BoundaryQueue } from './edges.ts';
+import { TimingMeter } from '../gauge/gauge.ts';
+import { NetworkMonitor } from '../links/news.ts';
+import { Rejecter } from '../send/refusals.ts';
+import { FrameInjector } from '../send/senders.ts';
+import { NetnsHandles } from '../links/station.ts';
+import { NetlinkSubscriptions } from '../links/subscriptions.ts';
+import { TrafficCounter } from '../gauge/traffic.ts';
 import { bothEnds } from '../links/wire.ts';
-import { RoomWires } from '../links/wires.ts';
-import type { RoomAbilities, RoomOptions, RoomReport } from '../room.ts';
+import { WireSet } from '../links/wires.ts';
+import type { QdiscSupport, LinkNamespaceOptions, LinkNamespaceReport } from '../room.ts';
 
 /** All that the room's thread works with, in the network namespace that it was born in. */
-export interface RoomParts {
-  readonly abilities: RoomAbilities;
-  readonly news: RoomNews;
-  readonly subscriptions: RoomSubscriptions;
-  readonly wires: RoomWires;
+export interface LinkNamespaceComponents {
+  readonly qdiscSupport: QdiscSupport;
+  readonly network: NetworkMonitor;
+  readonly subscriptions: NetlinkSubscriptions;
+  readonly wires: WireSet;
   readonly carrierWait: CarrierWait;
-  readonly edges: RoomEdges;
-  readonly applier: RoomApplier;
-  readonly capture: RoomCapture;
-  readonly streams: RoomStreams;
-  readonly senders: RoomSenders;
-  readonly refusals: RoomRefusals;
-  readonly traffic: RoomTraffic;
-  readonly gauge: RoomGauge;
-  readonly logTimes: RoomLogTimes;
-  readonly wholeCapture: WholeCapture | undefined;
+  readonly boundaries: BoundaryQueue;
+  readonly applier: StateApplier;
+  readonly capture: ControlCapture;
+  readonly streams: StreamScheduler;
+  readonly senders: FrameInjector;
+  readonly rejecter: Rejecter;
+  readonly traffic: TrafficCounter;
+  readonly meter: TimingMeter;
+  readonly logTimes: LogTimeRecorder;
+  readonly fullCapture: FullCapture | undefined;
   close(): void;
 }
 
-export interface PartsContext {
-  readonly clock: StampConverter;
+export interface ComponentsContext {
+  readonly clock: TimestampConverter;
   readonly epoll: Epoll;
   /** CLOCK_MONOTONIC ns of lab ns 0 */
   readonly originNs: number;
   /** lab ns */
   readonly now: () => number;
-  readonly report: (report: RoomReport) => void;
-  readonly options: RoomOptions;
+  readonly report: (report: LinkNamespaceReport) => void;
+  readonly options: LinkNamespaceOptions;
 }
 
-export function makeParts(context: PartsContext): RoomParts {
+export function createComponents(context: ComponentsContext): LinkNamespaceComponents {
   const { clock, now, report } = context;
-  const stations = new RoomStations();
-  const { room } = stations;
-  const { socket } = room;
-  const roomNetnsFd = openSync('/proc/thread-self/ns/net', 'r');
-  const abilities = tryAbilities(socket, roomNetnsFd);
-  const neutralNetem = netemOptions(NEUTRAL_NETEM);
-  const builder = new RoomBuilder({ room, abilities, roomNetnsFd, neutralNetem });
-  const news = new RoomNews({
+  const namespaces = new NetnsHandles();
+  const { linkNamespace } = namespaces;
+  const { socket } = linkNamespace;
+  const linkNetnsFd = openSync('/proc/thread-self/ns/net', 'r');
+  const qdiscSupport = detectQdiscSupport(socket, linkNetnsFd);
+  const neutralNetem = encodeNetemOptions(NEUTRAL_NETEM);
+  const builder = new WireBuilder({ linkNamespace, qdiscSupport, linkNetnsFd, neutralNetem });
+  const network = new NetworkMonitor({
     socket,
     now,
     report,
@@ -72,65 +72,65 @@ export function makeParts(context: PartsContext): RoomParts {
       wires.interfaceChanged(nsid, change);
     },
   });
-  const { nodes, interfaces } = news;
-  const wires = new RoomWires({
+  const { nodes, interfaces } = network;
+  const wires = new WireSet({
     socket,
-    stations,
+    namespaces,
     builder,
     nodes,
     interfaces,
     onBuilt: (wire) => {
-      capture.place(wire);
-      wholeCapture?.place(wire);
-      applier.wireBuilt(wire);
-      traffic.wireBuilt(bothEnds(wire).map(({ device }) => device));
+      capture.registerWire(wire);
+      fullCapture?.registerWire(wire);
+      applier.onWireBuilt(wire);
+      traffic.onWireBuilt(bothEnds(wire).map(({ device }) => device));
     },
   });
-  const traffic = new RoomTraffic({ room, wires, abilities });
-  const senders = new RoomSenders({ wires, traffic, now, report });
-  const refusals = new RoomRefusals({ clock, epoll: context.epoll, wires, now });
-  const gauge = new RoomGauge({ clock, wires, now });
-  const applier = new RoomApplier({ wires, abilities, now, senders, refusals, gauge });
-  const capture = new RoomCapture(clock, context.epoll);
+  const traffic = new TrafficCounter({ linkNamespace, wires, qdiscSupport });
+  const senders = new FrameInjector({ wires, traffic, now, report });
+  const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
+  const meter = new TimingMeter({ clock, wires, now });
+  const applier = new StateApplier({ wires, qdiscSupport, now, senders, rejecter, meter });
+  const capture = new ControlCapture(clock, context.epoll);
   const { frames } = context.options;
-  if (frames?.by === 'kernel') capture.offerToHost(context.originNs);
-  const wholeCapture = frames?.by === 'room' ? new WholeCapture(clock, frames.path) : undefined;
-  const tracer = new RoomTracer(clock, now, (frame) => capture.passageOf(frame));
-  const streams = new RoomStreams({ ...context, tracer });
-  const logTimes = new RoomLogTimes(now);
-  const subscriptions = new RoomSubscriptions(context);
+  if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
+  const fullCapture = frames?.by === 'room' ? new FullCapture(clock, frames.path) : undefined;
+  const tracer = new PacketTracer(clock, now, (frame) => capture.locateFrame(frame));
+  const streams = new StreamScheduler({ ...context, tracer });
+  const logTimes = new LogTimeRecorder(now);
+  const subscriptions = new NetlinkSubscriptions(context);
   return {
-    abilities,
-    news,
+    qdiscSupport,
+    network,
     subscriptions,
     wires,
     carrierWait: new CarrierWait(wires),
-    edges: new RoomEdges(),
+    boundaries: new BoundaryQueue(),
     applier,
     capture,
     streams,
     senders,
-    refusals,
+    rejecter,
     traffic,
-    gauge,
+    meter,
     logTimes,
-    wholeCapture,
+    fullCapture,
     close: () => {
-      wholeCapture?.close(now());
-      const own = [
+      fullCapture?.close(now());
+      const closables = [
         streams,
         tracer,
         senders,
-        refusals,
-        gauge,
+        rejecter,
+        meter,
         capture,
         logTimes,
-        news,
+        network,
         subscriptions,
-        stations,
+        namespaces,
       ];
-      for (const part of own) part.close();
-      closeSync(roomNetnsFd);
+      for (const component of closables) component.close();
+      closeSync(linkNetnsFd);
     },
   };
 }

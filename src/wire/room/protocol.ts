@@ -1,29 +1,29 @@
 import type {
   StreamSpec,
   WatchedLogs,
-  RoomAbilities,
-  RoomEdge,
-  RoomOptions,
-  RoomReport,
+  QdiscSupport,
+  ScheduledBoundary,
+  LinkNamespaceOptions,
+  LinkNamespaceReport,
   WireSpec,
 } from '../room.ts';
-import type { WireWant } from '../../want/want.ts';
+import type { DesiredEffect } from '../../want/want.ts';
 
 /** What the room's two halves say to each other: structured clones over one MessagePort. */
 
 /** Given to the worker at its start. */
-export interface RoomStart {
+export interface LinkWorkerData {
   /** CLOCK_MONOTONIC ns that are lab ns 0 */
   readonly originNs: number;
   /** rung after each command; the worker sleeps in epoll and hears nothing else */
   readonly eventFd: number;
   /** one Int32: not 0 means that the process ends, so leave at once */
   readonly stop: SharedArrayBuffer;
-  readonly options: RoomOptions;
+  readonly options: LinkNamespaceOptions;
 }
 
 /** Main thread to worker. Those with `call` are answered by `returned` or `failed`, once. */
-export type RoomCommand =
+export type LinkWorkerCommand =
   | {
       readonly type: 'watch-node';
       readonly call: number;
@@ -32,9 +32,9 @@ export type RoomCommand =
     }
   | { readonly type: 'add-wires'; readonly call: number; readonly wires: readonly WireSpec[] }
   | { readonly type: 'set-node-alive'; readonly node: string; readonly alive: boolean }
-  | { readonly type: 'schedule'; readonly edge: RoomEdge }
-  | { readonly type: 'replace-edges'; readonly edges: readonly RoomEdge[] }
-  | { readonly type: 'warm-up'; readonly wants: readonly WireWant[] }
+  | { readonly type: 'schedule'; readonly edge: ScheduledBoundary }
+  | { readonly type: 'replace-edges'; readonly edges: readonly ScheduledBoundary[] }
+  | { readonly type: 'warm-up'; readonly wants: readonly DesiredEffect[] }
   | { readonly type: 'start-stream'; readonly stream: StreamSpec }
   | { readonly type: 'watch-traffic'; readonly everyNs: number }
   | { readonly type: 'watch-routes'; readonly call: number }
@@ -45,12 +45,12 @@ export type RoomCommand =
   | { readonly type: 'close-netlink'; readonly fd: number }
   | { readonly type: 'close'; readonly call: number };
 
-export type CallCommand = Extract<RoomCommand, { call: number }>;
+export type LinkWorkerCall = Extract<LinkWorkerCommand, { call: number }>;
 
 /** Worker to main thread. */
-export type RoomMessage =
-  | { readonly type: 'started'; readonly abilities: RoomAbilities }
-  | { readonly type: 'reports'; readonly reports: readonly RoomReport[] }
+export type LinkWorkerMessage =
+  | { readonly type: 'started'; readonly abilities: QdiscSupport }
+  | { readonly type: 'reports'; readonly reports: readonly LinkNamespaceReport[] }
   | { readonly type: 'returned'; readonly call: number }
   | {
       readonly type: 'failed';

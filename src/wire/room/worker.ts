@@ -1,9 +1,12 @@
 import { workerData, type MessagePort } from 'node:worker_threads';
-import { RoomLoop } from './loop.ts';
-import type { RoomStart } from './protocol.ts';
+import { LinkNamespaceLoop } from './loop.ts';
+import type { LinkWorkerData } from './protocol.ts';
 
-const { start, port } = workerData as { readonly start: RoomStart; readonly port: MessagePort };
+const { start, port } = workerData as {
+  readonly start: LinkWorkerData;
+  readonly port: MessagePort;
+};
 
 // from here on this thread sleeps in epoll and never comes back to Node's own loop until the room is closed
-new RoomLoop(start, port).run();
+new LinkNamespaceLoop(start, port).run();
 port.close();

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { DirectionState, DropRule } from '../../want/direction-state.ts';
-import type { AskedDose, FrameClass } from '../../want/want.ts';
+import type { ExpectedEffect, FrameClass } from '../../want/want.ts';
 
 /** Named counters of nftables: which of them belong to which fault of which direction. */
 
@@ -19,7 +19,7 @@ const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
 };
 
 /** The part of a rule that counts. */
-export function counter(kind: CounterKind, fault: string, device: string): string {
+export function counterStatement(kind: CounterKind, fault: string, device: string): string {
   return `counter name "${counterName(kind, fault, device)}"`;
 }
 
@@ -36,7 +36,7 @@ function counterName(kind: CounterKind, fault: string, device: string): string {
 /** The counters that tell what a fault met and did on a direction. */
 export interface FaultCounters {
   readonly fault: string;
-  readonly quantity: AskedDose['quantity'];
+  readonly quantity: ExpectedEffect['quantity'];
   readonly seen: string;
   /** null: the netem has dropped what it has dropped; the rules only count what it was given */
   readonly hit: string | null;
@@ -48,14 +48,14 @@ export interface FaultCounters {
  * As large as whoever has much to send makes them, and not so large that the fault is for them: that such frames pass, and
  * no larger ones, shows that senders keep to a smaller size. 1280 B is the smallest MTU of IPv6 (RFC 8200).
  */
-export function nearlyOf(match: FrameClass): FrameClass | undefined {
+export function nearLimitClass(match: FrameClass): FrameClass | undefined {
   const { largerThanBytes } = match;
   if (largerThanBytes === undefined) return undefined;
   return { ...match, largerThanBytes: Math.min(Math.floor(largerThanBytes * 0.75), 1279) };
 }
 
 /** The rules that are for large frames, one a fault. */
-export function rulesBySize({
+export function sizeLimitedRules({
   drops,
   duplicates,
   impairs,
@@ -67,8 +67,12 @@ export function rulesBySize({
 }
 
 /** Which counters (names in table `faults`) belong to which fault of a direction; none for carrier. */
-export function faultCounters(state: DirectionState, enters: string): readonly FaultCounters[] {
-  const of = (kind: CounterKind, fault: string): string => counterName(kind, fault, enters);
+export function listFaultCounters(
+  state: DirectionState,
+  entryDevice: string,
+): readonly FaultCounters[] {
+  const nameFor = (kind: CounterKind, fault: string): string =>
+    counterName(kind, fault, entryDevice);
   const pairs = (
     rules: readonly DropRule[],
     quantity: 'loss' | 'duplicate',
@@ -77,40 +81,40 @@ export function faultCounters(state: DirectionState, enters: string): readonly F
     unique(rules.map(({ fault }) => fault)).map((fault) => ({
       fault,
       quantity,
-      seen: of(kinds[0], fault),
-      hit: of(kinds[1], fault),
+      seen: nameFor(kinds[0], fault),
+      hit: nameFor(kinds[1], fault),
     }));
-  const sized = rulesBySize(state).map(({ fault }) => fault);
+  const sized = sizeLimitedRules(state).map(({ fault }) => fault);
   const counters = [
     ...state.cut.map((fault): FaultCounters => {
-      const name = of('cut', fault);
+      const name = nameFor('cut', fault);
       return { fault, quantity: 'cut', seen: name, hit: name };
     }),
     ...pairs(state.drops, 'loss', ['seen', 'hit']),
     ...pairs(state.duplicates, 'duplicate', ['dup-seen', 'dup-hit']),
     ...unique(state.joins.map(({ fault }) => fault)).map((fault): FaultCounters => {
-      const name = of('join', fault);
+      const name = nameFor('join', fault);
       return { fault, quantity: 'joined', seen: name, hit: name };
     }),
     ...unique(state.impairs.map(({ fault }) => fault)).map((fault): FaultCounters => ({
       fault,
       quantity: 'impair',
-      seen: of('impair', fault),
+      seen: nameFor('impair', fault),
       hit: null,
     })),
   ];
   return counters.map((each) =>
-    sized.includes(each.fault) ? { ...each, near: of('near', each.fault) } : each,
+    sized.includes(each.fault) ? { ...each, near: nameFor('near', each.fault) } : each,
   );
 }
 
 /** All counters that a state needs. */
-export function counterNames(state: DirectionState, enters: string): readonly string[] {
-  const all = faultCounters(state, enters);
-  return unique(all.flatMap(namesOf));
+export function stateCounterNames(state: DirectionState, entryDevice: string): readonly string[] {
+  const all = listFaultCounters(state, entryDevice);
+  return unique(all.flatMap(flattenCounterNames));
 }
 
-export function namesOf({ seen, hit, near }: FaultCounters): readonly string[] {
+export function flattenCounterNames({ seen, hit, near }: FaultCounters): readonly string[] {
   return [seen, hit, near].filter((name) => typeof name === 'string');
 }
 

@@ -1,12 +1,12 @@
 import type { ChainSwitch } from '../../host/nft-switch.ts';
-import { COPIED, helpers, lines } from './nft-text.ts';
+import { DUPLICATED_MARK, bandMapCommands, joinCommands } from './nft-text.ts';
 import { NODE_RULES } from './rule-place.ts';
 
 /** The group of nfnetlink_log that rules in nodes hand control frames to; high, where nobody's ulogd is. */
-export const LOG_GROUP = 51717;
+export const CONTROL_LOG_GROUP = 51717;
 
 /** An interface of a node where a direct wire leaves it; `name` is that of the end ('w1a'). */
-export interface NodeEnd {
+export interface DirectWireEnd {
   readonly name: string;
   readonly interface: string;
 }
@@ -15,25 +15,26 @@ export interface NodeEnd {
  * The same for a node of a lab that runs already, where its frames leave it. Every frame of control protocols is copied
  * to LOG_GROUP (nfnetlink_log) before any fault; a copy that a fault made passes by all of it. Idempotent as the other.
  */
-export function nodeRuleset(ends: readonly NodeEnd[]): string {
+export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
   const { table } = NODE_RULES;
-  const own = `netdev ${table}`;
-  return lines([
-    `add table ${own} { flags owner ; }`,
-    ...helpers(own),
+  const qualifiedTable = `netdev ${table}`;
+  return joinCommands([
+    `add table ${qualifiedTable} { flags owner ; }`,
+    ...bandMapCommands(qualifiedTable),
     ...ends.flatMap(({ name, interface: device }) => [
-      `add counter ${own} seen_${name}`,
-      `add chain ${own} f_${name}`,
-      `add chain ${own} d_${name}`,
-      `add chain ${own} ${name} { type filter hook egress device "${device}" priority 0 ; }`,
-      `flush chain ${own} ${name}`,
-      `add rule ${own} ${name} meta mark ${COPIED} accept`,
-      `add rule ${own} ${name} counter name "seen_${name}"`,
+      `add counter ${qualifiedTable} seen_${name}`,
+      `add chain ${qualifiedTable} f_${name}`,
+      `add chain ${qualifiedTable} d_${name}`,
+      `add chain ${qualifiedTable} ${name} { type filter hook egress device "${device}" priority 0 ; }`,
+      `flush chain ${qualifiedTable} ${name}`,
+      `add rule ${qualifiedTable} ${name} meta mark ${DUPLICATED_MARK} accept`,
+      `add rule ${qualifiedTable} ${name} counter name "seen_${name}"`,
       ...CONTROL_FRAMES.map(
-        (select) => `add rule ${own} ${name} ${select} log group ${LOG_GROUP} snaplen 256`,
+        (select) =>
+          `add rule ${qualifiedTable} ${name} ${select} log group ${CONTROL_LOG_GROUP} snaplen 256`,
       ),
-      `add rule ${own} ${name} jump f_${name}`,
-      `add rule ${own} ${name} jump d_${name}`,
+      `add rule ${qualifiedTable} ${name} jump f_${name}`,
+      `add rule ${qualifiedTable} ${name} jump d_${name}`,
     ]),
   ]);
 }
@@ -51,7 +52,7 @@ const CONTROL_FRAMES: readonly string[] = [
  * As `switchChains` of host/nft-switch.ts: what each of the chains leads to from now on. All in one line: of several
  * libnftables 1.0.6 shows the first beside the kernel's error, not the one that was refused.
  */
-export function switchText(table: string, switches: readonly ChainSwitch[]): string {
+export function switchChainCommands(table: string, switches: readonly ChainSwitch[]): string {
   return switches
     .flatMap(({ from, to }) => [
       `flush chain netdev ${table} ${from}`,

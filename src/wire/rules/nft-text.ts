@@ -1,10 +1,10 @@
-import { tellRoom } from './refused-frames.ts';
-import { counter, nearlyOf, rulesBySize } from './fault-counters.ts';
+import { rejectLogStatement } from './refused-frames.ts';
+import { counterStatement, nearLimitClass, sizeLimitedRules } from './fault-counters.ts';
 import { TC_PRIO_CONTROL } from '../../host/qdisc.ts';
 import type { DirectionState, DropRule } from '../../want/direction-state.ts';
-import { ROOM_RULES, type RulePlace } from './rule-place.ts';
+import { LINK_NAMESPACE_RULES, type RuleLocation } from './rule-place.ts';
 import { GARP_PRELUDE, GARP_SET, needsGarpPrelude, selectFrames } from './selector.ts';
-import { BAND_MASK, BANDS_MAJOR, bandOfMark, type SteeredState } from '../../want/steering.ts';
+import { BAND_MASK, BANDS_MAJOR, markToBand, type SteeredState } from '../../want/steering.ts';
 import type { Direction } from '../../want/want.ts';
 
 /** Names of a direction in rules. */
@@ -13,14 +13,14 @@ export interface WireDevices {
   readonly enters: string;
   /** the device that copies go to, '"w1b"'; or its index: nft looks for names in the namespace that it runs in */
   readonly leaves: string;
-  readonly place: RulePlace;
+  readonly location: RuleLocation;
 }
 
-export type DeviceOf = (link: string, direction: Direction) => WireDevices;
+export type WireDevicesLookup = (link: string, direction: Direction) => WireDevices;
 
 /** Rules of a wire are `<device>`, of its faults `f_<device>` (drops, marks) and `d_<device>` (duplicates). */
-const WIRE = 'netdev wire';
-const FAULTS = `netdev ${ROOM_RULES.table}`;
+const WIRE_TABLE = 'netdev wire';
+const FAULTS_TABLE = `netdev ${LINK_NAMESPACE_RULES.table}`;
 
 /**
  * What stands in the room as long as it exists: per device the forwarding (priority 100) and the hooks for faults
@@ -29,17 +29,24 @@ const FAULTS = `netdev ${ROOM_RULES.table}`;
  */
 export function baseRuleset(wires: readonly { readonly name: string }[]): readonly string[] {
   return [
-    lines([`add table ${WIRE}`, `add table ${FAULTS}`, ...helpers(FAULTS)]),
+    joinCommands([
+      `add table ${WIRE_TABLE}`,
+      `add table ${FAULTS_TABLE}`,
+      ...bandMapCommands(FAULTS_TABLE),
+    ]),
     ...wires.map(({ name }) =>
-      lines([...deviceChains(`${name}a`, `${name}b`), ...deviceChains(`${name}b`, `${name}a`)]),
+      joinCommands([
+        ...deviceChains(`${name}a`, `${name}b`),
+        ...deviceChains(`${name}b`, `${name}a`),
+      ]),
     ),
   ];
 }
 
 /** What rules of faults refer to. */
-export function helpers(table: string): readonly string[] {
+export function bandMapCommands(table: string): readonly string[] {
   const bands = Array.from({ length: BAND_MASK }, (_, i) => i + 1).map(
-    (mark) => `${mark} : ${BANDS_MAJOR.toString(16)}:${bandOfMark(mark).toString(16)}`,
+    (mark) => `${mark} : ${BANDS_MAJOR.toString(16)}:${markToBand(mark).toString(16)}`,
   );
   return [
     `add map ${table} bands { type mark : classid ; }`,
@@ -51,19 +58,19 @@ export function helpers(table: string): readonly string[] {
 function deviceChains(enters: string, leaves: string): readonly string[] {
   const hook = `type filter hook ingress device "${enters}"`;
   return [
-    `add chain ${WIRE} ${enters} { ${hook} priority 100 ; }`,
-    `flush chain ${WIRE} ${enters}`,
-    `add rule ${WIRE} ${enters} fwd to "${leaves}"`,
-    `add counter ${FAULTS} seen_${enters}`,
-    `add chain ${FAULTS} f_${enters}`,
-    `add chain ${FAULTS} d_${enters}`,
-    `add chain ${FAULTS} ${enters} { ${hook} priority 0 ; }`,
-    `flush chain ${FAULTS} ${enters}`,
-    `add rule ${FAULTS} ${enters} counter name "seen_${enters}"`,
-    `add rule ${FAULTS} ${enters} jump f_${enters}`,
-    `add rule ${FAULTS} ${enters} ${HELLOS_FIRST}`,
-    `add rule ${FAULTS} ${enters} ${CHOOSE_BAND}`,
-    `add rule ${FAULTS} ${enters} jump d_${enters}`,
+    `add chain ${WIRE_TABLE} ${enters} { ${hook} priority 100 ; }`,
+    `flush chain ${WIRE_TABLE} ${enters}`,
+    `add rule ${WIRE_TABLE} ${enters} fwd to "${leaves}"`,
+    `add counter ${FAULTS_TABLE} seen_${enters}`,
+    `add chain ${FAULTS_TABLE} f_${enters}`,
+    `add chain ${FAULTS_TABLE} d_${enters}`,
+    `add chain ${FAULTS_TABLE} ${enters} { ${hook} priority 0 ; }`,
+    `flush chain ${FAULTS_TABLE} ${enters}`,
+    `add rule ${FAULTS_TABLE} ${enters} counter name "seen_${enters}"`,
+    `add rule ${FAULTS_TABLE} ${enters} jump f_${enters}`,
+    `add rule ${FAULTS_TABLE} ${enters} ${PRIORITIZE_BPDUS}`,
+    `add rule ${FAULTS_TABLE} ${enters} ${CHOOSE_BAND}`,
+    `add rule ${FAULTS_TABLE} ${enters} jump d_${enters}`,
   ];
 }
 
@@ -75,26 +82,29 @@ export interface HookRules {
 }
 
 /** What both hooks of a direction do in this state. */
-export function hookRules(state: SteeredState, deviceOf: DeviceOf): readonly HookRules[] {
-  const devices = deviceOf(state.link, state.direction);
+export function hookRules(
+  state: SteeredState,
+  lookUpDevices: WireDevicesLookup,
+): readonly HookRules[] {
+  const devices = lookUpDevices(state.link, state.direction);
   return [
     { hook: `f_${devices.enters}`, rules: dropAndMarkRules(state, devices) },
     {
       hook: `d_${devices.enters}`,
-      rules: [...duplicateRules(state, devices), ...joinRules(state, devices, deviceOf)],
+      rules: [...duplicateRules(state, devices), ...joinRules(state, devices, lookUpDevices)],
     },
   ];
 }
 
 /** Nothing leads to the chain yet. Counters are never deleted or reset: a dose is counted over all edges of a flap. */
-export function chainText(
+export function addChainCommands(
   table: string,
   chain: string,
   rules: readonly string[],
   counters: readonly string[],
 ): string {
   const hasGarp = rules.some((rule) => rule.includes('@garp'));
-  return lines([
+  return joinCommands([
     // only where it is needed: the kernel looks through all of its places once a second
     ...(hasGarp ? [`add set netdev ${table} ${GARP_SET}`] : []),
     ...counters.map((name) => `add counter netdev ${table} ${name}`),
@@ -103,12 +113,12 @@ export function chainText(
   ]);
 }
 
-export function deleteChainText(table: string, chain: string): string {
-  return lines([`delete chain netdev ${table} ${chain}`]);
+export function deleteChainCommand(table: string, chain: string): string {
+  return joinCommands([`delete chain netdev ${table} ${chain}`]);
 }
 
 /** Whether the rules are the same: a look that is quick and errs on the side of "no": `compose` gives the same parts for the same wants. */
-export function sameRules(a: SteeredState, b: SteeredState): boolean {
+export function hasSameRules(a: SteeredState, b: SteeredState): boolean {
   return (
     a.cut === b.cut &&
     a.drops === b.drops &&
@@ -120,8 +130,11 @@ export function sameRules(a: SteeredState, b: SteeredState): boolean {
   );
 }
 
-function dropAndMarkRules(state: SteeredState, { enters, place }: WireDevices): readonly string[] {
-  const { hook } = place;
+function dropAndMarkRules(
+  state: SteeredState,
+  { enters, location }: WireDevices,
+): readonly string[] {
+  const { hook } = location;
   const matches = [...state.drops, ...state.duplicates, ...state.steered].map(({ match }) => match);
   const hasGarp = matches.some(needsGarpPrelude);
   const drop = DROP[hook];
@@ -130,20 +143,22 @@ function dropAndMarkRules(state: SteeredState, { enters, place }: WireDevices): 
     // marks that the node has given its frames have done their work; they must not be taken for ours
     ...(hook === 'egress' && isMarked ? ['meta mark set 0'] : []),
     ...(hasGarp ? GARP_PRELUDE : []),
-    ...state.cut.map((fault) => counter('cut', fault, enters)),
+    ...state.cut.map((fault) => counterStatement('cut', fault, enters)),
     ...(state.cut.length > 0 ? [drop] : []),
-    ...rulesBySize(state).flatMap(({ fault, match }) =>
-      selectFrames(nearlyOf(match) ?? match, hook).map((select) =>
-        join(select, counter('near', fault, enters)),
+    ...sizeLimitedRules(state).flatMap(({ fault, match }) =>
+      selectFrames(nearLimitClass(match) ?? match, hook).map((select) =>
+        joinParts(select, counterStatement('near', fault, enters)),
       ),
     ),
     ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', enters, drop, hook)),
     ...state.impairs.flatMap(({ fault, match }) =>
-      selectFrames(match, hook).map((select) => join(select, counter('impair', fault, enters))),
+      selectFrames(match, hook).map((select) =>
+        joinParts(select, counterStatement('impair', fault, enters)),
+      ),
     ),
     ...state.steered.flatMap(({ match, bit }) =>
       selectFrames(match, hook).map((select) =>
-        join(select, `meta mark set meta mark | ${1 << bit}`),
+        joinParts(select, `meta mark set meta mark | ${1 << bit}`),
       ),
     ),
     ...(hook === 'egress' && state.steered.length > 0 ? [CHOOSE_BAND] : []),
@@ -151,33 +166,33 @@ function dropAndMarkRules(state: SteeredState, { enters, place }: WireDevices): 
 }
 
 /** The wire has taken from them what the bridge had given them; the queue of the link knows it (queue/tree.ts). */
-const HELLOS_FIRST = `ether daddr 01:80:c2:00:00:00 meta priority set 0:${TC_PRIO_CONTROL}`;
+const PRIORITIZE_BPDUS = `ether daddr 01:80:c2:00:00:00 meta priority set 0:${TC_PRIO_CONTROL}`;
 const CHOOSE_BAND = `meta priority set meta mark & ${BAND_MASK} map @bands`;
 
 /**
  * How a frame is lost. A plain drop where a node sends is told to the sender, and TCP takes it for a full queue of its
  * own; what is handed on to an interface that there never is (the highest index) is sent, and gone.
  */
-const DROP: Readonly<Record<RulePlace['hook'], string>> = {
+const DROP: Readonly<Record<RuleLocation['hook'], string>> = {
   ingress: 'drop',
   egress: 'fwd to 2147483647',
 };
 
 /** The mark bit of "at least one fault wants a copy". */
-const COPY = '0x40000000';
+const DUPLICATE_BIT = '0x40000000';
 /** The mark of a copy that leaves a node: it comes by the same hook again. */
-export const COPIED = '0xca05ca05';
+export const DUPLICATED_MARK = '0xca05ca05';
 
 function duplicateRules(state: DirectionState, devices: WireDevices): readonly string[] {
   if (state.duplicates.length === 0) return [];
-  const { enters, leaves, place } = devices;
-  const verdict = `meta mark set meta mark | ${COPY}`;
-  const copied = place.hook === 'egress' ? ` meta mark set ${COPIED}` : '';
+  const { enters, leaves, location } = devices;
+  const verdict = `meta mark set meta mark | ${DUPLICATE_BIT}`;
+  const copied = location.hook === 'egress' ? ` meta mark set ${DUPLICATED_MARK}` : '';
   return [
     ...state.duplicates.flatMap((rule) =>
-      ratioRules(rule, 'duplicate', enters, verdict, place.hook),
+      ratioRules(rule, 'duplicate', enters, verdict, location.hook),
     ),
-    `meta mark & ${COPY} == ${COPY}${copied} dup to ${leaves}`,
+    `meta mark & ${DUPLICATE_BIT} == ${DUPLICATE_BIT}${copied} dup to ${leaves}`,
   ];
 }
 
@@ -185,38 +200,38 @@ function duplicateRules(state: DirectionState, devices: WireDevices): readonly s
 function joinRules(
   { joins }: DirectionState,
   { enters }: WireDevices,
-  deviceOf: DeviceOf,
+  lookUpDevices: WireDevicesLookup,
 ): readonly string[] {
   return joins.map(({ fault, to }) => {
-    const { leaves } = deviceOf(to.link, to.direction);
-    return `${counter('join', fault, enters)} dup to ${leaves}`;
+    const { leaves } = lookUpDevices(to.link, to.direction);
+    return `${counterStatement('join', fault, enters)} dup to ${leaves}`;
   });
 }
 
 /** `<match> seen, [with probability] hit, verdict` for one fault; numgen is the dice. */
 function ratioRules(
   rule: DropRule,
-  what: 'drop' | 'duplicate',
+  kind: 'drop' | 'duplicate',
   device: string,
   verdict: string,
-  hook: RulePlace['hook'],
+  hook: RuleLocation['hook'],
 ): readonly string[] {
-  const seen = counter(what === 'drop' ? 'seen' : 'dup-seen', rule.fault, device);
-  const hit = counter(what === 'drop' ? 'hit' : 'dup-hit', rule.fault, device);
-  const told = rule.answer === undefined ? '' : tellRoom(rule.answer, rule.fault);
+  const seen = counterStatement(kind === 'drop' ? 'seen' : 'dup-seen', rule.fault, device);
+  const hit = counterStatement(kind === 'drop' ? 'hit' : 'dup-hit', rule.fault, device);
+  const logStatement = rule.answer === undefined ? '' : rejectLogStatement(rule.answer, rule.fault);
   const perMillion = Math.round(rule.ratio * 1e6);
   return selectFrames(rule.match, hook).map((select) => {
-    if (perMillion <= 0) return join(select, seen);
-    const dice = perMillion >= 1e6 ? '' : `numgen random mod 1000000 < ${perMillion}`;
-    return join(select, seen, dice, hit, told, verdict);
+    if (perMillion <= 0) return joinParts(select, seen);
+    const probability = perMillion >= 1e6 ? '' : `numgen random mod 1000000 < ${perMillion}`;
+    return joinParts(select, seen, probability, hit, logStatement, verdict);
   });
 }
 
-function join(...parts: readonly string[]): string {
+function joinParts(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join(' ');
 }
 
 /** Commands of nft, one a line. */
-export function lines(text: readonly string[]): string {
+export function joinCommands(text: readonly string[]): string {
   return text.map((line) => `${line}\n`).join('');
 }

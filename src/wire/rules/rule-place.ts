@@ -1,5 +1,5 @@
 /** Where the rules of a direction stand, and what follows from that. */
-export interface RulePlace {
+export interface RuleLocation {
   /** of family netdev */
   readonly table: string;
   /** a frame is seen as it comes in from a node, or as it leaves one */
@@ -9,6 +9,10 @@ export interface RulePlace {
 }
 
 /** Table `faults` of the wire room. */
-export const ROOM_RULES: RulePlace = { table: 'faults', hook: 'ingress', isOwned: false };
+export const LINK_NAMESPACE_RULES: RuleLocation = {
+  table: 'faults',
+  hook: 'ingress',
+  isOwned: false,
+};
 /** In a node of a lab that runs already. */
-export const NODE_RULES: RulePlace = { table: 'chaos', hook: 'egress', isOwned: true };
+export const NODE_RULES: RuleLocation = { table: 'chaos', hook: 'egress', isOwned: true };

@@ -1,35 +1,35 @@
 import type { ChainSwitch } from '../../host/nft-switch.ts';
 import { neutralState } from '../../want/direction-state.ts';
 import type { SteeredState } from '../../want/steering.ts';
-import { counterNames } from './fault-counters.ts';
+import { stateCounterNames } from './fault-counters.ts';
 import {
-  chainText,
-  deleteChainText,
+  addChainCommands,
+  deleteChainCommand,
   hookRules,
-  sameRules,
-  type DeviceOf,
+  hasSameRules,
+  type WireDevicesLookup,
   type HookRules,
 } from './nft-text.ts';
-import { byStation, type Station } from '../links/station.ts';
+import { groupByNetns, type NetnsHandle } from '../links/station.ts';
 import type { WireDirection } from '../../want/want.ts';
 
-type States = ReadonlyMap<string, SteeredState>;
+type SteeredStates = ReadonlyMap<string, SteeredState>;
 
 /** More sets of rules for one hook than this, and those that have not been in force for the longest time go. */
-const CHAINS_PER_HOOK = 256;
+const MAX_CHAINS_PER_HOOK = 256;
 
 /** What both hooks of a direction are to do, worked out once. */
-interface WantedRules {
+interface DesiredRules {
   readonly state: SteeredState;
   readonly hooks: readonly HookRules[];
 }
 
 /** The chains made for one hook, by the rules in them, the one used last at the end. */
-interface Hook {
+interface HookState {
   readonly chains: Map<string, string>;
-  made: number;
+  chainCount: number;
   /** rules in force, null: none */
-  inForce: string | null;
+  activeRules: string | null;
 }
 
 /**
@@ -37,83 +37,87 @@ interface Hook {
  * changes the jump targets of the hooks, in one netlink transaction (one per node in an existing lab). Using libnftables at that
  * moment would cost 2.7 ms, because it reads the whole ruleset for each transaction.
  */
-export class RoomRules {
-  readonly #stationOf: (at: WireDirection) => Station;
-  readonly #deviceOf: DeviceOf;
-  readonly #hooks = new Map<string, Hook>();
+export class FaultRules {
+  readonly #getNetns: (at: WireDirection) => NetnsHandle;
+  readonly #lookUpDevices: WireDevicesLookup;
+  readonly #hooks = new Map<string, HookState>();
   readonly #counters = new Set<string>();
 
-  constructor(stationOf: (at: WireDirection) => Station, deviceOf: DeviceOf) {
-    this.#stationOf = stationOf;
-    this.#deviceOf = deviceOf;
+  constructor(getNetns: (at: WireDirection) => NetnsHandle, lookUpDevices: WireDevicesLookup) {
+    this.#getNetns = getNetns;
+    this.#lookUpDevices = lookUpDevices;
   }
 
   /** Makes the chains that these states need and that are not there yet. No frame is touched. */
   warmUp(states: Iterable<SteeredState>): void {
-    this.#make([...states].map((state) => ({ state, hooks: hookRules(state, this.#deviceOf) })));
+    this.#createChains(
+      [...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })),
+    );
   }
 
-  #make(wanted: readonly WantedRules[]): void {
-    for (const [station, own] of byStation(wanted, ({ state }) => this.#stationOf(state))) {
+  #createChains(desired: readonly DesiredRules[]): void {
+    for (const [netns, group] of groupByNetns(desired, ({ state }) => this.#getNetns(state))) {
       // nothing leads to them yet
-      const parts = own.map((each) => this.#missing(each, station.rules.table));
-      station.nft.runInParts(parts.filter((part) => part !== ''));
+      const parts = group.map((each) => this.#missingChainCommands(each, netns.rules.table));
+      netns.nft.runInParts(parts.filter((part) => part !== ''));
     }
   }
 
   /** From one state of the room to another. Directions that stay the same are not touched. */
-  change(before: States, after: States): void {
+  change(before: SteeredStates, after: SteeredStates): void {
     const changed = changedStates(before, after).map((state) => ({
       state,
-      hooks: hookRules(state, this.#deviceOf),
+      hooks: hookRules(state, this.#lookUpDevices),
     }));
-    this.#make(changed);
-    for (const [station, own] of byStation(changed, ({ state }) => this.#stationOf(state))) {
-      const switches = own.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switch(each)));
-      if (switches.length > 0) station.switchChains(switches);
+    this.#createChains(changed);
+    for (const [netns, group] of groupByNetns(changed, ({ state }) => this.#getNetns(state))) {
+      const switches = group.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switch(each)));
+      if (switches.length > 0) netns.switchChains(switches);
     }
   }
 
   #switch({ hook: from, rules }: HookRules): ChainSwitch[] {
     const hook = this.#hook(from);
-    const wanted = rules.length === 0 ? null : rules.join('\n');
-    if (wanted === hook.inForce) return [];
-    hook.inForce = wanted;
-    if (wanted === null) return [{ from, to: null }];
-    const to = usedAgain(hook, wanted);
+    const desired = rules.length === 0 ? null : rules.join('\n');
+    if (desired === hook.activeRules) return [];
+    hook.activeRules = desired;
+    if (desired === null) return [{ from, to: null }];
+    const to = touchChain(hook, desired);
     if (to === undefined) throw new Error(`no chain was created for ${from}`);
     return [{ from, to }];
   }
 
-  #missing({ state, hooks }: WantedRules, table: string): string {
-    const { enters } = this.#deviceOf(state.link, state.direction);
+  #missingChainCommands({ state, hooks }: DesiredRules, table: string): string {
+    const { enters } = this.#lookUpDevices(state.link, state.direction);
     return hooks
       .map(({ hook: name, rules }) => {
         const hook = this.#hook(name);
         const key = rules.join('\n');
-        if (rules.length === 0 || usedAgain(hook, key) !== undefined) return '';
-        const chain = `${name}_${String(++hook.made)}`;
+        if (rules.length === 0 || touchChain(hook, key) !== undefined) return '';
+        const chain = `${name}_${String(++hook.chainCount)}`;
         hook.chains.set(key, chain);
-        const fresh = counterNames(state, enters).filter((each) => !this.#counters.has(each));
-        for (const each of fresh) this.#counters.add(each);
-        return `${chainText(table, chain, rules, fresh)}${this.#forget(hook, table)}`;
+        const newCounters = stateCounterNames(state, enters).filter(
+          (each) => !this.#counters.has(each),
+        );
+        for (const each of newCounters) this.#counters.add(each);
+        return `${addChainCommands(table, chain, rules, newCounters)}${this.#evictOldest(hook, table)}`;
       })
       .join('');
   }
 
-  #forget(hook: Hook, table: string): string {
-    if (hook.chains.size <= CHAINS_PER_HOOK) return '';
-    const oldest = [...hook.chains].find(([rules]) => rules !== hook.inForce);
+  #evictOldest(hook: HookState, table: string): string {
+    if (hook.chains.size <= MAX_CHAINS_PER_HOOK) return '';
+    const oldest = [...hook.chains].find(([rules]) => rules !== hook.activeRules);
     if (oldest === undefined) return '';
     hook.chains.delete(oldest[0]);
-    return deleteChainText(table, oldest[1]);
+    return deleteChainCommand(table, oldest[1]);
   }
 
-  #hook(name: string): Hook {
+  #hook(name: string): HookState {
     const hook = this.#hooks.get(name) ?? {
       chains: new Map<string, string>(),
-      made: 0,
-      inForce: null,
+      chainCount: 0,
+      activeRules: null,
     };
     this.#hooks.set(name, hook);
     return hook;
@@ -121,15 +125,15 @@ export class RoomRules {
 
   /** What the kernel lists for a direction, one text a rule. */
   readBack(at: WireDirection): string[] {
-    const station = this.#stationOf(at);
-    const { enters } = this.#deviceOf(at.link, at.direction);
+    const netns = this.#getNetns(at);
+    const { enters } = this.#lookUpDevices(at.link, at.direction);
     return [`f_${enters}`, `d_${enters}`].flatMap((hook) => {
-      const [jump] = this.#list(station, hook);
-      return jump === undefined ? [] : this.#list(station, jump.replace(/^jump /u, ''));
+      const [jump] = this.#list(netns, hook);
+      return jump === undefined ? [] : this.#list(netns, jump.replace(/^jump /u, ''));
     });
   }
 
-  #list({ nft, rules }: Station, chain: string): string[] {
+  #list({ nft, rules }: NetnsHandle, chain: string): string[] {
     const listed = nft.run(`list chain netdev ${rules.table} ${chain}`);
     const lines = listed.split('\n').map((line) => line.trim());
     const start = lines.findIndex((line) => line.startsWith(`chain ${chain} `));
@@ -137,7 +141,7 @@ export class RoomRules {
   }
 }
 
-function usedAgain({ chains }: Hook, rules: string): string | undefined {
+function touchChain({ chains }: HookState, rules: string): string | undefined {
   const chain = chains.get(rules);
   if (chain === undefined) return undefined;
   chains.delete(rules);
@@ -146,13 +150,13 @@ function usedAgain({ chains }: Hook, rules: string): string | undefined {
 }
 
 /** Where rules may have changed; a direction that nobody wants any more goes back to neutral. */
-function changedStates(before: States, after: States): SteeredState[] {
+function changedStates(before: SteeredStates, after: SteeredStates): SteeredState[] {
   const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
   return keys.flatMap((key) => {
-    const [old, wanted] = [before.get(key), after.get(key)];
-    if (old !== undefined && wanted !== undefined && sameRules(old, wanted)) return [];
-    const at = wanted ?? old;
+    const [old, desired] = [before.get(key), after.get(key)];
+    if (old !== undefined && desired !== undefined && hasSameRules(old, desired)) return [];
+    const at = desired ?? old;
     if (at === undefined) return [];
-    return [wanted ?? { ...neutralState(at.link, at.direction), steered: [] }];
+    return [desired ?? { ...neutralState(at.link, at.direction), steered: [] }];
   });
 }

@@ -1,6 +1,13 @@
 import { isArp } from '../../want/want.ts';
 import type { FlowClass, FrameClass, ProtocolClass } from '../../want/want.ts';
-import { behindSecondTag, BRIDGES, FEWER_TAGS, ISIS_HEADER, PVST, TWO_TAGS } from './second-tag.ts';
+import {
+  doubleTaggedMatches,
+  BPDU_DESTINATIONS,
+  FEWER_TAGS,
+  ISIS_HEADER,
+  PVST,
+  TWO_TAGS,
+} from './second-tag.ts';
 
 /** Classes by nothing but the Ethernet address, whatever tags there are. */
 const BY_DESTINATION: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];
@@ -24,7 +31,7 @@ const BFD = '{ 3784, 3785, 4784, 6784, 7784 }';
  */
 const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   // customer and provider bridges (802.1Q table 8-1), without what else is sent there by Ethernet type (LLDP); PVST+
-  bpdu: [`${BRIDGES} meta protocol < 0x0600`, PVST],
+  bpdu: [`${BPDU_DESTINATIONS} meta protocol < 0x0600`, PVST],
   // 802.1AX: subtype 1 of the slow protocols
   lacp: ['meta protocol 0x8809 @nh,0,8 1'],
   // RFC 9568; keepalived with auth_type AH puts it behind an authentication header (RFC 4302)
@@ -103,13 +110,13 @@ export function selectFrames(
   const from =
     match.sourceMacs === undefined ? [] : [`ether saddr { ${match.sourceMacs.join(' , ')} }`];
   const flow = match.flow === undefined ? [] : selectFlow(match.flow, match.protocol);
-  const protocols = protocolsOf(match);
-  const opens = match.opens === true ? [OPENS] : [];
-  const behind = behindSecondTag(match);
+  const protocols = protocolMatches(match);
+  const opens = match.opens === true ? [TCP_SYN] : [];
+  const doubleTagged = doubleTaggedMatches(match);
   // what matches frames with two tags by itself counts the second one as a part of the packet
   const isByEthernet =
     (match.protocol === undefined || BY_DESTINATION.includes(match.protocol)) &&
-    flow.length + opens.length + behind.length === 0;
+    flow.length + opens.length + doubleTagged.length === 0;
   const isSized = isByEthernet && match.largerThanBytes !== undefined;
   return [
     ...protocols.map((protocol) => [
@@ -119,7 +126,7 @@ export function selectFrames(
     ...(isSized ? protocols : []).map((protocol) => [
       ...[protocol, ...from, TWO_TAGS, ...sizeWith(TAG_BYTES)],
     ]),
-    ...behind.map((tagged) => [
+    ...doubleTagged.map((tagged) => [
       ...(BY_DESTINATION.includes(match.protocol) ? protocols : []),
       ...[tagged, ...from, ...sizeWith(TAG_BYTES)],
     ]),
@@ -127,10 +134,10 @@ export function selectFrames(
 }
 
 /** SYN without ACK: the flags are in the 14th byte of the header (RFC 9293). */
-const OPENS = 'meta l4proto 6 @th,104,8 & 0x12 == 0x02';
+const TCP_SYN = 'meta l4proto 6 @th,104,8 & 0x12 == 0x02';
 
 /** The alternatives of its protocol; nft takes no rule of two transports. */
-function protocolsOf({ protocol, opens }: FrameClass): readonly string[] {
+function protocolMatches({ protocol, opens }: FrameClass): readonly string[] {
   if (protocol === undefined) return [''];
   return PROTOCOLS[protocol].filter((each) => opens !== true || !each.startsWith('udp '));
 }
@@ -149,13 +156,13 @@ function selectFlow(flow: FlowClass, protocol: ProtocolClass | undefined): reado
   return [
     ...(source === undefined ? [] : [address('saddr', source)]),
     ...(destination === undefined ? [] : [address('daddr', destination)]),
-    ...(flow.ipProtocol === undefined ? [] : [ofTransport(flow.ipProtocol)]),
+    ...(flow.ipProtocol === undefined ? [] : [transportMatch(flow.ipProtocol)]),
     ...(sourcePort === undefined ? [] : [`${transport} sport ${sourcePort}`]),
     ...(destinationPort === undefined ? [] : [`${transport} dport ${destinationPort}`]),
   ];
 }
 
-function ofTransport(name: 'tcp' | 'udp' | 'icmp'): string {
+function transportMatch(name: 'tcp' | 'udp' | 'icmp'): string {
   switch (name) {
     case 'tcp':
       return 'meta l4proto 6';

@@ -1,4 +1,4 @@
-import type { RefusalAnswer } from '../../want/want.ts';
+import type { RejectReply } from '../../want/want.ts';
 
 /** What a host, a firewall or a router in the way says of a packet that it refuses: RFC 9293 3.10.7.1, 792, 1812, 4443. */
 
@@ -9,23 +9,22 @@ const ETHER_TYPE = { ipv4: 0x0800, ipv6: 0x86dd } as const;
 const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
 const FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
 const TTL = 64;
-const SHORTEST_FRAME_BYTES = 60;
+const MIN_FRAME_BYTES = 60;
 /** of the refused packet, behind the header of ICMP: its own header, ports and sequence number */
-const REPEATED_BYTES = 128;
+const QUOTED_BYTES = 128;
 
 /** Codes of "destination unreachable": of ICMP (type 3) and of ICMPv6 (type 1). */
-const CODES: Readonly<Record<Exclude<RefusalAnswer, 'reset'>, readonly [v4: number, v6: number]>> =
-  {
-    'port-unreachable': [3, 4],
-    'host-unreachable': [1, 3],
-    'net-unreachable': [0, 0],
-    prohibited: [13, 1],
-  };
+const CODES: Readonly<Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>> = {
+  'port-unreachable': [3, 4],
+  'host-unreachable': [1, 3],
+  'net-unreachable': [0, 0],
+  prohibited: [13, 1],
+};
 
 /** ICMP messages that are errors themselves: nobody answers those (RFC 1122 3.2.2). */
-const ERRORS: readonly number[] = [3, 4, 5, 11, 12];
+const ICMP_ERROR_TYPES: readonly number[] = [3, 4, 5, 11, 12];
 
-interface Packet {
+interface RejectedPacket {
   readonly version: 4 | 6;
   readonly protocol: number;
   readonly source: Buffer;
@@ -33,7 +32,7 @@ interface Packet {
   /** from the IP header on, as far as it was copied */
   readonly bytes: Buffer;
   /** where the header after that of IP begins */
-  readonly transportAt: number;
+  readonly transportOffset: number;
   /** of what follows the IP header, whatever was copied of it */
   readonly transportBytes: number;
 }
@@ -44,82 +43,83 @@ interface Packet {
  *
  * @param frame from the Ethernet header on; it may be truncated after its transport header
  */
-export function refusalOf(frame: Buffer, answer: RefusalAnswer): Buffer | null {
+export function buildRejectReply(frame: Buffer, answer: RejectReply): Buffer | null {
   if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
-  let typeAt = 12;
-  while (typeAt + 2 <= frame.length && TAGS.includes(frame.readUInt16BE(typeAt))) {
-    typeAt += TAG_BYTES;
+  let typeOffset = 12;
+  while (typeOffset + 2 <= frame.length && TAGS.includes(frame.readUInt16BE(typeOffset))) {
+    typeOffset += TAG_BYTES;
   }
-  const networkAt = typeAt + 2;
-  if (networkAt + 20 > frame.length) return null;
-  const packet = packetOf(frame.readUInt16BE(typeAt), frame.subarray(networkAt));
+  const networkOffset = typeOffset + 2;
+  if (networkOffset + 20 > frame.length) return null;
+  const packet = parsePacket(frame.readUInt16BE(typeOffset), frame.subarray(networkOffset));
   if (packet === null) return null;
-  const payload = payloadOf(packet, answer);
+  const payload = buildPayload(packet, answer);
   if (payload === null) return null;
-  const back = Buffer.concat([
+  const reply = Buffer.concat([
     frame.subarray(6, 12),
     frame.subarray(0, 6),
-    frame.subarray(12, networkAt),
+    frame.subarray(12, networkOffset),
     ipHeader(packet, payload),
     payload.bytes,
   ]);
-  const padding = Buffer.alloc(Math.max(0, SHORTEST_FRAME_BYTES - back.length));
-  return Buffer.concat([back, padding]);
+  const padding = Buffer.alloc(Math.max(0, MIN_FRAME_BYTES - reply.length));
+  return Buffer.concat([reply, padding]);
 }
 
-function packetOf(etherType: number, bytes: Buffer): Packet | null {
+function parsePacket(etherType: number, bytes: Buffer): RejectedPacket | null {
   if (etherType === ETHER_TYPE.ipv4) {
-    const transportAt = ((bytes[0] ?? 0) & 0x0f) * 4;
+    const transportOffset = ((bytes[0] ?? 0) & 0x0f) * 4;
     const isLaterFragment = (bytes.readUInt16BE(6) & 0x1fff) !== 0;
     const [source, destination] = [bytes.subarray(12, 16), bytes.subarray(16, 20)];
     // to several, or from nobody
     if (isLaterFragment || (destination[0] ?? 0) >= 224 || source[0] === 0) return null;
     return {
-      ...{ version: 4, protocol: bytes[9] ?? 0, source, destination, bytes, transportAt },
-      transportBytes: bytes.readUInt16BE(2) - transportAt,
+      ...{ version: 4, protocol: bytes[9] ?? 0, source, destination, bytes, transportOffset },
+      transportBytes: bytes.readUInt16BE(2) - transportOffset,
     };
   }
   if (etherType !== ETHER_TYPE.ipv6 || bytes.length < 40) return null;
   const [source, destination] = [bytes.subarray(8, 24), bytes.subarray(24, 40)];
   if (destination[0] === 0xff || source.every((byte) => byte === 0)) return null;
   return {
-    ...{ version: 6, protocol: bytes[6] ?? 0, source, destination, bytes, transportAt: 40 },
+    ...{ version: 6, protocol: bytes[6] ?? 0, source, destination, bytes, transportOffset: 40 },
     transportBytes: bytes.readUInt16BE(4),
   };
 }
 
-interface Payload {
+interface ReplyPayload {
   readonly protocol: number;
   readonly bytes: Buffer;
 }
 
-function payloadOf(packet: Packet, answer: RefusalAnswer): Payload | null {
-  const { protocol, bytes, transportAt, version } = packet;
+function buildPayload(packet: RejectedPacket, answer: RejectReply): ReplyPayload | null {
+  const { protocol, bytes, transportOffset, version } = packet;
   if (protocol === PROTOCOL.tcp) {
-    if (transportAt + 20 > bytes.length) return null;
+    if (transportOffset + 20 > bytes.length) return null;
     // a reset is never answered, by nothing
-    if (((bytes[transportAt + 13] ?? 0) & FLAG.RST) !== 0) return null;
-    if (answer === 'reset') return reset(packet);
+    if (((bytes[transportOffset + 13] ?? 0) & FLAG.RST) !== 0) return null;
+    if (answer === 'reset') return buildTcpReset(packet);
   }
-  const type = bytes[transportAt] ?? 0;
-  if (protocol === PROTOCOL.icmp && ERRORS.includes(type)) return null;
+  const type = bytes[transportOffset] ?? 0;
+  if (protocol === PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
   // errors are below 128; neighbour discovery and MLD are no packets of users
   if (protocol === PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
   const code = CODES[answer === 'reset' ? 'port-unreachable' : answer];
-  const repeated = bytes.subarray(0, REPEATED_BYTES);
+  const quoted = bytes.subarray(0, QUOTED_BYTES);
   const head = Buffer.alloc(8);
   head.writeUInt8(version === 4 ? 3 : 1, 0);
   head.writeUInt8(version === 4 ? code[0] : code[1], 1);
-  const message = Buffer.concat([head, repeated]);
-  const own = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
-  const over = version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, own, message.length);
-  message.writeUInt16BE(checksum(over, message), 2);
-  return { protocol: own, bytes: message };
+  const message = Buffer.concat([head, quoted]);
+  const icmpProtocol = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
+  const pseudo =
+    version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
+  message.writeUInt16BE(checksum(pseudo, message), 2);
+  return { protocol: icmpProtocol, bytes: message };
 }
 
 /** As from a host that has no such connection, and nobody who listens. */
-function reset(packet: Packet): Payload {
-  const { bytes, transportAt: at, transportBytes } = packet;
+function buildTcpReset(packet: RejectedPacket): ReplyPayload {
+  const { bytes, transportOffset: at, transportBytes } = packet;
   const flags = bytes[at + 13] ?? 0;
   const dataBytes = transportBytes - ((bytes[at + 12] ?? 0) >>> 4) * 4;
   const has = (flag: number): number => ((flags & flag) === 0 ? 0 : 1);
@@ -140,7 +140,7 @@ function reset(packet: Packet): Payload {
 }
 
 /** From the one who was spoken to: whoever refuses in the way does not show itself. */
-function ipHeader({ version, source, destination }: Packet, payload: Payload): Buffer {
+function ipHeader({ version, source, destination }: RejectedPacket, payload: ReplyPayload): Buffer {
   const { protocol, bytes } = payload;
   if (version === 6) {
     const header = Buffer.alloc(8);
@@ -157,14 +157,14 @@ function ipHeader({ version, source, destination }: Packet, payload: Payload): B
   header.writeUInt16BE(0x4000, 6);
   header.writeUInt8(TTL, 8);
   header.writeUInt8(protocol, 9);
-  const whole = Buffer.concat([header, destination, source]);
-  whole.writeUInt16BE(checksum(whole), 10);
-  return whole;
+  const complete = Buffer.concat([header, destination, source]);
+  complete.writeUInt16BE(checksum(complete), 10);
+  return complete;
 }
 
 /** What checksums of TCP and ICMPv6 are over beside the message, which goes the other way. */
 function pseudoHeader(
-  { source, destination }: Packet,
+  { source, destination }: RejectedPacket,
   protocol: number,
   messageBytes: number,
 ): Buffer {

@@ -1,34 +1,34 @@
-import type { StampConverter } from '../../host/clock.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
 import { EPOLL, type Epoll } from '../../host/epoll.ts';
 import { NflogSocket } from '../../host/nflog-socket.ts';
-import { attempt, libc } from '../../host/libc.ts';
+import { libcUnchecked, libc } from '../../host/libc.ts';
 import { inNetns } from '../../host/namespaces.ts';
 import { openPacketSender } from '../../host/packet-sender.ts';
 import type { SteeredState } from '../../want/steering.ts';
-import { otherWay, REFUSAL_ANSWERS, type WireDirection } from '../../want/want.ts';
+import { oppositeDirection, REJECT_REPLIES, type WireDirection } from '../../want/want.ts';
 import { SEND_FLAGS } from '../stream/stream.ts';
-import { entering, isDirect, queueing, type WireEnd } from '../links/wire.ts';
-import type { RoomWires } from '../links/wires.ts';
-import { refusalOf } from './refusal.ts';
-import type { DoseReport } from '../room.ts';
-import type { Station } from '../links/station.ts';
-import { COPIED } from '../rules/nft-text.ts';
-import { markOfFault, REFUSED_BYTES, REFUSED_GROUP } from '../rules/refused-frames.ts';
+import { entryEnd, isDirect, queueEnd, type WireEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wires.ts';
+import { buildRejectReply } from './refusal.ts';
+import type { VerificationReport } from '../room.ts';
+import type { NetnsHandle } from '../links/station.ts';
+import { DUPLICATED_MARK } from '../rules/nft-text.ts';
+import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/refused-frames.ts';
 
 /** What a fault has refused on a direction. */
-interface Account {
+interface RejectTally {
   readonly at: WireDirection;
   readonly fault: string;
   /** packets that may be answered */
   seen: number;
   /** answers that the wire took */
-  told: number;
+  replied: number;
 }
 
-export interface RefusalsContext {
-  readonly clock: StampConverter;
+export interface RejecterContext {
+  readonly clock: TimestampConverter;
   readonly epoll: Epoll;
-  readonly wires: RoomWires;
+  readonly wires: WireSet;
   readonly now: () => number;
 }
 
@@ -36,16 +36,16 @@ export interface RefusalsContext {
  * Answers what faults refuse: rules hand such a frame to the room before they drop it, and the room tells its sender, on the
  * way back of the same wire, whose queue and delay hold for the answer.
  */
-export class RoomRefusals {
-  readonly #context: RefusalsContext;
-  readonly #loggers = new Map<Station, NflogSocket>();
-  readonly #fds = new Map<number, Station>();
+export class Rejecter {
+  readonly #context: RejecterContext;
+  readonly #loggers = new Map<NetnsHandle, NflogSocket>();
+  readonly #fds = new Map<number, NetnsHandle>();
   /** by direction and mark of the fault */
-  readonly #accounts = new Map<string, Account>();
+  readonly #tallies = new Map<string, RejectTally>();
   /** by the device that they send on */
   readonly #sockets = new Map<string, number>();
 
-  constructor(context: RefusalsContext) {
+  constructor(context: RejecterContext) {
     this.#context = context;
   }
 
@@ -54,21 +54,22 @@ export class RoomRefusals {
     for (const { link, direction, drops } of states) {
       for (const { fault, answer } of drops) {
         if (answer === undefined) continue;
-        const key = `${link} ${direction} ${markOfFault(fault)}`;
-        if (this.#accounts.has(key)) continue;
-        this.#accounts.set(key, { at: { link, direction }, fault, seen: 0, told: 0 });
-        this.#listen(entering(this.#context.wires.get(link), direction));
+        const key = `${link} ${direction} ${faultHash(fault)}`;
+        if (this.#tallies.has(key)) continue;
+        this.#tallies.set(key, { at: { link, direction }, fault, seen: 0, replied: 0 });
+        this.#listen(entryEnd(this.#context.wires.get(link), direction));
       }
     }
   }
 
-  #listen({ station, spec }: WireEnd): void {
-    if (this.#loggers.has(station)) return;
+  #listen({ netns, spec }: WireEnd): void {
+    if (this.#loggers.has(netns)) return;
     const { clock, epoll } = this.#context;
-    const make = (): NflogSocket => new NflogSocket(clock, REFUSED_GROUP, REFUSED_BYTES);
-    const logger = station.node === null ? make() : inNetns(spec.netnsFd, make);
-    this.#loggers.set(station, logger);
-    this.#fds.set(logger.fd, station);
+    const openLogger = (): NflogSocket =>
+      new NflogSocket(clock, REJECT_LOG_GROUP, REJECT_SNAP_BYTES);
+    const logger = netns.node === null ? openLogger() : inNetns(spec.netnsFd, openLogger);
+    this.#loggers.set(netns, logger);
+    this.#fds.set(logger.fd, netns);
     epoll.add(logger.fd, EPOLL.IN);
   }
 
@@ -78,30 +79,30 @@ export class RoomRefusals {
   }
 
   /** Tell the senders of all that was refused so far. */
-  answer(): void {
-    for (const [station, logger] of this.#loggers) {
+  sendReplies(): void {
+    for (const [netns, logger] of this.#loggers) {
       logger.drain(this.#context.now(), ({ ifindex, prefix, bytes }) => {
-        const [said, mark = ''] = prefix.split(' ');
-        const answer = REFUSAL_ANSWERS.find((each) => each === said);
-        const account = this.#accountOf(station, ifindex, mark);
-        if (account === undefined || answer === undefined) return;
-        const frame = refusalOf(bytes, answer);
+        const [answerName, mark = ''] = prefix.split(' ');
+        const answer = REJECT_REPLIES.find((each) => each === answerName);
+        const tally = this.#findTally(netns, ifindex, mark);
+        if (tally === undefined || answer === undefined) return;
+        const frame = buildRejectReply(bytes, answer);
         if (frame === null) return;
-        account.seen++;
-        if (this.#send(account.at, frame)) account.told++;
+        tally.seen++;
+        if (this.#send(tally.at, frame)) tally.replied++;
       });
       // whose they were nobody knows
       const lost = logger.takeLosses();
-      for (const account of lost === 0 ? [] : this.#accounts.values()) account.seen += lost;
+      for (const tally of lost === 0 ? [] : this.#tallies.values()) tally.seen += lost;
     }
   }
 
-  #accountOf(station: Station, ifindex: number, mark: string): Account | undefined {
-    for (const [key, account] of this.#accounts) {
+  #findTally(netns: NetnsHandle, ifindex: number, mark: string): RejectTally | undefined {
+    for (const [key, tally] of this.#tallies) {
       if (!key.endsWith(` ${mark}`)) continue;
-      const { link, direction } = account.at;
-      const end = entering(this.#context.wires.get(link), direction);
-      if (end.station === station && end.deviceIndex === ifindex) return account;
+      const { link, direction } = tally.at;
+      const end = entryEnd(this.#context.wires.get(link), direction);
+      if (end.netns === netns && end.deviceIndex === ifindex) return tally;
     }
     return undefined;
   }
@@ -109,27 +110,29 @@ export class RoomRefusals {
   /** False where the wire did not take it. */
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
     const wire = this.#context.wires.get(link);
-    const end = queueing(wire, otherWay(direction));
+    const end = queueEnd(wire, oppositeDirection(direction));
     const key = `${end.device} ${String(end.deviceIndex)}`;
     let fd = this.#sockets.get(key);
     if (fd === undefined) {
       // of a direct wire the answer leaves the far node, past the faults that act there
       fd = isDirect(wire)
-        ? inNetns(end.spec.netnsFd, () => openPacketSender(end.deviceIndex, Number(COPIED)))
+        ? inNetns(end.spec.netnsFd, () =>
+            openPacketSender(end.deviceIndex, Number(DUPLICATED_MARK)),
+          )
         : openPacketSender(end.deviceIndex);
       this.#sockets.set(key, fd);
     }
-    return attempt.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
+    return libcUnchecked.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
   }
 
   /** What these faults have refused so far. */
-  doses(wanted: (fault: string, at: WireDirection) => boolean): DoseReport[] {
-    if (this.#accounts.size === 0) return [];
-    this.answer();
-    return [...this.#accounts.values()]
-      .filter(({ fault, at }) => wanted(fault, at))
-      .map(({ at, fault, seen, told }) => ({
-        ...{ type: 'dose', ...at, fault, quantity: 'refused', seen, hit: told },
+  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+    if (this.#tallies.size === 0) return [];
+    this.sendReplies();
+    return [...this.#tallies.values()]
+      .filter(({ fault, at }) => isSelected(fault, at))
+      .map(({ at, fault, seen, replied }) => ({
+        ...{ type: 'dose', ...at, fault, quantity: 'refused', seen, hit: replied },
       }));
   }
 

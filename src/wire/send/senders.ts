@@ -4,24 +4,24 @@ import { openPacketSender } from '../../host/packet-sender.ts';
 import type { SendRule } from '../../want/direction-state.ts';
 import type { SteeredState } from '../../want/steering.ts';
 import { SEND_FLAGS } from '../stream/stream.ts';
-import type { RoomTraffic } from '../gauge/traffic.ts';
-import { leaving } from '../links/wire.ts';
-import type { RoomWires } from '../links/wires.ts';
-import type { DoseReport, RoomReport } from '../room.ts';
+import type { TrafficCounter } from '../gauge/traffic.ts';
+import { exitEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wires.ts';
+import type { VerificationReport, LinkNamespaceReport } from '../room.ts';
 import type { WireDirection } from '../../want/want.ts';
 
 /** Frames faster than this go in groups: the thread is not woken more often. */
 const GROUP_NS = 1e6;
 /** one system call sends no more */
-const MOST_AT_ONCE = 64;
+const MAX_BATCH = 64;
 /** A thread that was late by more does not make up for all of it. */
-const MADE_UP_NS = 100e6;
+const MAX_CATCH_UP_NS = 100e6;
 /** how often a storm's amplification is looked at */
-const LOOK_NS = 100e6;
+const STORM_POLL_NS = 100e6;
 /** the device went away or is down: the frame is offered to a wire that nobody hears */
-const NOT_THERE = new Set([6 /* ENXIO */, 19 /* ENODEV */, 100 /* ENETDOWN */]);
+const DEVICE_GONE_ERRNOS = new Set([6 /* ENXIO */, 19 /* ENODEV */, 100 /* ENETDOWN */]);
 
-interface Sender {
+interface FrameSender {
   readonly at: WireDirection;
   readonly rule: SendRule;
   readonly key: string;
@@ -35,34 +35,34 @@ interface Sender {
 }
 
 /** What a fault has sent on a direction, over all edges of a flap. */
-interface Account {
+interface SendTally {
   readonly at: WireDirection;
   readonly fault: string;
   offered: number;
-  taken: number;
+  accepted: number;
 }
 
-export interface SendersContext {
-  readonly wires: RoomWires;
-  readonly traffic: RoomTraffic;
+export interface FrameInjectorContext {
+  readonly wires: WireSet;
+  readonly traffic: TrafficCounter;
   readonly now: () => number;
-  readonly report: (report: RoomReport) => void;
+  readonly report: (report: LinkNamespaceReport) => void;
 }
 
 /**
  * Frames that faults put on wires, at absolute deadlines that count from the edge: so many a second, to the last one.
  * They are sent on the room's device where the direction leaves, through its queueing tree.
  */
-export class RoomSenders {
-  readonly #context: SendersContext;
-  #senders: Sender[] = [];
-  readonly #accounts = new Map<string, Account>();
+export class FrameInjector {
+  readonly #context: FrameInjectorContext;
+  #senders: FrameSender[] = [];
+  readonly #tallies = new Map<string, SendTally>();
   readonly #sockets = new Map<number, number>();
   /** when to act; Infinity: nothing is to be sent */
   dueNs: number = Infinity;
-  #lookNs = Infinity;
+  #stormPollNs = Infinity;
 
-  constructor(context: SendersContext) {
+  constructor(context: FrameInjectorContext) {
     this.#context = context;
   }
 
@@ -75,58 +75,62 @@ export class RoomSenders {
   }
 
   /** Send what these states want, from an edge on; what they no longer want is sent up to it. */
-  settle(states: ReadonlyMap<string, SteeredState>, edgeNs: number): void {
-    const wanted = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
+  update(states: ReadonlyMap<string, SteeredState>, boundaryNs: number): void {
+    const desired = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
     for (const [key, state] of states) {
       const at = { link: state.link, direction: state.direction };
-      for (const rule of state.sends) wanted.set(`${key} ${JSON.stringify(rule)}`, { at, rule });
+      for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { at, rule });
     }
-    if (wanted.size === 0 && this.#senders.length === 0) return;
+    if (desired.size === 0 && this.#senders.length === 0) return;
     // what is due at the edge itself belongs to what comes after it
-    for (const sender of this.#senders) if (!wanted.has(sender.key)) this.#send(sender, edgeNs - 1);
-    this.#senders = this.#senders.filter(({ key }) => wanted.has(key));
+    for (const sender of this.#senders)
+      if (!desired.has(sender.key)) this.#send(sender, boundaryNs - 1);
+    this.#senders = this.#senders.filter(({ key }) => desired.has(key));
     const nowNs = this.#context.now();
     // an edge that was given when its time was over begins now
-    const startNs = nowNs - edgeNs > MADE_UP_NS ? nowNs : edgeNs;
-    for (const [key, { at, rule }] of wanted) {
+    const startNs = nowNs - boundaryNs > MAX_CATCH_UP_NS ? nowNs : boundaryNs;
+    for (const [key, { at, rule }] of desired) {
       if (this.#senders.some((sender) => sender.key === key)) continue;
       const frames = rule.frames.map(({ hex, bytes }) => paddedFrame(hex, bytes));
       const outgoing = new DatagramSender({
-        batch: Math.min(MOST_AT_ONCE, groupOf(rule)),
+        batch: Math.min(MAX_BATCH, groupSize(rule)),
         dataBytes: Math.max(...frames.map(({ length }) => length)),
       });
       this.#senders.push({ at, rule, key, frames, outgoing, startNs, offered: 0, aborted: false });
     }
-    if (!this.#senders.some(({ aborted }) => aborted)) this.#context.traffic.block(false);
+    if (!this.#senders.some(({ aborted }) => aborted))
+      this.#context.traffic.setStormsBlocked(false);
     const watched = this.#storms();
-    if (watched.length > 0 && this.#lookNs === Infinity) {
+    if (watched.length > 0 && this.#stormPollNs === Infinity) {
       this.#context.traffic.prepare();
-      this.#context.traffic.mark();
-      this.#lookNs = nowNs + LOOK_NS;
-    } else if (watched.length === 0) this.#lookNs = Infinity;
-    this.#plan();
+      this.#context.traffic.markStormStart();
+      this.#stormPollNs = nowNs + STORM_POLL_NS;
+    } else if (watched.length === 0) this.#stormPollNs = Infinity;
+    this.#updateDueTime();
   }
 
-  act(nowNs: number): void {
+  tick(nowNs: number): void {
     for (const sender of this.#senders) this.#send(sender, nowNs);
-    if (this.#lookNs <= nowNs) this.#look(nowNs);
-    this.#plan();
+    if (this.#stormPollNs <= nowNs) this.#checkStorms(nowNs);
+    this.#updateDueTime();
   }
 
-  #plan(): void {
-    const due = this.#senders.filter(({ aborted }) => !aborted).map((sender) => nextNs(sender));
-    this.dueNs = Math.min(this.#lookNs, ...due);
+  #updateDueTime(): void {
+    const due = this.#senders
+      .filter(({ aborted }) => !aborted)
+      .map((sender) => nextGroupNs(sender));
+    this.dueNs = Math.min(this.#stormPollNs, ...due);
   }
 
   /** Every frame whose time has come by `untilNs`. */
-  #send(sender: Sender, untilNs: number): void {
+  #send(sender: FrameSender, untilNs: number): void {
     const { rule, frames, outgoing, at, startNs } = sender;
     if (sender.aborted || untilNs < startNs) return;
     const intervalNs = 1e9 / rule.perSecond;
     const due = Math.floor((untilNs - startNs) / intervalNs) + 1;
-    const account = this.#account(at, rule.fault);
-    const fd = this.#socketOf(at);
-    const skipped = Math.max(0, due - sender.offered - Math.ceil(MADE_UP_NS / intervalNs));
+    const tally = this.#tally(at, rule.fault);
+    const fd = this.#socketFor(at);
+    const skipped = Math.max(0, due - sender.offered - Math.ceil(MAX_CATCH_UP_NS / intervalNs));
     sender.offered += skipped;
     const errnos = new Set<number>();
     while (sender.offered < due) {
@@ -138,28 +142,28 @@ export class RoomSenders {
         const start = outgoing.put(k, frame);
         if (rule.countAt !== null) outgoing.data.writeUInt32BE(number >>> 0, start + rule.countAt);
       }
-      const taken = outgoing.send(fd, count, SEND_FLAGS, (errno) => errnos.add(errno));
+      const accepted = outgoing.send(fd, count, SEND_FLAGS, (errno) => errnos.add(errno));
       sender.offered += count;
-      account.offered += count;
-      account.taken += taken;
+      tally.offered += count;
+      tally.accepted += accepted;
       if (rule.mostAmplified !== null) this.#context.traffic.sent += count;
     }
-    if ([...errnos].some((errno) => NOT_THERE.has(errno))) this.#forget(at);
+    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno))) this.#closeSocket(at);
   }
 
-  #storms(): readonly Sender[] {
+  #storms(): readonly FrameSender[] {
     return this.#senders.filter(({ rule, aborted }) => rule.mostAmplified !== null && !aborted);
   }
 
   /** A storm that multiplies beyond its limit is stopped, and its frames are taken out of every wire. */
-  #look(nowNs: number): void {
-    this.#lookNs = nowNs + LOOK_NS;
-    const worst = this.#context.traffic.worst();
+  #checkStorms(nowNs: number): void {
+    this.#stormPollNs = nowNs + STORM_POLL_NS;
+    const worst = this.#context.traffic.worstSegment();
     for (const sender of this.#storms()) {
-      const most = sender.rule.mostAmplified ?? Infinity;
-      if (worst === null || worst.amplification <= most) continue;
+      const maxAmplification = sender.rule.mostAmplified ?? Infinity;
+      if (worst === null || worst.amplification <= maxAmplification) continue;
       sender.aborted = true;
-      this.#context.traffic.block(true);
+      this.#context.traffic.setStormsBlocked(true);
       const { at, rule } = sender;
       this.#context.report({
         type: 'storm-aborted',
@@ -168,20 +172,20 @@ export class RoomSenders {
         ...at,
         segment: { link: worst.link, direction: worst.direction },
         amplification: worst.amplification,
-        most,
+        most: maxAmplification,
       });
     }
-    if (this.#storms().length === 0) this.#lookNs = Infinity;
+    if (this.#storms().length === 0) this.#stormPollNs = Infinity;
   }
 
-  #account(at: WireDirection, fault: string): Account {
+  #tally(at: WireDirection, fault: string): SendTally {
     const key = `${at.link} ${at.direction} ${fault}`;
-    let account = this.#accounts.get(key);
-    if (account === undefined) {
-      account = { at, fault, offered: 0, taken: 0 };
-      this.#accounts.set(key, account);
+    let tally = this.#tallies.get(key);
+    if (tally === undefined) {
+      tally = { at, fault, offered: 0, accepted: 0 };
+      this.#tallies.set(key, tally);
     }
-    return account;
+    return tally;
   }
 
   /** What is sent here, as text; '' for nothing. */
@@ -196,21 +200,21 @@ export class RoomSenders {
   }
 
   /** What these faults have sent so far: `seen` was offered to the wire, `hit` was taken by it. */
-  doses(wanted: (fault: string, at: WireDirection) => boolean): DoseReport[] {
-    return [...this.#accounts.values()]
-      .filter(({ fault, at }) => wanted(fault, at))
-      .map(({ at, fault, offered, taken }) => ({
+  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+    return [...this.#tallies.values()]
+      .filter(({ fault, at }) => isSelected(fault, at))
+      .map(({ at, fault, offered, accepted }) => ({
         type: 'dose',
         ...at,
         fault,
         quantity: 'sent',
         seen: offered,
-        hit: taken,
+        hit: accepted,
       }));
   }
 
-  #socketOf(at: WireDirection): number {
-    const { deviceIndex } = leaving(this.#context.wires.get(at.link), at.direction);
+  #socketFor(at: WireDirection): number {
+    const { deviceIndex } = exitEnd(this.#context.wires.get(at.link), at.direction);
     let fd = this.#sockets.get(deviceIndex);
     if (fd === undefined) {
       fd = openPacketSender(deviceIndex);
@@ -220,8 +224,8 @@ export class RoomSenders {
   }
 
   /** The next frame opens it again: the device may have been made anew. */
-  #forget(at: WireDirection): void {
-    const { deviceIndex } = leaving(this.#context.wires.get(at.link), at.direction);
+  #closeSocket(at: WireDirection): void {
+    const { deviceIndex } = exitEnd(this.#context.wires.get(at.link), at.direction);
     const fd = this.#sockets.get(deviceIndex);
     if (fd === undefined) return;
     libc.close(fd);
@@ -240,12 +244,12 @@ function paddedFrame(hex: string, bytes: number): Buffer {
 }
 
 /** How many are sent together. */
-function groupOf({ perSecond }: SendRule): number {
+function groupSize({ perSecond }: SendRule): number {
   return Math.max(1, Math.floor(GROUP_NS / (1e9 / perSecond)));
 }
 
 /** When the last one of the next group is due. */
-function nextNs({ rule, startNs, offered }: Sender): number {
+function nextGroupNs({ rule, startNs, offered }: FrameSender): number {
   const intervalNs = 1e9 / rule.perSecond;
-  return startNs + (offered + groupOf(rule) - 1) * intervalNs;
+  return startNs + (offered + groupSize(rule) - 1) * intervalNs;
 }

@@ -1,8 +1,13 @@
-import type { StampConverter } from '../../host/clock.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
 import { DatagramReceiver } from '../../host/datagram-receiver.ts';
 import { ERRNO, lastErrno } from '../../host/libc.ts';
 import { MSG } from '../../host/socket.ts';
-import { LATE_SEND_NS, type StreamReport, type StreamSpec, type RoomReport } from '../room.ts';
+import {
+  LATE_SEND_NS,
+  type StreamReport,
+  type StreamSpec,
+  type LinkNamespaceReport,
+} from '../room.ts';
 
 const BATCH = 128;
 /** sequence numbers are near the start of a packet; the rest is not read */
@@ -13,7 +18,7 @@ const MAX_ERRORS = 1000;
 export const SEND_FLAGS = MSG.DONTWAIT | MSG.NOSIGNAL;
 
 /** A growing column of numbers that is handed over as a typed array. */
-class Column {
+class GrowableFloat64Array {
   #values = new Float64Array(256);
   length = 0;
 
@@ -35,7 +40,7 @@ class Column {
 }
 
 /** One stream of packets: what is yet to be sent, and what has not been reported. */
-export class RoomStream {
+export class StreamState {
   readonly spec: StreamSpec;
   readonly packet: Buffer;
   nextNs: number;
@@ -47,10 +52,10 @@ export class RoomStream {
   #maxLateNs = 0;
   #lateSends = 0;
   #sendErrors: { sequence: number; errno: number }[] = [];
-  readonly #sent = new Column();
-  readonly #receivedSequence = new Column();
-  readonly #received = new Column();
-  readonly #receivedBy = new Column();
+  readonly #sent = new GrowableFloat64Array();
+  readonly #receivedSequence = new GrowableFloat64Array();
+  readonly #received = new GrowableFloat64Array();
+  readonly #receivedBy = new GrowableFloat64Array();
 
   /** Deadlines before `fromNs` are not made up for. */
   constructor(spec: StreamSpec, fromNs: number) {
@@ -62,22 +67,22 @@ export class RoomStream {
   }
 
   /** The sequence number of the packet that is due next; then the one after is. */
-  take(): number {
+  takeSequence(): number {
     this.nextNs += this.spec.intervalNs;
     return this.nextSequence++;
   }
 
-  sentAt(atNs: number, lateNs: number): void {
+  recordSent(atNs: number, lateNs: number): void {
     this.#sent.push(atNs);
     this.#maxLateNs = Math.max(this.#maxLateNs, lateNs);
     if (lateNs > LATE_SEND_NS) this.#lateSends += 1;
   }
 
-  failed(sequence: number, errno: number): void {
+  recordSendError(sequence: number, errno: number): void {
     this.#sendErrors.push({ sequence, errno });
   }
 
-  receivedAt(sequence: number, atNs: number, by: number): void {
+  recordReceived(sequence: number, atNs: number, by: number): void {
     this.#receivedBy.push(by);
     this.#receivedSequence.push(sequence);
     this.#received.push(atNs);
@@ -118,38 +123,39 @@ export class RoomStream {
     const sequences = this.#receivedSequence.take();
     const times = this.#received.take();
     const by = this.#receivedBy.take();
-    const isKnown = (sequence: number | undefined): boolean => (sequence ?? 0) < this.#reported;
-    if (sequences.every(isKnown)) return { sequences, times, by };
+    const isSendReported = (sequence: number | undefined): boolean =>
+      (sequence ?? 0) < this.#reported;
+    if (sequences.every(isSendReported)) return { sequences, times, by };
     for (const [k, sequence] of sequences.entries()) {
-      if (!isKnown(sequence)) this.receivedAt(sequence, times[k] ?? 0, by[k] ?? 0);
+      if (!isSendReported(sequence)) this.recordReceived(sequence, times[k] ?? 0, by[k] ?? 0);
     }
     return {
-      sequences: sequences.filter(isKnown),
-      by: by.filter((_, k) => isKnown(sequences[k])),
-      times: times.filter((_, k) => isKnown(sequences[k])),
+      sequences: sequences.filter(isSendReported),
+      by: by.filter((_, k) => isSendReported(sequences[k])),
+      times: times.filter((_, k) => isSendReported(sequences[k])),
     };
   }
 }
 
 /** Takes received packets out of the sockets of streams. */
 export class StreamReceiver {
-  readonly #clock: StampConverter;
+  readonly #clock: TimestampConverter;
   readonly #receiver: DatagramReceiver = new DatagramReceiver({
     batch: BATCH,
     dataBytes: DATA_BYTES,
     nameBytes: 0,
   });
 
-  constructor(clock: StampConverter) {
+  constructor(clock: TimestampConverter) {
     this.#clock = clock;
   }
 
   /** Everything that waits in its sockets. */
-  receive(stream: RoomStream): void {
+  receive(stream: StreamState): void {
     for (const [by, fd] of stream.spec.receiveFds.entries()) this.#receiveFrom(fd, stream, by);
   }
 
-  #receiveFrom(fd: number, stream: RoomStream, by: number): void {
+  #receiveFrom(fd: number, stream: StreamState, by: number): void {
     const { receiveOffset } = stream.spec;
     const receiver = this.#receiver;
     for (let errors = 0; errors < MAX_ERRORS;) {
@@ -162,10 +168,10 @@ export class StreamReceiver {
       }
       for (let k = 0; k < count; k++) {
         if (receiver.length(k) < receiveOffset + 4) continue;
-        const stamp = receiver.stampOffset(k);
-        if (stamp < 0) continue;
+        const timestampOffset = receiver.timestampOffset(k);
+        if (timestampOffset < 0) continue;
         const sequence = receiver.data.readUInt32BE(receiver.dataOffset(k) + receiveOffset);
-        stream.receivedAt(sequence, this.#clock.labNs(receiver.control, stamp), by);
+        stream.recordReceived(sequence, this.#clock.toLabNs(receiver.control, timestampOffset), by);
       }
       if (count < BATCH) return;
     }
@@ -173,7 +179,7 @@ export class StreamReceiver {
 }
 
 /** The buffers of reports that can be handed over instead of copied. */
-export function transferable(reports: readonly RoomReport[]): ArrayBuffer[] {
+export function transferableBuffers(reports: readonly LinkNamespaceReport[]): ArrayBuffer[] {
   return reports.flatMap((report) => {
     if (report.type === 'frame') return [report.bytes.buffer as ArrayBuffer];
     if (report.type !== 'stream') return [];

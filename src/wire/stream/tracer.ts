@@ -1,14 +1,14 @@
 import { BPF, type BpfStep } from '../../host/classic-bpf.ts';
-import type { StampConverter } from '../../host/clock.ts';
-import { PacketCapture, type CapturedFrame } from '../../host/packet-capture.ts';
-import type { Passage } from '../capture/capture.ts';
-import { TRAILER, type Sighting, type StreamTrace, type TraceSpec } from '../room.ts';
+import type { TimestampConverter } from '../../host/clock.ts';
+import { PacketCapture, type InterfaceFrame } from '../../host/packet-capture.ts';
+import type { WirePassage } from '../capture/capture.ts';
+import { TRAILER, type PacketSighting, type StreamTrace, type TraceSpec } from '../room.ts';
 
 const MAGIC = 0x7ace_c4a0;
 const SNAP_BYTES = 512;
 const BUFFER_BYTES = 16 << 20;
 
-const TRACED_PACKETS: readonly BpfStep[] = [
+const TRACED_PACKETS_FILTER: readonly BpfStep[] = [
   { code: BPF.LOAD_LENGTH, k: 0 },
   { code: BPF.SUBTRACT, k: TRAILER.magic },
   { code: BPF.MOVE_TO_INDEX, k: 0 },
@@ -19,35 +19,40 @@ const TRACED_PACKETS: readonly BpfStep[] = [
   { code: BPF.RETURN, k: 0 },
 ];
 
-interface Traced extends TraceSpec {
-  readonly sightings: Sighting[];
+interface TracedStream extends TraceSpec {
+  readonly sightings: PacketSighting[];
 }
 
-type PassageOf = (frame: CapturedFrame) => Passage | undefined;
+type FrameLocator = (frame: InterfaceFrame) => WirePassage | undefined;
 
 /** Sees the packets of traced streams on all wires. It has its own socket, so that a loop of them costs no control frame. */
-export class RoomTracer {
-  readonly #clock: StampConverter;
+export class PacketTracer {
+  readonly #clock: TimestampConverter;
   readonly #now: () => number;
-  readonly #passageOf: PassageOf;
-  readonly #byNumber: Traced[] = [];
-  readonly #byId = new Map<string, Traced>();
+  readonly #locateFrame: FrameLocator;
+  readonly #byNumber: TracedStream[] = [];
+  readonly #byId = new Map<string, TracedStream>();
   /** opened for the first traced stream: its filter runs for every frame of the lab */
   #capture: PacketCapture | undefined;
   #blindToNs = -Infinity;
 
-  constructor(clock: StampConverter, now: () => number, passageOf: PassageOf) {
+  constructor(clock: TimestampConverter, now: () => number, locateFrame: FrameLocator) {
     this.#clock = clock;
     this.#now = now;
-    this.#passageOf = passageOf;
+    this.#locateFrame = locateFrame;
   }
 
   /** Marks `packet`, of which the stream sends numbered copies. */
   follow(id: string, packet: Buffer, spec: TraceSpec): void {
-    this.#capture ??= new PacketCapture(this.#clock, TRACED_PACKETS, BUFFER_BYTES, SNAP_BYTES);
+    this.#capture ??= new PacketCapture(
+      this.#clock,
+      TRACED_PACKETS_FILTER,
+      BUFFER_BYTES,
+      SNAP_BYTES,
+    );
     packet.writeUInt32BE(this.#byNumber.length, packet.length - TRAILER.stream);
     packet.writeUInt32BE(MAGIC, packet.length - TRAILER.magic);
-    const traced: Traced = { ...spec, sightings: [] };
+    const traced: TracedStream = { ...spec, sightings: [] };
     this.#byNumber.push(traced);
     this.#byId.set(id, traced);
   }
@@ -56,16 +61,16 @@ export class RoomTracer {
   take(id: string): StreamTrace | undefined {
     const traced = this.#byId.get(id);
     if (traced === undefined || this.#capture === undefined) return undefined;
-    this.#capture.drain((frame) => this.#see(frame));
+    this.#capture.drain((frame) => this.#recordSighting(frame));
     if (this.#capture.takeDrops() > 0) this.#blindToNs = this.#now();
     return { sightings: traced.sightings.splice(0), blindToNs: this.#blindToNs };
   }
 
-  #see(frame: CapturedFrame): void {
+  #recordSighting(frame: InterfaceFrame): void {
     const { buffer, byteOffset, length } = frame.bytes;
     const bytes = new DataView(buffer, byteOffset, length);
     const traced = this.#byNumber[bytes.getUint32(length - TRAILER.stream)];
-    const passage = this.#passageOf(frame);
+    const passage = this.#locateFrame(frame);
     if (traced === undefined || passage === undefined) return;
     if (length < traced.ttlFromEnd || length >= SNAP_BYTES || isIcmp(bytes)) return;
     const { link, direction, stage } = passage;

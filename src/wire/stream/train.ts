@@ -2,7 +2,7 @@ import { writeTimespec } from '../../host/clock.ts';
 import type { Epoll } from '../../host/epoll.ts';
 import { IoUring } from '../../host/io-uring.ts';
 import { MappedMemory } from '../../host/mapped-memory.ts';
-import { type RoomStream, SEND_FLAGS } from './stream.ts';
+import { type StreamState, SEND_FLAGS } from './stream.ts';
 
 const ENTRIES = 1024;
 /** other than those of sends, which are their places in the chain */
@@ -12,20 +12,20 @@ const TAG = { POLL: 0xffff_ffff, TIMEOUT: 0xffff_fffe, ARRIVED: 0xffff_fffd } as
  * Packets of the next tenth of a second, given to the kernel as one chain of "wait until, send, send, ...": in the
  * embedded kernel a system call takes 20 us and more of wall time, the sending of a packet a tenth of that.
  */
-export class RoomTrain {
+export class SendChain {
   /** where chains run; and where this thread waits, for a timeout ends the wait in its own ring */
   readonly #ring = new IoUring(ENTRIES);
-  readonly #platform = new IoUring(8);
+  readonly #waitRing = new IoUring(8);
   readonly #epoll: Epoll;
   readonly #originNs: number;
   /** The chain, a column each: nothing is allocated for a packet. */
-  readonly #streams: RoomStream[] = [];
+  readonly #streams: StreamState[] = [];
   readonly #sequences: Uint32Array = new Uint32Array(ENTRIES);
   readonly #atNs: Float64Array = new Float64Array(ENTRIES);
   /** addresses of both are with the kernel while a chain runs */
   readonly #timespecs: MappedMemory = new MappedMemory(16 * ENTRIES);
   #packets: MappedMemory = new MappedMemory(65536);
-  #polls = false;
+  #isPolling = false;
   /** a chain was given to the kernel and has not come to its end */
   running = false;
 
@@ -39,16 +39,16 @@ export class RoomTrain {
    * Make a chain of what `streams` have to send before `untilNs`, as much of it as there is room for. Deadlines that are
    * over are sent at once.
    */
-  plan(streams: readonly RoomStream[], nowNs: number, untilNs: number): void {
+  plan(streams: readonly StreamState[], nowNs: number, untilNs: number): void {
     // the message at the end, and at most one wait for each send
-    const most = Math.floor((ENTRIES - 1) / 2);
+    const maxSends = Math.floor((ENTRIES - 1) / 2);
     let bytes = 0;
-    while (this.#streams.length < most) {
+    while (this.#streams.length < maxSends) {
       const stream = earliest(streams);
       if (stream === undefined || stream.nextNs >= untilNs) break;
       const k = this.#streams.length;
       this.#atNs[k] = Math.max(nowNs, stream.nextNs);
-      this.#sequences[k] = stream.take();
+      this.#sequences[k] = stream.takeSequence();
       this.#streams.push(stream);
       bytes += stream.packet.length;
     }
@@ -57,13 +57,13 @@ export class RoomTrain {
       this.#packets.release();
       this.#packets = new MappedMemory(bytes);
     }
-    this.#depart();
+    this.#submit();
     this.running = true;
   }
 
-  #depart(): void {
-    const { bytes: packets, address: packetsAt } = this.#packets;
-    const { bytes: timespecs, address: timespecsAt } = this.#timespecs;
+  #submit(): void {
+    const { bytes: packets, address: packetsAddress } = this.#packets;
+    const { bytes: timespecs, address: timespecsAddress } = this.#timespecs;
     let offset = 0;
     let waits = 0;
     let lastNs = -Infinity;
@@ -71,44 +71,45 @@ export class RoomTrain {
       const atNs = this.#atNs[k] ?? 0;
       if (atNs !== lastNs) {
         writeTimespec(timespecs, 16 * waits, atNs + this.#originNs);
-        this.#ring.waitUntil(timespecsAt + 16 * waits, TAG.TIMEOUT);
+        this.#ring.waitUntil(timespecsAddress + 16 * waits, TAG.TIMEOUT);
         waits++;
         lastNs = atNs;
       }
       packets.set(packet, offset);
       packets.writeUInt32BE(this.#sequences[k] ?? 0, offset + spec.sendOffset);
-      this.#ring.send(spec.sendFd, packetsAt + offset, packet.length, SEND_FLAGS, k);
+      this.#ring.send(spec.sendFd, packetsAddress + offset, packet.length, SEND_FLAGS, k);
       offset += packet.length;
     }
-    this.#ring.tell(this.#platform, TAG.ARRIVED);
+    this.#ring.notify(this.#waitRing, TAG.ARRIVED);
     this.#ring.submit();
   }
 
   /** Sleep until the chain is at its end or something else wants attention. */
-  wait(ready: (fd: number) => void): void {
-    if (!this.#polls) this.#platform.poll(this.#epoll.fd, TAG.POLL);
-    this.#polls = true;
+  wait(onReady: (fd: number) => void): void {
+    if (!this.#isPolling) this.#waitRing.poll(this.#epoll.fd, TAG.POLL);
+    this.#isPolling = true;
     const tags: number[] = [];
-    this.#platform.wait(({ tag }) => tags.push(tag));
+    this.#waitRing.wait(({ tag }) => tags.push(tag));
     if (tags.includes(TAG.ARRIVED)) this.running = false;
     if (!tags.includes(TAG.POLL)) return;
-    this.#polls = false;
-    this.#epoll.wait(ready, 0);
+    this.#isPolling = false;
+    this.#epoll.wait(onReady, 0);
   }
 
   /** The packets of a chain that is at its end: they were sent at their times, the last one before `nowNs`. */
-  arrive(nowNs: number): void {
+  finish(nowNs: number): void {
     this.#ring.take(({ tag, result }) => {
-      if (result < 0) this.#streams[tag]?.failed(this.#sequences[tag] ?? 0, -result);
+      if (result < 0) this.#streams[tag]?.recordSendError(this.#sequences[tag] ?? 0, -result);
     });
     const last = this.#streams.length - 1;
     const lateNs = nowNs - (this.#atNs[last] ?? nowNs);
-    for (const [k, stream] of this.#streams.entries()) stream.sentAt(this.#atNs[k] ?? 0, lateNs);
+    for (const [k, stream] of this.#streams.entries())
+      stream.recordSent(this.#atNs[k] ?? 0, lateNs);
     this.#streams.length = 0;
   }
 
   /** The chain that was running is at its end. */
-  get arrived(): boolean {
+  get isFinished(): boolean {
     return !this.running && this.#streams.length > 0;
   }
 
@@ -117,20 +118,20 @@ export class RoomTrain {
     return this.#streams.length === 0 ? Infinity : (this.#atNs[0] ?? Infinity);
   }
 
-  carries(stream: RoomStream): boolean {
+  includes(stream: StreamState): boolean {
     return this.#streams.includes(stream);
   }
 
   close(): void {
     this.#ring.close();
-    this.#platform.close();
+    this.#waitRing.close();
     this.#timespecs.release();
     this.#packets.release();
   }
 }
 
-function earliest(streams: readonly RoomStream[]): RoomStream | undefined {
-  let first: RoomStream | undefined;
+function earliest(streams: readonly StreamState[]): StreamState | undefined {
+  let first: StreamState | undefined;
   for (const stream of streams)
     if (first === undefined || stream.nextNs < first.nextNs) first = stream;
   return first;

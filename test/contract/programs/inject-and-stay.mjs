@@ -2,8 +2,8 @@
 // compiled modules are; the journal; the pid of the router's first process; the fault and the router's daemons.
 import { outsideLab } from './outside-lab.mjs';
 
-const [, , dist, path, pid, given] = process.argv;
-const { fault, services } = JSON.parse(given);
+const [, , dist, path, pid, json] = process.argv;
+const { fault, services } = JSON.parse(json);
 const { startNodeFault } = await import(`${dist}/fault/start-run.js`);
 const { lab, journal } = await outsideLab(dist, Number(pid), services);
 const { signal } = new AbortController();

@@ -16,14 +16,14 @@ const { load } = createRequire(join(dist, 'index.js'))('js-yaml');
 const { clockSkew } = await import(`${dist}/fault/clock-skew/clock-skew.js`);
 const { faultKinds } = await import(`${dist}/fault/registry.js`);
 const { startNodeFault } = await import(`${dist}/fault/start-run.js`);
-const { processesIn, readProcess } = await import(`${dist}/host/processes.js`);
+const { processesInNetns: processesIn, readProcess } = await import(`${dist}/host/processes.js`);
 const { drivers } = await import(`${dist}/lab/registry.js`);
-const { imagesAtHand } = await import(`${dist}/engine/raise-lab.js`);
-const { UndoInEngine } = await import(`${dist}/engine/undo-in-engine.js`);
+const { locateImageLayers: imagesAtHand } = await import(`${dist}/engine/raise-lab.js`);
+const { EngineUndoContext: UndoInEngine } = await import(`${dist}/engine/undo-in-engine.js`);
 const { UndoJournal } = await import(`${dist}/undo/journal.js`);
-const { endSession } = await import(`${dist}/undo/end-session.js`);
-const { replayJournal, stepsLeftIn } = await import(`${dist}/undo/replay.js`);
-const { startRoom } = await import(`${dist}/wire/room/client.js`);
+const { endEngineSession: endSession } = await import(`${dist}/undo/end-session.js`);
+const { replayJournal, readRemainingSteps: stepsLeftIn } = await import(`${dist}/undo/replay.js`);
+const { startLinkNamespace: startRoom } = await import(`${dist}/wire/room/client.js`);
 
 /** Parameters for these two routers, of kinds whose example is about other daemons. */
 const CASES = {
@@ -37,10 +37,10 @@ const CASES = {
 };
 
 /** Kinds whose act is over at once: nothing of the node is another than before. */
-const LEAVES_NOTHING = ['bgp-reset', 'restart', 'cpu-pressure'];
+const TRANSIENT_KINDS = ['bgp-reset', 'restart', 'cpu-pressure'];
 
 /** Kinds that start daemons of ours, or nodes: only the engine can. */
-const ENGINES = ['kill', 'node-stop', 'restart'];
+const ENGINE_ONLY_KINDS = ['kill', 'node-stop', 'restart'];
 
 process.stdin.on('end', () => process.exit(9)).resume();
 
@@ -65,32 +65,37 @@ const topology = {
   ],
 };
 
-const room = await startRoom(process.hrtime.bigint(), { sendAhead: false });
+const linkNamespace = await startRoom(process.hrtime.bigint(), { sendAhead: false });
 const images = join(runDirectory, 'images.json');
 const lab = await drivers[driver].start(topology, {
   ...(existsSync(images) &&
     imagesAtHand(JSON.parse(readFileSync(images, 'utf8')), process.env.CHAOS_LAYERS)),
-  ...{ room, runDirectory, signal: new AbortController().signal, onEvent: () => undefined },
+  ...{
+    linkNamespace,
+    runDirectory,
+    signal: new AbortController().signal,
+    onEvent: () => undefined,
+  },
   environmentOf: (_, service) => clockSkew.environmentOf({ service: 'bgpd' }, service),
 });
 const r1 = lab.node('r1');
-const undoing = new UndoInEngine();
-undoing.lab = lab;
+const undoContext = new UndoInEngine();
+undoContext.lab = lab;
 let failing = false;
 
 for (const name of Object.keys(faultKinds).filter((kind) => faultKinds[kind].acts === 'node')) {
-  const result = await examine(name).catch((error) => ({ failed: error.stack }));
+  const result = await checkKind(name).catch((error) => ({ failed: error.stack }));
   console.log(JSON.stringify({ kind: name, ...result }));
 }
 process.exit(0);
 
-async function examine(kind) {
+async function checkKind(kind) {
   const { example, on, schema } = faultKinds[kind];
-  const { node: _node, end: _end, link: _link, ...written } = load(example)[kind];
+  const { node: _node, end: _end, link: _link, ...input } = load(example)[kind];
   const target = on === 'ends' ? { endpoints: ['r1:eth1'] } : { endpoints: [], nodes: ['r1'] };
-  const params = schema.parse(CASES[kind] ?? written);
+  const params = schema.parse(CASES[kind] ?? input);
   const fault = { kind, params, target: { directions: [], ...target } };
-  await sessionUp();
+  await waitForBgpSession();
   const before = await readNodeState(r1, processesIn);
   return {
     journaledFirst: await journaledFirst(fault, before),
@@ -98,9 +103,9 @@ async function examine(kind) {
     ...(await undone(fault, before)),
     // a node is found again by its first process, whatever made it: once is enough, and a container takes long
     ...(driver === 'netns' && {
-      replayed: await sessionUp().then(() => replayed(fault, before)),
+      replayed: await waitForBgpSession().then(() => replayed(fault, before)),
     }),
-    survivesFailure: await sessionUp().then(() => survivesFailure(fault, before)),
+    survivesFailure: await waitForBgpSession().then(() => survivesFailure(fault, before)),
   };
 }
 
@@ -113,44 +118,49 @@ async function journaledFirst(fault, before) {
       return Promise.reject(new Error('the end'));
     },
   };
-  const said = await start(fault, undo).catch((error) => error.message);
-  const same = await changes(before);
-  return said === 'the end' && planned.length === 1 && same === '' ? 'yes' : `${said} ${same}`;
+  const outcome = await start(fault, undo).catch((error) => error.message);
+  const changed = await waitForRestoredState(before);
+  return outcome === 'the end' && planned.length === 1 && changed === ''
+    ? 'yes'
+    : `${outcome} ${changed}`;
 }
 
 async function honoursAbort(fault, before) {
-  const { journal, lines } = recorded();
+  const { journal, lines } = createRecordingJournal();
   const abort = new AbortController();
   abort.abort(new Error('enough'));
   const undo = journal.scope('x', abort.signal);
-  const said = await start(fault, undo, abort.signal).catch((error) => error.message);
-  const same = await changes(before);
-  return said === 'enough' && lines.length === 0 && same === '' ? 'yes' : `${said} ${same}`;
+  const outcome = await start(fault, undo, abort.signal).catch((error) => error.message);
+  const changed = await waitForRestoredState(before);
+  return outcome === 'enough' && lines.length === 0 && changed === ''
+    ? 'yes'
+    : `${outcome} ${changed}`;
 }
 
 async function undone(fault, before) {
-  const { journal, lines } = recorded();
+  const { journal, lines } = createRecordingJournal();
   const readBack = await start(fault, journal.scope('x', new AbortController().signal));
   const during = difference(before, await readNodeState(r1, processesIn));
-  const acts = LEAVES_NOTHING.includes(fault.kind) || during !== '' ? 'yes' : 'nothing is another';
-  const failures = notDone(await journal.undo('x'));
-  const after = await changes(before);
+  const acts = TRANSIENT_KINDS.includes(fault.kind) || during !== '' ? 'yes' : 'nothing is another';
+  const failures = listFailures(await journal.undo('x'));
+  const after = await waitForRestoredState(before);
   const steps = lines.length;
   const again = await journal.undo('x');
-  const twice = await changes(before);
+  const twice = await waitForRestoredState(before);
   return {
     readBack,
     acts,
     undone: failures.length === 0 && after === '' ? 'yes' : `${failures.join()} ${after}`,
     idempotent:
-      notDone(again).length === 0 && lines.length === steps && twice === '' ? 'yes' : twice,
+      listFailures(again).length === 0 && lines.length === steps && twice === '' ? 'yes' : twice,
   };
 }
 
 /** Injected by a process that is then killed. */
 async function replayed(fault, before) {
-  const declared = ENGINES.includes(fault.kind);
-  if ((await plannedBy(fault)).some(onlyEngineCan)) return declared ? 'yes' : 'only the engine can';
+  const declared = ENGINE_ONLY_KINDS.includes(fault.kind);
+  if ((await collectUndoActions(fault)).some(requiresEngine))
+    return declared ? 'yes' : 'only the engine can';
   if (declared) return 'the journal alone can, after all';
   const path = join(mkdtempSync('/run/replay-'), 'undo.ndjson');
   const services = r1.services.map(({ name, pid }) => ({ name, pid }));
@@ -160,63 +170,64 @@ async function replayed(fault, before) {
     ...{ detached: true, stdio: ['ignore', 'pipe', 'inherit'] },
   });
   const leader = readProcess(child.pid);
-  const inForce = await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
+  const firstEvent = await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
   const acted = stepsLeftIn(path).length > 0;
   child.kill('SIGKILL');
   await endSession(leader);
   const { failures } = await replayJournal(path);
-  const after = await changes(before);
+  const after = await waitForRestoredState(before);
   const ok = acted && failures.length === 0 && after === '' && stepsLeftIn(path).length === 0;
-  return ok ? 'yes' : `${String(inForce)} ${failures.join()} ${after}`;
+  return ok ? 'yes' : `${String(firstEvent)} ${failures.join()} ${after}`;
 }
 
 /** What `executeUndo` refuses to do for anybody else. */
-function onlyEngineCan(undo) {
+function requiresEngine(undo) {
   return undo.do === 'start-service' || undo.do === 'turn-on' || undo.in === 'engine';
 }
 
 /** What undoes it: seen by doing it. */
-async function plannedBy(fault) {
-  const { journal, lines } = recorded();
+async function collectUndoActions(fault) {
+  const { journal, lines } = createRecordingJournal();
   await start(fault, journal.scope('x', new AbortController().signal));
   await journal.undoAll();
-  await sessionUp();
+  await waitForBgpSession();
   return lines.flatMap(({ undo }) => undo ?? []);
 }
 
 /** Each undo step fails once: the others go on, and the next try does what is left. */
 async function survivesFailure(fault, before) {
-  const { journal, lines } = recorded();
+  const { journal, lines } = createRecordingJournal();
   await start(fault, journal.scope('x', new AbortController().signal));
   const steps = lines.filter(({ state }) => state === 'planned').length;
   failing = true;
-  const first = notDone(await journal.undo('x'));
+  const first = listFailures(await journal.undo('x'));
   failing = false;
-  const second = notDone(await journal.undoAll());
-  const same = await changes(before);
-  const ok = first.length === steps && second.length === 0 && same === '';
-  return ok ? 'yes' : `${first.length} of ${steps}; ${second.join()} ${same}`;
+  const second = listFailures(await journal.undoAll());
+  const changed = await waitForRestoredState(before);
+  const ok = first.length === steps && second.length === 0 && changed === '';
+  return ok ? 'yes' : `${first.length} of ${steps}; ${second.join()} ${changed}`;
 }
 
 /** What is still as the fault left it, daemons that do not run again among it. */
-function notDone({ failures, notBack, notReady }) {
+function listFailures({ failures, notBack, notReady }) {
   return [...failures, ...notBack, ...notReady];
 }
 
 function start(fault, undo, signal = new AbortController().signal) {
-  return startNodeFault({ fault, lab, undo, signal, now: () => room.now() });
+  return startNodeFault({ fault, lab, undo, signal, now: () => linkNamespace.now() });
 }
 
-function recorded() {
+function createRecordingJournal() {
   const lines = [];
   const file = { write: (entry) => lines.push(entry), close: () => undefined };
-  const execute = (act) => (failing ? Promise.reject(new Error('not yet')) : undoing.execute(act));
+  const execute = (action) =>
+    failing ? Promise.reject(new Error('not yet')) : undoContext.execute(action);
   const journal = new UndoJournal(file, execute);
   return { journal, lines };
 }
 
 /** What stays otherwise than before; what daemons and the kernel do by themselves (a helper that ends, a link) takes its time. */
-async function changes(before) {
+async function waitForRestoredState(before) {
   for (let tries = 1; ; tries++) {
     const found = difference(before, await readNodeState(r1, processesIn));
     if (found === '' || tries === 200) return found;
@@ -224,7 +235,7 @@ async function changes(before) {
   }
 }
 
-async function sessionUp() {
+async function waitForBgpSession() {
   for (let tries = 0; tries < 300; tries++) {
     const { stdout } = await r1.exec(['vtysh', '-c', 'show bgp neighbors 10.0.12.2 json']);
     if (stdout.includes('"bgpState":"Established"')) return;

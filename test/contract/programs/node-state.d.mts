@@ -1,4 +1,4 @@
-import type { ProcessSeen } from '../../../src/host/processes.ts';
+import type { ProcessInfo } from '../../../src/host/processes.ts';
 
 export type NodeState = Readonly<Record<string, unknown>>;
 
@@ -10,7 +10,7 @@ export interface LookedAt {
 
 export function readNodeState(
   node: LookedAt,
-  processesIn: (netnsFd: number) => ProcessSeen[],
+  processesIn: (netnsFd: number) => ProcessInfo[],
 ): Promise<NodeState>;
 
 export function difference(before: NodeState, after: NodeState): string;

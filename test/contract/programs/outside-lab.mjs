@@ -7,9 +7,9 @@ import { openSync } from 'node:fs';
 export async function outsideLab(dist, pid, services = []) {
   const load = (path) => import(`${dist}/${path}.js`);
   const { readProcess } = await load('host/processes');
-  const { UndoInEngine } = await load('engine/undo-in-engine');
-  const { FoundNodes } = await load('undo/found-nodes');
-  const { journalFile } = await load('undo/journal-file');
+  const { EngineUndoContext: UndoInEngine } = await load('engine/undo-in-engine');
+  const { ExternalUndoContext: FoundNodes } = await load('undo/found-nodes');
+  const { createJournalFile: journalFile } = await load('undo/journal-file');
   const { UndoJournal } = await load('undo/journal');
   const found = await new FoundNodes().node({ name: 'r1', init: readProcess(pid) });
   if (found.absent) throw new Error('the router is gone');
@@ -19,12 +19,13 @@ export async function outsideLab(dist, pid, services = []) {
     inNet: (body) => found.inNet(body),
     exec: (argv, options) => found.exec(argv, { timeoutMs: 30_000, ...options }),
   };
-  const undoing = new UndoInEngine();
-  undoing.lab = {
+  const undoContext = new UndoInEngine();
+  undoContext.lab = {
     topology: { nodes: [], links: [] },
     node: () => node,
     stop: () => Promise.resolve(),
   };
-  const journal = (path) => new UndoJournal(journalFile(path), (act) => undoing.execute(act));
-  return { lab: undoing.lab, journal };
+  const journal = (path) =>
+    new UndoJournal(journalFile(path), (action) => undoContext.execute(action));
+  return { lab: undoContext.lab, journal };
 }

@@ -11,9 +11,9 @@ import { writeDocument } from '../../../src/lab/clab/write-document.ts';
 import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
 import { validLab } from './valid-labs.ts';
 
-const GENERATED = 150;
+const GENERATED_LAB_COUNT = 150;
 /** It looks for a route to the far ends of VXLAN: one that does not depend on this machine's. */
-const IN_A_NETWORK =
+const NETWORK_SETUP_SCRIPT =
   'ip link add u0 type veth peer name u1; ip link set u0 up; ip link set u1 up; ip route add default dev u0; exec "$0" "$@"';
 
 describe('written lab files in containerlab 0.79', function () {
@@ -28,7 +28,7 @@ describe('written lab files in containerlab 0.79', function () {
     if (found === undefined) this.skip();
     binary = found;
     directory = mkdtempSync(join(tmpdir(), 'chaos-validate-'));
-    docker = await whatValidateAsksOfDocker(join(directory, 'docker.sock'));
+    docker = await startFakeDocker(join(directory, 'docker.sock'));
   });
   after(() => {
     if (binary === '') return;
@@ -37,9 +37,9 @@ describe('written lab files in containerlab 0.79', function () {
   });
 
   /** What `containerlab validate` says against a file; undefined where it takes it. */
-  const complaintAbout = (file: string): Promise<string | undefined> =>
+  const validate = (file: string): Promise<string | undefined> =>
     new Promise((resolve, reject) => {
-      const argv = ['--net', 'sh', '-c', IN_A_NETWORK, binary, 'validate', '-t', file];
+      const argv = ['--net', 'sh', '-c', NETWORK_SETUP_SCRIPT, binary, 'validate', '-t', file];
       const child = spawn('unshare', argv, {
         cwd: directory,
         env: {
@@ -49,32 +49,32 @@ describe('written lab files in containerlab 0.79', function () {
           CLAB_VERSION_CHECK: 'disable',
         },
       });
-      let said = '';
+      let output = '';
       for (const stream of [child.stdout, child.stderr]) {
-        stream.setEncoding('utf8').on('data', (chunk: string) => (said += chunk));
+        stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
       }
       child.once('error', reject);
       child.once('close', (code) => {
-        resolve(code === 0 && said.includes('Topology is valid') ? undefined : said);
+        resolve(code === 0 && output.includes('Topology is valid') ? undefined : output);
       });
     });
 
   it('rejects an invalid file, which shows that validation works', async () => {
     const file = join(directory, 'wrong.clab.yml');
     writeFileSync(file, 'name: x\ntopology:\n  nodes: {a: {kind: linux, lables: {}}}\n');
-    assert.match((await complaintAbout(file)) ?? '', /lables not found/);
+    assert.match((await validate(file)) ?? '', /lables not found/);
   });
 
-  it(`accepts ${GENERATED} generated labs with all link types and nearly all keys`, async () => {
+  it(`accepts ${GENERATED_LAB_COUNT} generated labs with all link types and nearly all keys`, async () => {
     const file = join(directory, 'generated.clab.yml');
     await fc.assert(
       fc.asyncProperty(validLab, async (lab) => {
         const text = writeDocument(lab);
         assert.deepEqual(readDocument(text, file, { environment: {} }), lab);
         writeFileSync(file, text);
-        assert.equal(await complaintAbout(file), undefined, text);
+        assert.equal(await validate(file), undefined, text);
       }),
-      { numRuns: GENERATED, seed: 3 },
+      { numRuns: GENERATED_LAB_COUNT, seed: 3 },
     );
   });
 
@@ -84,13 +84,13 @@ describe('written lab files in containerlab 0.79', function () {
     'test/lab/service/**/*.clab.yml',
   ]).sort()) {
     it(`accepts ${file}, both original and rewritten`, async () => {
-      assert.equal(await complaintAbout(join(process.cwd(), file)), undefined);
+      assert.equal(await validate(join(process.cwd(), file)), undefined);
       const document = readDocument(readFileSync(file, 'utf8'), file, { environment: {} });
       // beside the original, so that what it binds is there
       const rewritten = `${file.slice(0, -basename(file).length)}.rewritten.clab.yml`;
       writeFileSync(rewritten, writeDocument(document));
       try {
-        assert.equal(await complaintAbout(join(process.cwd(), rewritten)), undefined);
+        assert.equal(await validate(join(process.cwd(), rewritten)), undefined);
       } finally {
         rmSync(rewritten);
       }
@@ -99,7 +99,7 @@ describe('written lab files in containerlab 0.79', function () {
 });
 
 /** `validate` starts nothing, and yet gives up where no Docker says which version it is. */
-function whatValidateAsksOfDocker(socket: string): Promise<Server> {
+function startFakeDocker(socket: string): Promise<Server> {
   const server = createServer((request, response) => {
     response.setHeader('Content-Type', 'application/json');
     response.setHeader('Api-Version', '1.41');

@@ -4,32 +4,32 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { abilities } from '../../../src/kernel/abilities.ts';
-import { hostLacks } from '../../../src/kernel/choose.ts';
+import { detectHostFeatures } from '../../../src/kernel/abilities.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
-export interface Said {
+export interface LabCommandOutput {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
 /** Labs brought up by the built CLI on the host kernel, each in the background. */
-export class LabsByCli {
+export class CliLabs {
   readonly #runtime = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
   readonly #up = new Set<string>();
 
   /** why the host can't run labs; in CI that is a failure */
   static missing(): string | undefined {
-    const lacks = hostLacks({ netem: false }, abilities());
+    const lacks = findMissingHostFeatures({ netem: false }, detectHostFeatures());
     if (lacks.length === 0) return undefined;
     assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host cannot run labs');
     return 'the host runs no labs';
   }
 
-  chaos(...argv: readonly string[]): Said {
+  chaos(...argv: readonly string[]): LabCommandOutput {
     const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
       encoding: 'utf8',
       env: { ...process.env, XDG_RUNTIME_DIR: this.#runtime },
@@ -37,23 +37,27 @@ export class LabsByCli {
     return { code: status, out: stdout, err: stderr };
   }
 
-  up(file: string, name: string): Said {
-    const said = this.chaos('lab', 'up', '-d', '--name', name, join(root, file));
-    assert.equal(said.code, 0, said.err);
+  up(file: string, name: string): LabCommandOutput {
+    const result = this.chaos('lab', 'up', '-d', '--name', name, join(root, file));
+    assert.equal(result.code, 0, result.err);
     this.#up.add(name);
-    return said;
+    return result;
   }
 
-  exec(lab: string, node: string, ...argv: readonly string[]): Said {
+  exec(lab: string, node: string, ...argv: readonly string[]): LabCommandOutput {
     return this.chaos('lab', 'exec', node, '--lab', lab, '--', ...argv);
   }
 
   /** Until a command succeeds; protocols take their time. */
-  async eventually(lab: string, node: string, ...argv: readonly string[]): Promise<Said> {
+  async eventually(
+    lab: string,
+    node: string,
+    ...argv: readonly string[]
+  ): Promise<LabCommandOutput> {
     for (let attempt = 0; ; attempt++) {
-      const said = this.exec(lab, node, ...argv);
-      if (said.code === 0) return said;
-      assert.ok(attempt < 60, `${node}: ${argv.join(' ')}\n${said.out}${said.err}`);
+      const result = this.exec(lab, node, ...argv);
+      if (result.code === 0) return result;
+      assert.ok(attempt < 60, `${node}: ${argv.join(' ')}\n${result.out}${result.err}`);
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
   }

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
-import { LabsByCli } from './lab-by-cli.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
+import { CliLabs } from './lab-by-cli.ts';
 
 const LABS = 'test/lab/clab/labs';
 
 describe('public labs on the host kernel', function () {
   this.timeout(600_000);
-  let labs: LabsByCli;
+  let labs: CliLabs;
 
   before(function () {
-    if (LabsByCli.missing() !== undefined) this.skip();
-    labs = new LabsByCli();
+    if (CliLabs.missing() !== undefined) this.skip();
+    labs = new CliLabs();
   });
   after(() => {
     labs.end();
@@ -61,8 +61,8 @@ describe('public labs on the host kernel', function () {
   it('flat-switch: nodes derived from each other get three distinct addresses', () => {
     labs.up(`${LABS}/flat-switch/flat-switch.clab.yml`, 'flat');
     for (const address of ['10.66.0.11', '10.66.0.13']) {
-      const said = labs.exec('flat', 'attacker', 'ping', '-c1', '-W2', address);
-      assert.equal(said.code, 0, said.out);
+      const result = labs.exec('flat', 'attacker', 'ping', '-c1', '-W2', address);
+      assert.equal(result.code, 0, result.out);
     }
     const { out } = labs.exec('flat', 'attacker', 'sh', '-c', 'echo $SEGMENT $TOOLS');
     assert.equal(out, 'lab yes\n');
@@ -70,35 +70,36 @@ describe('public labs on the host kernel', function () {
   });
 
   it('edge-firewall: allows one client, rejects the other, and writes no host files', async () => {
-    const left = ['/srv/state', '/opt/greeting', '/var/tmp/counters'];
-    for (const file of left) rmSync(file, { force: true });
+    const writtenFiles = ['/srv/state', '/opt/greeting', '/var/tmp/counters'];
+    for (const file of writtenFiles) rmSync(file, { force: true });
     labs.up(`${LABS}/edge-firewall/lab/edge-firewall.clab.yml`, 'edge');
     const url = 'http://10.20.0.10:8080/greeting';
     const fetched = await labs.eventually('edge', '1', 'curl', '-s', '-m', '3', url);
     assert.equal(fetched.out, "IT'S UP\n");
     assert.equal(labs.exec('edge', '2', 'curl', '-s', '-m', '3', url).code, 7);
     assert.equal(labs.exec('edge', 'fw', 'cat', '/srv/state').out, 'tables=1\n');
-    for (const file of left) assert.equal(existsSync(file), false, `${file} exists on the host`);
+    for (const file of writtenFiles)
+      assert.equal(existsSync(file), false, `${file} exists on the host`);
     labs.down('edge');
   });
 });
 
 describe('public labs in the embedded kernel', function () {
   this.timeout(600_000);
-  const where = ['--kernel', 'embedded', '--clock', 'warp', '--seed', '1'];
+  const options = ['--kernel', 'embedded', '--clock', 'warp', '--seed', '1'];
 
   it("slow-gateway: a fault adds to the delay of the lab's qdisc", async () => {
-    const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...where);
+    const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...options);
     assert.equal(run.code, 0, run.output);
-    const own = measure(onlyReport(run), 'own');
-    const both = measure(onlyReport(run), 'both');
+    const own = getMeasure(onlyReport(run), 'own');
+    const both = getMeasure(onlyReport(run), 'both');
     // 150 ms by netem at gw1:eth1; 40 ms more each way; forwarding takes no time in the warp clock, but for timer ticks
     assert.ok(own >= 150 && own < 151, `${own} ms`);
     assert.ok(both >= 230 && both < 231, `${both} ms`);
   });
 
   it('shell-router: shell commands configure and restart the routers', async () => {
-    const run = await chaosRun(`${LABS}/shell-router/shell-router.chaos.yml`, ...where);
+    const run = await chaosRun(`${LABS}/shell-router/shell-router.chaos.yml`, ...options);
     assert.equal(run.code, 0, run.output);
     assert.equal(onlyReport(run).verdict.outcome, 'pass');
   });

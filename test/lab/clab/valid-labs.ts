@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import type { DocumentValue, LabDocument } from '../../../src/lab/clab/document.ts';
-import { text } from '../../unit/lab/clab/lab-arbitraries.ts';
+import { anyString } from '../../unit/lab/clab/lab-arbitraries.ts';
 
-type Map = Record<string, DocumentValue>;
+type LabMap = Record<string, DocumentValue>;
 
-const texts = fc.array(text, { maxLength: 3 });
+const texts = fc.array(anyString, { maxLength: 3 });
 const textMap = fc.dictionary(
   fc.stringMatching(/^[A-Za-z][\w.-]{0,6}$/),
-  text,
+  anyString,
   { maxKeys: 3, noNullPrototype: true },
 ); // prettier-ignore
 /** what containerlab's shlex can split */
@@ -19,13 +19,13 @@ const command = fc.constantFrom(
 );
 
 /** Keys whose values containerlab looks at when it validates, with values that it takes. */
-const node: fc.Arbitrary<Map> = fc.record(
+const node: fc.Arbitrary<LabMap> = fc.record(
   {
     kind: fc.constantFrom('linux', 'Linux'),
     image: fc.constantFrom('alpine', 'quay.io/frrouting/frr:10.5.1', 'x:1.10'),
     group: fc.constantFrom('g', 'not-defined'),
-    type: text,
-    position: text,
+    type: anyString,
+    position: anyString,
     hostname: fc.constantFrom('h1', '010'),
     user: fc.constantFrom('root', '0'),
     entrypoint: command,
@@ -73,7 +73,7 @@ const node: fc.Arbitrary<Map> = fc.record(
 );
 
 /** One link of each way of writing one; `n` makes its interfaces its own. */
-function linkOf(style: number, n: number): Map {
+function createLink(style: number, n: number): LabMap {
   const eth = `eth${n + 1}`;
   const a = { node: 'a', interface: eth };
   const b = { node: 'b', interface: eth };
@@ -130,6 +130,6 @@ export const validLab: fc.Arbitrary<LabDocument> = fc
         b: { ...b, kind: 'linux' },
         sw: { kind: 'bridge' },
       },
-      links: styles.map(linkOf),
+      links: styles.map(createLink),
     },
   }));

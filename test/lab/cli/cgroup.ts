@@ -3,19 +3,19 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** cgroup 2, alone or beside version 1 */
-export const cgroups: string | undefined = ['/sys/fs/cgroup/unified', '/sys/fs/cgroup'].find((at) =>
-  existsSync(join(at, 'cgroup.procs')),
+export const cgroupRoot: string | undefined = ['/sys/fs/cgroup/unified', '/sys/fs/cgroup'].find(
+  (at) => existsSync(join(at, 'cgroup.procs')),
 );
 
 /** Far more than a busy machine needs to end what has been killed, and less than what is forgotten lives. */
-const GONE_WITHIN_MS = 20_000;
+const EXIT_TIMEOUT_MS = 20_000;
 
 /** A control group: whatever a process in it starts stays in it, whatever session or parent it takes. */
-export class ControlGroup {
+export class TestCgroup {
   readonly path: string;
 
   constructor() {
-    this.path = mkdtempSync(join(cgroups ?? '', 'chaos-cli-'));
+    this.path = mkdtempSync(join(cgroupRoot ?? '', 'chaos-cli-'));
   }
 
   /** argv that runs `argv` in the group */
@@ -27,13 +27,13 @@ export class ControlGroup {
   members(): number[] {
     const pids = readFileSync(join(this.path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
     return pids.map(Number).filter((pid) => {
-      const stat = readOr(`/proc/${String(pid)}/stat`);
+      const stat = readOrEmpty(`/proc/${String(pid)}/stat`);
       return stat !== '' && !/\) [ZX] /.test(stat);
     });
   }
 
   commandOf(pid: number): string {
-    const words = readOr(`/proc/${String(pid)}/cmdline`)
+    const words = readOrEmpty(`/proc/${String(pid)}/cmdline`)
       .replaceAll('\0', ' ')
       .trim();
     return `${String(pid)} ${words}`;
@@ -44,7 +44,7 @@ export class ControlGroup {
     for (let waited = 0; ; waited += 20) {
       const left = this.members();
       if (left.length === 0) return [];
-      if (waited > GONE_WITHIN_MS) return left.map((pid) => this.commandOf(pid));
+      if (waited > EXIT_TIMEOUT_MS) return left.map((pid) => this.commandOf(pid));
       await sleep(20);
     }
   }
@@ -74,7 +74,7 @@ export class ControlGroup {
   }
 }
 
-function readOr(path: string): string {
+function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

@@ -2,14 +2,14 @@ import { fileURLToPath } from 'node:url';
 
 const atH1 = { end: 'h1:eth1', direction: 'out' };
 
-interface Step {
+interface FaultStep {
   readonly at: number;
   readonly for: number;
   readonly [kind: string]: unknown;
 }
 
 /** Seconds since ready; as many as can be are in force at a time, those that would end the others come last. */
-function stepsOf(netem: boolean): readonly Step[] {
+function createSteps(netem: boolean): readonly FaultStep[] {
   const delay = netem ? { delay: '20ms', jitter: '5ms', corrupt: '1%' } : {};
   return [
     { at: 0.1, for: 6, impair: { link: 'dci', loss: '10%', duplicate: '5%', ...delay } },
@@ -48,13 +48,13 @@ const VIP = '10.0.0.254';
 const ADD = ['ip', 'address', 'add', '10.7.7.7/32', 'dev', 'lo'];
 const DELETE = ['ip', 'address', 'del', '10.7.7.7/32', 'dev', 'lo'];
 
-const kindOf = ({ at: _at, for: _for, ...fault }: Step): string => Object.keys(fault)[0] ?? '';
+const kindOf = ({ at: _at, for: _for, ...fault }: FaultStep): string => Object.keys(fault)[0] ?? '';
 
 /** The kinds of faults in it. */
-export const everyKindNames: readonly string[] = stepsOf(false).map(kindOf);
+export const allFaultNames: readonly string[] = createSteps(false).map(kindOf);
 
 /** A scenario of a few seconds with every kind of fault, most of them at once. `netem`: also what needs it. */
-export function everyKind(netem: boolean): object {
+export function createAllFaultsScenario(netem: boolean): object {
   return {
     name: 'every-kind',
     lab: { file: fileURLToPath(new URL('../fault/switched/switched.clab.yml', import.meta.url)) },
@@ -62,7 +62,7 @@ export function everyKind(netem: boolean): object {
     probes: { there: { icmp: { from: 'h1', to: 'h2', rate: '10/s' } } },
     ready: { within: '60s', that: ['wires.up'] },
     settled: ['wires.up'],
-    timeline: stepsOf(netem).map(({ at, for: length, ...fault }) => ({
+    timeline: createSteps(netem).map(({ at, for: length, ...fault }) => ({
       id: Object.keys(fault)[0],
       at: `${at * 1000}ms`,
       for: `${length}s`,

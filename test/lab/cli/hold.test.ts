@@ -26,7 +26,7 @@ expect:
   - { name: recovers, back: ${expected}, of: hole.end, within: 3s, hold: 1s }
 `;
 
-interface Held {
+interface HeldRunHandle {
   readonly terminal: ChildProcess;
   readonly type: (keys: string) => void;
   readonly screen: () => string;
@@ -67,7 +67,7 @@ describe('a held run', function () {
   const reportOf = (out: string): Report => JSON.parse(read(`${out}/report.json`)) as Report;
 
   /** Starts a run in a pseudo-terminal and waits for its prompt. */
-  async function hold(argv: string): Promise<Held> {
+  async function hold(argv: string): Promise<HeldRunHandle> {
     const command = `exec "$NODE" "$CHAOS_MAIN" run --clock warp ${argv}`;
     const terminal = spawn('script', ['-qefc', command, '/dev/null'], options());
     started.push(terminal);

@@ -7,15 +7,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { faultKinds } from '../../../src/fault/registry.ts';
-import { ensureTrees } from '../../../src/image/ensure.ts';
-import { abilities } from '../../../src/kernel/abilities.ts';
-import { hostLacks } from '../../../src/kernel/choose.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
+import { detectHostFeatures } from '../../../src/kernel/abilities.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import type { RequestEvent } from '../../../src/ledger/ledger-log.ts';
+import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
 import { uniformFloat64 } from '../run/uniform.ts';
-import { cgroups, ControlGroup } from './cgroup.ts';
-import { everyKind, everyKindNames } from './every-kind.ts';
-import { Machine } from './machine.ts';
+import { cgroupRoot, TestCgroup } from './cgroup.ts';
+import { createAllFaultsScenario, allFaultNames } from './every-kind.ts';
+import { IsolatedMachine } from './machine.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
@@ -25,9 +25,9 @@ const busyDatabases = join(root, 'test/lab/cli/busy-databases.yml');
 const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 9);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 
-interface Started {
+interface StartedRun {
   readonly child: ChildProcess;
-  readonly group: ControlGroup;
+  readonly group: TestCgroup;
   /** the run's directory */
   readonly out: string;
   stderr(): string;
@@ -44,7 +44,7 @@ const kernels = [
     instants: INSTANTS,
     writes: Math.ceil(INSTANTS / 6),
     wholeRunMs: 13_500,
-    able: () => hostLacks({ netem: false }, abilities()).length === 0,
+    able: () => findMissingHostFeatures({ netem: false }, detectHostFeatures()).length === 0,
   },
   {
     kernel: 'embedded',
@@ -65,24 +65,24 @@ const kernels = [
 ] as const;
 
 it('the interrupt scenario includes every fault kind', () => {
-  assert.deepEqual([...everyKindNames].sort(), Object.keys(faultKinds).sort());
+  assert.deepEqual([...allFaultNames].sort(), Object.keys(faultKinds).sort());
 });
 
 for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
   describe(`an interrupted run on the ${kernel} kernel, ${clock} clock`, function () {
     this.timeout(600_000);
-    let machine: Machine;
-    let untouched: ReturnType<Machine['fingerprint']>;
-    let started: Started | undefined;
+    let machine: IsolatedMachine;
+    let initialState: ReturnType<IsolatedMachine['fingerprint']>;
+    let started: StartedRun | undefined;
 
     before(async function () {
-      if (cgroups !== undefined && process.getuid?.() === 0 && (await able())) {
-        machine = await Machine.start();
+      if (cgroupRoot !== undefined && process.getuid?.() === 0 && (await able())) {
+        machine = await IsolatedMachine.start();
         // a black hole only: a host kernel without netem can do that
-        machine.run([process.execPath, main, 'init', machine.within('files')]);
-        const scenario = JSON.stringify(everyKind(kernel === 'embedded'));
+        machine.run([process.execPath, main, 'init', machine.innerPath('files')]);
+        const scenario = JSON.stringify(createAllFaultsScenario(kernel === 'embedded'));
         writeFileSync(join(machine.directory, 'files/every-kind.yml'), scenario);
-        untouched = machine.fingerprint();
+        initialState = machine.fingerprint();
         return;
       }
       assert(
@@ -97,14 +97,14 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     });
 
     after(async () => {
-      await (machine as Machine | undefined)?.remove();
+      await (machine as IsolatedMachine | undefined)?.remove();
     });
 
-    function start(file = 'two-nodes.yml'): Started {
-      const group = new ControlGroup();
-      const scenario = resolve(machine.within('files'), file);
+    function start(file = 'two-nodes.yml'): StartedRun {
+      const group = new TestCgroup();
+      const scenario = resolve(machine.innerPath('files'), file);
       const argv = [main, 'run', scenario, '--verbose', '--kernel', kernel, '--clock', clock];
-      const run = [process.execPath, ...argv, '--out', machine.within('run')];
+      const run = [process.execPath, ...argv, '--out', machine.innerPath('run')];
       const [program = '', ...rest] = group.enter(machine.enter(run));
       const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
       let stderr = '';
@@ -121,7 +121,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       started = undefined;
     }
 
-    async function until(run: Started, pattern: RegExp): Promise<void> {
+    async function waitForOutput(run: StartedRun, pattern: RegExp): Promise<void> {
       while (!pattern.test(run.stderr())) {
         assert.equal(
           run.child.exitCode,
@@ -132,11 +132,13 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       }
     }
 
-    async function nothingLeft(run: Started, when: string): Promise<void> {
+    async function assertNoLeftovers(run: StartedRun, when: string): Promise<void> {
       assert.deepEqual(await run.group.remaining(), [], when);
-      assert.deepEqual(machine.fingerprint(), untouched, when);
-      const ours = readdirSync(cgroups ?? '').filter((name) => /^chaos-(?!cli-)/.test(name));
-      assert.deepEqual(ours, [], `leftover cgroups: ${when}`);
+      assert.deepEqual(machine.fingerprint(), initialState, when);
+      const chaosCgroups = readdirSync(cgroupRoot ?? '').filter((name) =>
+        /^chaos-(?!cli-)/.test(name),
+      );
+      assert.deepEqual(chaosCgroups, [], `leftover cgroups: ${when}`);
     }
 
     for (const [signal, code] of [
@@ -145,10 +147,10 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     ] as const) {
       it(`stops the lab, writes its reports and exits with ${code} on ${signal}`, async () => {
         const run = start();
-        await until(run, /waiting until the lab is ready/);
+        await waitForOutput(run, /waiting until the lab is ready/);
         run.child.kill(signal);
         assert.equal(await exitCode(run), code, run.stderr());
-        await nothingLeft(run, signal);
+        await assertNoLeftovers(run, signal);
         const report = JSON.parse(readFileSync(join(run.out, 'report.json'), 'utf8')) as {
           verdict: { outcome: string };
           clean: { outcome: string };
@@ -160,12 +162,12 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
 
     it('is killed immediately by a second SIGINT, and leaves nothing behind', async () => {
       const run = start();
-      await until(run, /starting 2 nodes/);
+      await waitForOutput(run, /starting 2 nodes/);
       run.child.kill('SIGINT');
-      await until(run, /interrupted: clearing faults/);
+      await waitForOutput(run, /interrupted: clearing faults/);
       run.child.kill('SIGINT');
       assert.equal(await exitCode(run), 130, run.stderr());
-      await nothingLeft(run, 'a second SIGINT');
+      await assertNoLeftovers(run, 'a second SIGINT');
     });
 
     it(`leaves only its directory when ended at ${instants} random times with all fault kinds`, async function () {
@@ -177,8 +179,8 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
         const when = Math.round(((n + random()) / instants) * wholeRunMs);
         const run = start('every-kind.yml');
         await sleep(when);
-        const how = await endSomehow(run, n, random);
-        await nothingLeft(run, `${how} after ${when} ms: ${run.stderr()}`);
+        const how = await interruptOrKill(run, n, random);
+        await assertNoLeftovers(run, `${how} after ${when} ms: ${run.stderr()}`);
         if (existsSync(join(run.out, 'host.ndjson'))) {
           const [code, text] = await check(run.out);
           assert([0, 1, 2].includes(code ?? -1), text);
@@ -190,7 +192,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     if (writes > 0)
       it(`leaves only its directory when killed at ${writes} random times during database writes`, async function () {
         this.timeout(600_000 + writes * 60_000);
-        await ensureTrees(['linux', 'postgres', 'redis', 'etcd'], {
+        await ensureBuiltInImages(['linux', 'postgres', 'redis', 'etcd'], {
           environment: process.env,
           progress: (line) => console.error(line),
         });
@@ -198,12 +200,15 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
         const random = (): number => uniformFloat64(generator);
         for (let n = 0; n < writes; n++) {
           const run = start(busyDatabases);
-          await untilWritesLast(run);
+          await waitForSlowWrites(run);
           const when = Math.round(random() * 500);
           await sleep(when);
           // of the command, of any process below it, in turn
-          const how = await endSomehow(run, 1 + (n % 2), random);
-          await nothingLeft(run, `${how}, ${when} ms after the first slow writes: ${run.stderr()}`);
+          const how = await interruptOrKill(run, 1 + (n % 2), random);
+          await assertNoLeftovers(
+            run,
+            `${how}, ${when} ms after the first slow writes: ${run.stderr()}`,
+          );
           const [code, text] = await check(run.out);
           assert.equal(code, 2, text);
           await end();
@@ -230,14 +235,14 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
           await sleep(1);
         }
       } finally {
-        machine.atFullSpeed('/usr/bin/setpriv');
+        machine.restoreSpeed('/usr/bin/setpriv');
       }
     });
   });
 }
 
 /** Until each database has acknowledged a record for which it had to wait for its disk. */
-async function untilWritesLast(run: Started): Promise<void> {
+async function waitForSlowWrites(run: StartedRun): Promise<void> {
   const log = join(run.out, 'events.ndjson');
   const slow = new Set<string>();
   while (slow.size < 3) {
@@ -246,20 +251,20 @@ async function untilWritesLast(run: Started): Promise<void> {
     const text = existsSync(log) ? readFileSync(log, 'utf8') : '';
     for (const line of text.slice(0, text.lastIndexOf('\n') + 1).split('\n')) {
       if (!line.includes('"told":"acked"')) continue;
-      const { t, since, ledger } = JSON.parse(line) as RequestEvent;
+      const { t, since, ledger } = JSON.parse(line) as LedgerRequestEvent;
       if (t - since >= 200e6) slow.add(ledger);
     }
   }
 }
 
 /** Three ways in turn: Ctrl-C, kill -9 of the command, kill -9 of any process below it. */
-async function endSomehow(run: Started, n: number, random: () => number): Promise<string> {
+async function interruptOrKill(run: StartedRun, n: number, random: () => number): Promise<string> {
   if (n % 3 === 0) {
     run.child.kill('SIGINT');
     await exitCode(run);
     return 'SIGINT';
   }
-  const victim = n % 3 === 1 ? run.child.pid : anyOf(run.group.members(), random());
+  const victim = n % 3 === 1 ? run.child.pid : pickRandom(run.group.members(), random());
   if (victim === undefined) return 'nothing';
   const how = `SIGKILL of ${run.group.commandOf(victim)}`;
   killNow(victim);
@@ -269,8 +274,8 @@ async function endSomehow(run: Started, n: number, random: () => number): Promis
   return how;
 }
 
-function anyOf<T>(items: readonly T[], chance: number): T | undefined {
-  return items[Math.floor(chance * items.length)];
+function pickRandom<T>(items: readonly T[], fraction: number): T | undefined {
+  return items[Math.floor(fraction * items.length)];
 }
 
 function killNow(pid: number): void {
@@ -281,7 +286,7 @@ function killNow(pid: number): void {
   }
 }
 
-async function exitCode({ child }: Started): Promise<number | null> {
+async function exitCode({ child }: StartedRun): Promise<number | null> {
   if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
   return child.exitCode;
 }

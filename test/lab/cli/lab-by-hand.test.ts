@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { abilities } from '../../../src/kernel/abilities.ts';
-import { layerDirectory, storedTrees } from '../../../src/image/store.ts';
-import { hostLacks } from '../../../src/kernel/choose.ts';
+import { detectHostFeatures } from '../../../src/kernel/abilities.ts';
+import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -17,7 +17,7 @@ describe('a manually managed lab', function () {
   let runtime = '';
 
   before(function () {
-    if (hostLacks({ netem: false }, abilities()).length > 0) {
+    if (findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0) {
       assert(
         process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
         'the host kernel cannot run labs',
@@ -121,9 +121,11 @@ describe('a manually managed lab', function () {
       writeFileSync(path, `name: said\ntopology:\n  nodes:\n    a: ${node}\n${more}`);
       return chaos(['lab', 'up', '-d', '--name', 'mine', path]);
     };
-    const said = up('exec: [\'sh -c "nowhere; echo three mice >/dev/stderr; cat </dev/stdin"\']');
-    assert.equal(said.code, 0, said.err);
-    assert.match(said.err, /nowhere: not found\n\s*three mice/);
+    const started = up(
+      'exec: [\'sh -c "nowhere; echo three mice >/dev/stderr; cat </dev/stdin"\']',
+    );
+    assert.equal(started.code, 0, started.err);
+    assert.match(started.err, /nowhere: not found\n\s*three mice/);
     assert.equal(chaos(['lab', 'down']).code, 0);
     const dead = up('cmd: \'sh -c "exec /opt/nowhere"\'');
     assert.equal(dead.code, 2);
@@ -140,9 +142,9 @@ describe('a manually managed lab', function () {
       /^mine was no longer running; removed its logs/,
     );
     assert.deepEqual(readdirSync(join(runtime, 'chaos-labs')), []);
-    const shut = join(runtime, 'begin.sh');
-    writeFileSync(shut, '#!/bin/sh\nsleep 9\n', { mode: 0o644 });
-    const mode = up(`binds: [${shut}:/begin.sh], cmd: /begin.sh`);
+    const script = join(runtime, 'begin.sh');
+    writeFileSync(script, '#!/bin/sh\nsleep 9\n', { mode: 0o644 });
+    const mode = up(`binds: [${script}:/begin.sh], cmd: /begin.sh`);
     assert.match(mode.err, /begin\.sh is not executable; run chmod \+x .*begin\.sh/);
     assert.match(mode.err, /service 'cmd' exited \(\/begin\.sh is not executable/);
     const checks = join(runtime, 'keepalived.conf');
@@ -203,7 +205,7 @@ vrrp_instance a {
       written.filter((each) => existsSync(each)),
       [],
     );
-    const layers = storedTrees(process.env).flatMap((tree) => tree.layers);
+    const layers = listUsableImages(process.env).flatMap((tree) => tree.layers);
     for (const layer of layers) {
       const etc = join(layerDirectory(layer, process.env) ?? '', 'etc/of-a-node');
       assert.equal(existsSync(etc), false, etc);

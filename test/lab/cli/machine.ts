@@ -13,19 +13,19 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** Where the machine's directory is inside of it. */
-const WITHIN = '/mnt';
+const MOUNT_POINT = '/mnt';
 
 /**
  * Mounts, interfaces and files of its own, in namespaces, as a machine that nobody else works on: whatever is there
  * afterwards and was not before, our programs left. Its mounts are shared, as systemd's are: one that is made below
  * and not kept private shows here.
  */
-export class Machine {
+export class IsolatedMachine {
   /** `/mnt` inside */
   readonly directory: string;
   readonly #holder: ChildProcess;
 
-  static async start(): Promise<Machine> {
+  static async start(): Promise<IsolatedMachine> {
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
     for (const name of ['home', 'tmp']) mkdirSync(join(directory, name));
     const script = [
@@ -41,7 +41,7 @@ export class Machine {
     const holder = spawn('unshare', argv, { stdio: ['ignore', 'pipe', 'inherit'] });
     await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit')]);
     if (holder.exitCode !== null) throw new Error('cannot make a machine');
-    return new Machine(directory, holder);
+    return new IsolatedMachine(directory, holder);
   }
 
   private constructor(directory: string, holder: ChildProcess) {
@@ -55,11 +55,20 @@ export class Machine {
 
   /** argv that runs `argv` in it; `exec`: the process is the very one that is started */
   enter(argv: readonly string[]): readonly string[] {
-    const environment = [`HOME=${WITHIN}/home`, `TMPDIR=${WITHIN}/tmp`];
+    const environment = [`HOME=${MOUNT_POINT}/home`, `TMPDIR=${MOUNT_POINT}/tmp`];
     // the kernel that is built is no part of what is tested
     const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
     return [
-      ...['nsenter', '--target', this.#pid, '--mount', '--net', '--ipc', `--wd=${WITHIN}`, '--'],
+      ...[
+        'nsenter',
+        '--target',
+        this.#pid,
+        '--mount',
+        '--net',
+        '--ipc',
+        `--wd=${MOUNT_POINT}`,
+        '--',
+      ],
       ...['env', '-u', 'XDG_RUNTIME_DIR', ...environment, `XDG_CACHE_HOME=${cache}`],
       ...argv,
     ];
@@ -77,22 +86,24 @@ export class Machine {
     const real = join(this.directory, 'real');
     const slow = join(this.directory, 'slow');
     copyFileSync(program, real);
-    writeFileSync(slow, `#!/bin/sh\nsleep 1\nexec ${this.within('real')} "$@"\n`, { mode: 0o755 });
-    this.run(['mount', '--bind', this.within('slow'), program]);
+    writeFileSync(slow, `#!/bin/sh\nsleep 1\nexec ${this.innerPath('real')} "$@"\n`, {
+      mode: 0o755,
+    });
+    this.run(['mount', '--bind', this.innerPath('slow'), program]);
   }
 
-  atFullSpeed(program: string): void {
+  restoreSpeed(program: string): void {
     this.run(['umount', '--lazy', program]);
   }
 
-  within(...path: readonly string[]): string {
-    return join(WITHIN, ...path);
+  innerPath(...path: readonly string[]): string {
+    return join(MOUNT_POINT, ...path);
   }
 
   /** All of it that is not a run's own directory. */
   fingerprint(): Readonly<Record<string, readonly string[]>> {
     const root = `/proc/${this.#pid}/root`;
-    const below = (at: string): string[] =>
+    const listFiles = (at: string): string[] =>
       readdirSync(root + at, { recursive: true, encoding: 'utf8' }).sort();
     const lines = (name: string): string[] =>
       readFileSync(`/proc/${this.#pid}/${name}`, 'utf8').split('\n');
@@ -101,13 +112,13 @@ export class Machine {
       rules: this.run(['nft', 'list', 'ruleset']).split('\n'),
       qdiscs: this.run(['tc', 'qdisc', 'show']).split('\n'),
       interfaces: lines('net/dev').map((line) => line.split(':')[0] ?? ''),
-      sharedMemory: below('/dev/shm'),
+      sharedMemory: listFiles('/dev/shm'),
       systemV: this.run(['cat', ...['shm', 'sem', 'msg'].map((of) => `/proc/sysvipc/${of}`)]).split(
         '\n',
       ),
-      run: below('/run'),
-      temporary: [...below('/var/tmp'), ...below(this.within('tmp'))],
-      home: below(this.within('home')),
+      run: listFiles('/run'),
+      temporary: [...listFiles('/var/tmp'), ...listFiles(this.innerPath('tmp'))],
+      home: listFiles(this.innerPath('home')),
     };
   }
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { hostIsolation } from '../../../src/kernel/host-isolation.ts';
+import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -25,7 +25,7 @@ describe('a lab that root starts on the host kernel', function () {
   }
 
   before(function () {
-    if (hostIsolation()?.who !== 'root') {
+    if (detectHostIsolation()?.who !== 'root') {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'needs root');
       this.skip();
     }
@@ -46,7 +46,7 @@ describe('a lab that root starts on the host kernel', function () {
       ['/proc/sys/kernel/core_pattern', pattern],
       ['/proc/sys/vm/swappiness', readFileSync('/proc/sys/vm/swappiness', 'utf8').trim()],
     ] as const) {
-      const { code, said } = chaos(
+      const { code, said: output } = chaos(
         'lab',
         'exec',
         'left',
@@ -56,12 +56,12 @@ describe('a lab that root starts on the host kernel', function () {
         `echo '${value}' >${path}`,
       );
       assert.notEqual(code, 0);
-      assert.match(said, /Read-only file system/);
+      assert.match(output, /Read-only file system/);
     }
   });
 
   it('can change the settings of its network namespace', () => {
-    const { code, said } = chaos(
+    const { code, said: output } = chaos(
       'lab',
       'exec',
       'left',
@@ -70,14 +70,22 @@ describe('a lab that root starts on the host kernel', function () {
       '-w',
       'net.ipv4.ip_forward=0',
     );
-    assert.equal(code, 0, said);
+    assert.equal(code, 0, output);
   });
 
   it('lacks the capabilities to load modules, set the clock or reboot', () => {
-    const { said } = chaos('lab', 'exec', 'left', '--', 'grep', 'CapBnd', '/proc/self/status');
-    const bounding = BigInt(`0x${/CapBnd:\s+([0-9a-f]+)/.exec(said)?.[1] ?? ''}`);
-    const [sysAdmin, ...taken] = [21n, 16n, 17n, 22n, 25n];
+    const { said: output } = chaos(
+      'lab',
+      'exec',
+      'left',
+      '--',
+      'grep',
+      'CapBnd',
+      '/proc/self/status',
+    );
+    const bounding = BigInt(`0x${/CapBnd:\s+([0-9a-f]+)/.exec(output)?.[1] ?? ''}`);
+    const [sysAdmin, ...dropped] = [21n, 16n, 17n, 22n, 25n];
     assert.ok((bounding >> sysAdmin) & 1n, 'a node must be able to mount');
-    for (const capability of taken) assert.equal((bounding >> capability) & 1n, 0n);
+    for (const capability of dropped) assert.equal((bounding >> capability) & 1n, 0n);
   });
 });

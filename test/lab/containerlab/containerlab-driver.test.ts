@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { cgroups, ControlGroup } from '../cli/cgroup.ts';
+import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
 import { chaosRun } from '../run/chaos-run.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
 
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
 
@@ -29,13 +29,13 @@ describe('--driver containerlab', function () {
   this.timeout(1_800_000);
 
   before(function () {
-    if (guestDockerHere() === undefined) this.skip();
+    if (findTestGuestDocker() === undefined) this.skip();
   });
 
   it('leaves nothing behind when the runner is killed during a fault', async function () {
-    if (cgroups === undefined || process.getuid?.() !== 0) this.skip();
+    if (cgroupRoot === undefined || process.getuid?.() !== 0) this.skip();
     const out = mkdtempSync(join(tmpdir(), 'chaos-killed-'));
-    const group = new ControlGroup();
+    const group = new TestCgroup();
     const before = machineState();
     try {
       const argv = [
@@ -49,10 +49,10 @@ describe('--driver containerlab', function () {
       ];
       const [program = '', ...rest] = group.enter([process.execPath, ...argv]);
       const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'], cwd: root });
-      let said = '';
-      child.stderr.setEncoding('utf8').on('data', (text: string) => (said += text));
-      while (!said.includes('dead on')) {
-        assert.equal(child.exitCode, null, said);
+      let output = '';
+      child.stderr.setEncoding('utf8').on('data', (text: string) => (output += text));
+      while (!output.includes('dead on')) {
+        assert.equal(child.exitCode, null, output);
         await sleep(5);
       }
       process.kill(group.members()[0] ?? 0, 'SIGKILL');

@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../../scratch.ts';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
 
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 describe('flaky-wan in containers', function () {
   this.timeout(1_800_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   before(function () {
-    if (guestDockerHere() === undefined) this.skip();
+    if (findTestGuestDocker() === undefined) this.skip();
   });
 
   it('has the same result as in network namespaces', async () => {
@@ -37,7 +37,7 @@ describe('flaky-wan in containers', function () {
     assert.deepEqual(outcomes(containers), outcomes(namespaces));
     // three flaps of 6 s: the backup waits for 3 to 4 s each time, and gives way at once when the link is back
     for (const report of [containers, namespaces]) {
-      assert.equal(measure(report, 'dual-master-episodes[flapping]'), 3);
+      assert.equal(getMeasure(report, 'dual-master-episodes[flapping]'), 3);
     }
   });
 });

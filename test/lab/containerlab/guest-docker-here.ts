@@ -1,14 +1,14 @@
 import { dirname } from 'node:path';
-import { builtKernels } from '../../../src/kernel/find-kernel.ts';
+import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
 import type { GuestDocker } from '../../../src/kernel/sandbox.ts';
 import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
 import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
 
 /** What labs of containers start from, where `chaos lab containerlab` and `chaos lab images build` have been run. */
-export function guestDockerHere(images: readonly string[] = []): GuestDocker | undefined {
+export function findTestGuestDocker(images: readonly string[] = []): GuestDocker | undefined {
   const containerlab = findContainerlab(process.env);
   const disk = findContainerImages(process.env, images)?.disk;
-  if (containerlab === undefined || disk === undefined || builtKernels('full').length === 0) {
+  if (containerlab === undefined || disk === undefined || listBuiltKernels('full').length === 0) {
     return undefined;
   }
   return { programs: dirname(containerlab), disk };

@@ -14,12 +14,12 @@ import { fileURLToPath } from 'node:url';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { planCopies } from '../../../src/lab/clab/plan-copies.ts';
-import { treesFor } from '../../lab-trees.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
+import { prepareLabImages } from '../../lab-trees.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
-export interface InGuest {
+export interface GuestLabOptions {
   /** of programs/ */
   readonly program: string;
   /** the lab file, from the root of the repository */
@@ -32,11 +32,11 @@ export interface InGuest {
 }
 
 /** Run a program with a lab in the embedded kernel, on the real clock; what it says, line by line. */
-export async function inGuest(what: InGuest): Promise<readonly unknown[]> {
+export async function runLabInGuest(options: GuestLabOptions): Promise<readonly unknown[]> {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-guest-'));
   try {
-    const file = join(here, '../../..', what.lab);
-    const environment = what.environment ?? {};
+    const file = join(here, '../../..', options.lab);
+    const environment = options.environment ?? {};
     const read = (path: string): string | undefined => readFileSync(path, 'utf8');
     const topology = readTopology(readFileSync(file, 'utf8'), file, {
       environment,
@@ -47,15 +47,16 @@ export async function inGuest(what: InGuest): Promise<readonly unknown[]> {
       mkdirSync(dirname(join(directory, to)), { recursive: true });
       cpSync(from, join(directory, to), { recursive: true, dereference: true });
     }
-    const files = { ...what.files, 'topology.json': JSON.stringify(planned.topology) };
+    const files = { ...options.files, 'topology.json': JSON.stringify(planned.topology) };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
-    copyFileSync(join(here, 'programs', what.program), join(directory, what.program));
-    const layers = what.driver === 'netns' ? await treesFor(planned.topology, directory) : [];
+    copyFileSync(join(here, 'programs', options.program), join(directory, options.program));
+    const layers =
+      options.driver === 'netns' ? await prepareLabImages(planned.topology, directory) : [];
     if (layers.length === 0) writeFileSync(join(directory, 'images.json'), 'null');
-    const docker = guestDockerHere();
+    const docker = findTestGuestDocker();
     const sandbox = await startSandbox({
       ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 2048, stallAfterMs: 60_000 },
-      ...{ runDirectory: directory, module: `/run-dir/${what.program}`, args: [what.driver] },
+      ...{ runDirectory: directory, module: `/run-dir/${options.program}`, args: [options.driver] },
       ...(docker !== undefined && { docker }),
       layers,
     });

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { nodeKeys, TABLE_DRIVERS } from '../../../src/lab/clab/node-keys.ts';
+import { nodeKeys, LAB_FILE_DRIVERS } from '../../../src/lab/clab/node-keys.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { notHonouredBy } from '../../../src/lab/topology.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
-import { inGuest } from './in-guest.ts';
+import { settingsIgnoredBy } from '../../../src/lab/topology.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
+import { runLabInGuest } from './in-guest.ts';
 
-interface Look {
+interface KeyCheck {
   readonly node: string;
   readonly argv: readonly string[];
   /** a pattern of what it says */
   readonly says: string;
 }
 
-interface Notice {
+interface KeyNotice {
   readonly node?: string;
   readonly key?: string;
   readonly message: string;
@@ -22,14 +22,14 @@ interface Notice {
 
 const LAB = 'test/lab/containerlab/labs/keys.clab.yml';
 
-const sh = (node: string, script: string, says: string): Look => ({
+const sh = (node: string, script: string, says: string): KeyCheck => ({
   node,
   argv: ['sh', '-c', script],
   says,
 });
 
 /** What a command in a node sees of each key; under netns those of Docker alone are said to be lost, or change nothing. */
-const LOOKS: Readonly<Record<string, Look>> = {
+const CHECKS: Readonly<Record<string, KeyCheck>> = {
   binds: sh('after', 'cat /etc/keys.env', '^GREETING='),
   exec: sh('shell', 'cat /tmp/up', '^up\n$'),
   env: sh('client', 'echo $FROM', '^client\n$'),
@@ -43,7 +43,7 @@ const LOOKS: Readonly<Record<string, Look>> = {
   healthcheck: sh('client', 'cat /tmp/code', '^200$'),
   'startup-delay': sh(
     'after',
-    `test $(($(cat /tmp/at) - ${uptimeOf('1')})) -ge 5 && echo late`,
+    `test $(($(cat /tmp/at) - ${startTimeExpression('1')})) -ge 5 && echo late`,
     '^late\n$',
   ),
   stages: sh('after', 'test $(cat /tmp/staged) -le $(cat /tmp/at) && echo first', '^first\n$'),
@@ -57,7 +57,7 @@ const LOOKS: Readonly<Record<string, Look>> = {
 };
 
 /** Of Docker alone. */
-const CONTAINER_LOOKS: Readonly<Record<string, Look>> = {
+const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
   memory: sh('web', 'cat /sys/fs/cgroup/memory.max', '^64000000\n$'),
   cpu: sh('web', 'cat /sys/fs/cgroup/cpu.max', '^50000 100000\n$'),
   'cap-add': sh(
@@ -72,14 +72,14 @@ const CONTAINER_LOOKS: Readonly<Record<string, Look>> = {
 };
 
 /** Looked at elsewhere, or nothing that a command could see. */
-const ELSEWHERE: readonly string[] = [
+const UNCHECKED_KEYS: readonly string[] = [
   ...['kind', 'group', 'image', 'labels', 'network-mode', 'cpu-set'],
   ...['type', 'position', 'image-pull-policy', 'restart-policy', 'auto-remove', 'link-apply-mode'],
   ...['runtime', 'license', 'credentials', 'username', 'password'],
 ];
 
 /** When a process of the node was started, in seconds since the kernel was: proc(5), field 22 in hundredths. */
-function uptimeOf(pid: string): string {
+function startTimeExpression(pid: string): string {
   return `$(($(cut -d' ' -f22 /proc/${pid}/stat) / 100))`;
 }
 
@@ -92,40 +92,47 @@ describe('node keys', function () {
   });
 
   it('has a check for every supported key', () => {
-    const honoured = Object.entries(nodeKeys)
-      .filter(([, key]) => TABLE_DRIVERS.some((driver) => 'does' in key[driver]))
+    const supported = Object.entries(nodeKeys)
+      .filter(([, key]) => LAB_FILE_DRIVERS.some((driver) => 'does' in key[driver]))
       .map(([name]) => name);
-    const looked = [...Object.keys(LOOKS), ...Object.keys(CONTAINER_LOOKS), ...ELSEWHERE];
-    assert.deepEqual(looked.sort(), honoured.sort());
+    const covered = [...Object.keys(CHECKS), ...Object.keys(CONTAINER_CHECKS), ...UNCHECKED_KEYS];
+    assert.deepEqual(covered.sort(), supported.sort());
   });
 
-  for (const driver of TABLE_DRIVERS) {
+  for (const driver of LAB_FILE_DRIVERS) {
     describe(driver, () => {
-      const looks = Object.entries({ ...LOOKS, ...(driver === 'containerlab' && CONTAINER_LOOKS) });
-      let said: readonly { readonly code: number; readonly stdout: string }[] = [];
-      let notices: readonly Notice[] = [];
+      const keyChecks = Object.entries({
+        ...CHECKS,
+        ...(driver === 'containerlab' && CONTAINER_CHECKS),
+      });
+      let results: readonly { readonly code: number; readonly stdout: string }[] = [];
+      let notices: readonly KeyNotice[] = [];
 
       before(async function () {
-        if (guestDockerHere() === undefined) this.skip();
-        const checks = looks.map(([, { node, argv, says }]) => ({ node, argv, says }));
+        if (findTestGuestDocker() === undefined) this.skip();
+        const checks = keyChecks.map(([, { node, argv, says }]) => ({ node, argv, says }));
         const files = { 'checks.json': JSON.stringify(checks) };
-        const lines = await inGuest({ program: 'check-lab.mjs', lab: LAB, driver, files });
-        said = lines.slice(0, -1) as typeof said;
-        ({ notices } = lines.at(-1) as { notices: readonly Notice[] });
+        const lines = await runLabInGuest({ program: 'check-lab.mjs', lab: LAB, driver, files });
+        results = lines.slice(0, -1) as typeof results;
+        ({ notices } = lines.at(-1) as { notices: readonly KeyNotice[] });
       });
 
-      for (const [index, [key, { says }]] of looks.entries()) {
+      for (const [index, [key, { says }]] of keyChecks.entries()) {
         it(key, () => {
-          assert.match(said[index]?.stdout ?? '', new RegExp(says), JSON.stringify(said[index]));
+          assert.match(
+            results[index]?.stdout ?? '',
+            new RegExp(says),
+            JSON.stringify(results[index]),
+          );
         });
       }
 
       it('reports exactly the ignored keys', () => {
-        const known = notHonouredBy(lab, driver).map(({ node, key }) => ({ node, key }));
+        const known = settingsIgnoredBy(lab, driver).map(({ node, key }) => ({ node, key }));
         const about = [...known, ...notices].map(({ node, key }) => `${node ?? ''} ${key ?? ''}`);
         const always = ['elsewhere cmd', 'web cpu-set'];
-        const lost = ['web memory', 'web cpu', 'small privileged'];
-        assert.deepEqual(about.sort(), [...always, ...(driver === 'netns' ? lost : [])].sort());
+        const ignored = ['web memory', 'web cpu', 'small privileged'];
+        assert.deepEqual(about.sort(), [...always, ...(driver === 'netns' ? ignored : [])].sort());
       });
     });
   }

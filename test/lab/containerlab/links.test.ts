@@ -2,28 +2,28 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
-import { inGuest } from './in-guest.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
+import { runLabInGuest } from './in-guest.ts';
 
 const LAB = 'test/lab/containerlab/labs/links.clab.yml';
 
-interface Look {
+interface LinkCheck {
   readonly node: string;
   readonly argv: readonly string[];
   readonly code: number;
   readonly says?: string;
 }
 
-const ping = (node: string, to: string, code = 0): Look => ({
+const ping = (node: string, to: string, code = 0): LinkCheck => ({
   ...{ node, code },
   argv: ['ping', '-c1', '-W1', to],
 });
-const isUp = (name: string): Look => ({
+const isUp = (name: string): LinkCheck => ({
   ...{ node: 'alone', code: 0, says: '<[^>]*UP' },
   argv: ['ip', '-o', 'link', 'show', 'dev', name],
 });
 
-const LOOKS: Readonly<Record<string, Look>> = {
+const CHECKS: Readonly<Record<string, LinkCheck>> = {
   'bridge: its ports reach each other': ping('a', '10.1.0.2'),
   'ovs-bridge: a Linux bridge stands in': ping('a', '10.2.0.2'),
   'macvlan of mode bridge: nodes with one parent reach each other': ping('a', '10.3.0.2'),
@@ -68,20 +68,20 @@ describe('links that do not end at another node', function () {
 
   for (const driver of ['netns', 'containerlab']) {
     describe(driver, () => {
-      let said: readonly { readonly code: number; readonly stdout: string }[] = [];
+      let results: readonly { readonly code: number; readonly stdout: string }[] = [];
 
       before(async function () {
-        if (guestDockerHere() === undefined) this.skip();
-        const files = { 'checks.json': JSON.stringify(Object.values(LOOKS)) };
-        const lines = await inGuest({ program: 'check-lab.mjs', lab: LAB, driver, files });
+        if (findTestGuestDocker() === undefined) this.skip();
+        const files = { 'checks.json': JSON.stringify(Object.values(CHECKS)) };
+        const lines = await runLabInGuest({ program: 'check-lab.mjs', lab: LAB, driver, files });
         assert.deepEqual(lines.at(-1), { notices: [] });
-        said = lines.slice(0, -1) as typeof said;
+        results = lines.slice(0, -1) as typeof results;
       });
 
-      for (const [index, [what, { code, says = '' }]] of Object.entries(LOOKS).entries()) {
+      for (const [index, [what, { code, says = '' }]] of Object.entries(CHECKS).entries()) {
         it(what, () => {
-          assert.equal(said[index]?.code, code, JSON.stringify(said[index]));
-          assert.match(said[index].stdout, new RegExp(says));
+          assert.equal(results[index]?.code, code, JSON.stringify(results[index]));
+          assert.match(results[index].stdout, new RegExp(says));
         });
       }
     });

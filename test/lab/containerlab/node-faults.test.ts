@@ -5,22 +5,26 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { PROMISES, type PromiseName, type Result } from '../../contract/promises.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
+import {
+  NODE_FAULT_CHECKS,
+  type NodeFaultCheckName,
+  type NodeFaultCheckResult,
+} from '../../contract/promises.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
 
 const tests = fileURLToPath(new URL('../../', import.meta.url));
-const PLACE = { driver: 'containerlab', kernel: 'embedded', clock: 'real' } as const;
+const RUN_ENVIRONMENT = { driver: 'containerlab', kernel: 'embedded', clock: 'real' } as const;
 
 /** refused before a run, so not run */
-const REFUSED: readonly string[] = [];
+const REJECTED_FAULTS: readonly string[] = [];
 
 /** The contract of faults in nodes (test/lab/fault/node-contract.test.ts) in a lab of two containers. */
 describe('node fault contract in containers', function () {
   this.timeout(900_000);
-  const results = new Map<string, Result>();
+  const results = new Map<string, NodeFaultCheckResult>();
 
   before(async function () {
-    const docker = guestDockerHere();
+    const docker = findTestGuestDocker();
     if (docker === undefined) this.skip();
     const runDirectory = mkdtempSync(join(tmpdir(), 'contract-'));
     try {
@@ -37,7 +41,7 @@ describe('node fault contract in containers', function () {
         args: ['containerlab', '/chaos/dist'],
       });
       sandbox.onLine((line) => {
-        const result = JSON.parse(line) as Result;
+        const result = JSON.parse(line) as NodeFaultCheckResult;
         results.set(result.kind ?? '', result);
       });
       const { code } = await sandbox.exited;
@@ -48,21 +52,21 @@ describe('node fault contract in containers', function () {
   });
 
   it('rejects only the listed faults', () => {
-    const refused = Object.values(faultKinds).filter(
-      (kind) => kind.acts === 'node' && kind.refuseWhere?.({}, PLACE) !== undefined,
+    const rejected = Object.values(faultKinds).filter(
+      (kind) => kind.acts === 'node' && kind.refuseWhere?.({}, RUN_ENVIRONMENT) !== undefined,
     );
-    assert.deepEqual(refused.map(({ name }) => name).sort(), REFUSED);
+    assert.deepEqual(rejected.map(({ name }) => name).sort(), REJECTED_FAULTS);
   });
 
   for (const { name, acts } of Object.values(faultKinds)) {
-    if (acts !== 'node' || REFUSED.includes(name)) continue;
+    if (acts !== 'node' || REJECTED_FAULTS.includes(name)) continue;
     it(name, () => {
       const result = results.get(name);
       assert.equal(result?.failed, undefined, name);
-      for (const [promise, about] of Object.entries(PROMISES)) {
+      for (const [promise, about] of Object.entries(NODE_FAULT_CHECKS)) {
         // of the journal and whoever reads it: shown without containers (test/lab/fault/node-contract.test.ts)
         if (promise === 'replayed') continue;
-        assert.equal(result?.[promise as PromiseName], 'yes', about);
+        assert.equal(result?.[promise as NodeFaultCheckName], 'yes', about);
       }
     });
   }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
-import { inGuest } from './in-guest.ts';
-import { assertHeld } from '../run/held.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
+import { runLabInGuest } from './in-guest.ts';
+import { assertRunPassed } from '../run/held.ts';
 
 const LABS = 'test/lab/clab/labs';
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded', '--seed', '1'];
 
-interface Check {
+interface PublicLabCheck {
   readonly node: string;
   readonly argv: readonly string[];
   /** default: 0 */
@@ -16,14 +16,14 @@ interface Check {
   readonly says?: string;
 }
 
-const ping = (node: string, to: string, ...more: readonly string[]): Check => ({
+const ping = (node: string, to: string, ...more: readonly string[]): PublicLabCheck => ({
   node,
   argv: ['ping', '-c1', '-W2', ...more, to],
 });
 
 /** The labs of test/lab/clab/public-labs.test.ts, which does the same under netns. */
 const CASES: Readonly<
-  Record<string, { readonly lab?: string; readonly checks: readonly Check[] }>
+  Record<string, { readonly lab?: string; readonly checks: readonly PublicLabCheck[] }>
 > = {
   'ospf-ring': {
     checks: [
@@ -72,7 +72,7 @@ describe('public labs as containers', function () {
   this.timeout(600_000);
 
   before(function () {
-    if (guestDockerHere() === undefined) this.skip();
+    if (findTestGuestDocker() === undefined) this.skip();
   });
 
   for (const [name, { lab = `${LABS}/${name}/${name}.clab.yml`, checks }] of Object.entries(
@@ -80,13 +80,18 @@ describe('public labs as containers', function () {
   )) {
     it(name, async () => {
       const files = { 'checks.json': JSON.stringify(checks) };
-      const lines = await inGuest({ program: 'check-lab.mjs', lab, driver: 'containerlab', files });
+      const lines = await runLabInGuest({
+        program: 'check-lab.mjs',
+        lab,
+        driver: 'containerlab',
+        files,
+      });
       assert.deepEqual(lines.at(-1), { notices: [] });
-      const said = lines.slice(0, -1) as { readonly code: number; readonly stdout: string }[];
-      assert.equal(said.length, checks.length);
+      const results = lines.slice(0, -1) as { readonly code: number; readonly stdout: string }[];
+      assert.equal(results.length, checks.length);
       for (const [n, { code = 0, says = '' }] of checks.entries()) {
-        assert.equal(said[n]?.code, code, JSON.stringify(said[n]));
-        assert.match(said[n].stdout, new RegExp(says));
+        assert.equal(results[n]?.code, code, JSON.stringify(results[n]));
+        assert.match(results[n].stdout, new RegExp(says));
       }
     });
   }
@@ -94,14 +99,14 @@ describe('public labs as containers', function () {
   it('slow-gateway', async () => {
     const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...CONTAINERS);
     const report = onlyReport(run);
-    assertHeld(report, run);
+    assertRunPassed(report, run);
     // 150 ms by the lab's own netem, and 40 ms more each way by the fault: nothing comes earlier
-    assert.ok(measure(report, 'own') >= 150);
-    assert.ok(measure(report, 'both') >= 230);
+    assert.ok(getMeasure(report, 'own') >= 150);
+    assert.ok(getMeasure(report, 'both') >= 230);
   });
 
   it('shell-router', async () => {
     const run = await chaosRun(`${LABS}/shell-router/shell-router.chaos.yml`, ...CONTAINERS);
-    assertHeld(onlyReport(run), run);
+    assertRunPassed(onlyReport(run), run);
   });
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { guestDockerHere } from './guest-docker-here.ts';
-import { inGuest } from './in-guest.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
+import { runLabInGuest } from './in-guest.ts';
 
-interface NodeSeen {
+interface InspectedNode {
   readonly processes: readonly string[];
   readonly services: readonly string[];
 }
-interface LabSeen {
-  readonly seen: Readonly<Record<string, NodeSeen>>;
+interface InspectedLab {
+  readonly seen: Readonly<Record<string, InspectedNode>>;
   readonly notices: readonly unknown[];
 }
 
@@ -18,23 +18,23 @@ describe('the netns and containerlab drivers', function () {
   this.timeout(600_000);
 
   before(function () {
-    if (guestDockerHere() === undefined) this.skip();
+    if (findTestGuestDocker() === undefined) this.skip();
   });
 
-  async function seenBy(driver: string): Promise<LabSeen> {
-    const lines = await inGuest({ program: 'look-at-nodes.mjs', lab: LAB, driver });
+  async function inspectWith(driver: string): Promise<InspectedLab> {
+    const lines = await runLabInGuest({ program: 'look-at-nodes.mjs', lab: LAB, driver });
     assert.equal(lines.length, 1);
-    return lines[0] as LabSeen;
+    return lines[0] as InspectedLab;
   }
 
   it('start the same daemons with the same configuration', async () => {
-    const containers = await seenBy('containerlab');
+    const containers = await inspectWith('containerlab');
     assert.deepEqual(containers.notices, []);
     const firewall = containers.seen['fw-a'];
     assert.deepEqual(firewall?.services, ['zebra', 'ospfd', 'conntrackd', 'keepalived']);
     const names = firewall.processes.map((argv) => argv.split(' ')[0]);
     assert.ok(names.includes('/usr/sbin/keepalived') && names.includes('/usr/lib/frr/ospfd'));
-    const namespaces = await seenBy('netns');
+    const namespaces = await inspectWith('netns');
     assert.deepEqual(containers.seen, namespaces.seen);
   });
 });

@@ -3,17 +3,17 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { controlGroups, removeControlGroup } from '../../../src/host/control-groups.ts';
+import { findCgroups, removeCgroup } from '../../../src/host/control-groups.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
-import { dockerIsolation } from '../../../src/kernel/host-isolation.ts';
+import { detectDockerIsolation } from '../../../src/kernel/host-isolation.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { writeDockerPlace } from '../../../src/lab/containerlab/docker-place.ts';
+import { writeDockerLocation } from '../../../src/lab/containerlab/docker-place.ts';
 import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
 
 const program = fileURLToPath(new URL('programs/sandbox-docker.mjs', import.meta.url));
 const dist = fileURLToPath(new URL('../../../dist', import.meta.url));
 
-interface Seen {
+interface SandboxDockerResult {
   readonly images: readonly string[];
   readonly privileged: boolean;
   readonly said: string;
@@ -28,14 +28,14 @@ describe('a private Docker on the host kernel', function () {
   it('starts with the built-in images, runs and watches a container, and cleans up', async function () {
     const images = findContainerImages(process.env);
     if (images === undefined || findProgram('dockerd') === undefined) this.skip();
-    if (dockerIsolation() === undefined) this.skip();
+    if (detectDockerIsolation() === undefined) this.skip();
     const runDirectory = mkdtempSync(join(tmpdir(), 'own-docker-'));
     // other tests, which may run beside this one, look for groups that runs have left: none is called chaos-cli-
     const controlGroup = 'chaos-cli-own-docker';
     try {
       copyFileSync(program, join(runDirectory, 'sandbox-docker.mjs'));
       const containerlab = '/nonexistent';
-      writeDockerPlace(runDirectory, {
+      writeDockerLocation(runDirectory, {
         ...{ place: 'own', containerlab, archive: images.archive, controlGroup },
       });
       const sandbox = await startSandbox({
@@ -47,15 +47,15 @@ describe('a private Docker on the host kernel', function () {
       sandbox.onLine((line) => lines.push(line));
       const { code } = await sandbox.exited;
       assert.equal(code, 0, sandbox.output());
-      const seen = JSON.parse(lines[0] ?? '') as Seen;
-      assert.ok(seen.images.includes('chaos/firewall:latest'), seen.images.join(', '));
-      assert.ok(seen.privileged);
-      assert.equal(seen.said, 'frr\n');
-      assert.equal(seen.code, 7);
-      assert.ok(seen.died);
-      await removeControlGroup(controlGroup);
+      const result = JSON.parse(lines[0] ?? '') as SandboxDockerResult;
+      assert.ok(result.images.includes('chaos/firewall:latest'), result.images.join(', '));
+      assert.ok(result.privileged);
+      assert.equal(result.said, 'frr\n');
+      assert.equal(result.code, 7);
+      assert.ok(result.died);
+      await removeCgroup(controlGroup);
       assert.deepEqual(
-        controlGroups((name) => name === controlGroup),
+        findCgroups((name) => name === controlGroup),
         [],
       );
     } finally {

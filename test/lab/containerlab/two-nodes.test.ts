@@ -1,14 +1,14 @@
 import { chaosRun, onlyReport } from '../run/chaos-run.ts';
-import { guestDockerHere } from './guest-docker-here.ts';
-import { assertHeld } from '../run/held.ts';
+import { findTestGuestDocker } from './guest-docker-here.ts';
+import { assertRunPassed } from '../run/held.ts';
 
 /** Real containerlab, real dockerd, in the embedded kernel. */
 it('--driver containerlab runs the smallest lab, twice at once', async function () {
   this.timeout(600_000);
-  if (guestDockerHere() === undefined) this.skip();
+  if (findTestGuestDocker() === undefined) this.skip();
   const containers = ['--driver', 'containerlab', '--kernel', 'embedded', '--seed', '1'];
   const run = (): ReturnType<typeof chaosRun> => chaosRun('scenarios/two-nodes.yml', ...containers);
   for (const done of await Promise.all([run(), run()])) {
-    assertHeld(onlyReport(done), done);
+    assertRunPassed(onlyReport(done), done);
   }
 });

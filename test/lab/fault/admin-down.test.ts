@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startNodeFault } from '../../../src/fault/start-run.ts';
-import type { HeededLook } from '../../../src/fault/inject.ts';
+import type { EffectCheck } from '../../../src/fault/inject.ts';
 import type { PlannedFault } from '../../../src/fault/planned-fault.ts';
-import { closeNamespaces, inNetns, makeNamespaces } from '../../../src/host/namespaces.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../../src/host/namespaces.ts';
 import type { NamespaceFds } from '../../../src/host/namespaces.ts';
 import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
-import { UndoInEngine } from '../../../src/engine/undo-in-engine.ts';
+import { EngineUndoContext } from '../../../src/engine/undo-in-engine.ts';
 import { UndoJournal } from '../../../src/undo/journal.ts';
 
 /** A node that is a network namespace with e0 (its peer p0 in the same one), and a lab of it. */
-class OneNode {
-  readonly #fds: NamespaceFds = makeNamespaces({ files: false, pid: false }, () => undefined);
+class TestNode {
+  readonly #fds: NamespaceFds = createNamespaces({ files: false, pid: false }, () => undefined);
 
   inNet<T>(body: () => T): T {
     return inNetns(this.#fds.net, body);
@@ -36,20 +36,20 @@ class OneNode {
 }
 
 /** The fault with its journal, as the engine has them. */
-class Injected {
-  readonly #undoing = new UndoInEngine();
-  readonly looks: HeededLook[] = [];
+class FaultHarness {
+  readonly #undoContext = new EngineUndoContext();
+  readonly effectChecks: EffectCheck[] = [];
   readonly journal: UndoJournal = new UndoJournal(
     { write: () => undefined, close: () => undefined },
-    (act) => this.#undoing.execute(act),
+    (action) => this.#undoContext.execute(action),
   );
 
   inject(fault: PlannedFault, lab: StartedLab, owner = 'down'): Promise<string> {
-    this.#undoing.lab = lab;
+    this.#undoContext.lab = lab;
     const { signal } = new AbortController();
-    const heeded = (look: HeededLook): void => void this.looks.push(look);
+    const verifyEffect = (check: EffectCheck): void => void this.effectChecks.push(check);
     const undo = this.journal.scope(owner, signal);
-    return startNodeFault({ fault, lab, undo, signal, now: () => 0, heeded });
+    return startNodeFault({ fault, lab, undo, signal, now: () => 0, heeded: verifyEffect });
   }
 
   async heal(): Promise<void> {
@@ -57,16 +57,16 @@ class Injected {
   }
 }
 
-function down(...endpoints: string[]): PlannedFault {
+function adminDownFault(...endpoints: string[]): PlannedFault {
   return { kind: 'admin-down', params: {}, target: { directions: [], endpoints } };
 }
 
 describe('admin-down in a node', () => {
-  let node: OneNode;
-  let fault: Injected;
+  let node: TestNode;
+  let fault: FaultHarness;
   beforeEach(() => {
-    node = new OneNode();
-    fault = new Injected();
+    node = new TestNode();
+    fault = new FaultHarness();
     // no link-local address: it is away for as long as its duplicate detection takes
     node.sh(`
       ip link add e0 type veth peer name p0
@@ -90,20 +90,21 @@ describe('admin-down in a node', () => {
       .split('\n')
       .sort();
   /** The kernel adds the route of an IPv6 address to itself in a work queue, when it comes to it (addrconf_dad_work). */
-  const isAgain = async (before: readonly string[]): Promise<void> => {
-    for (let left = 100; left > 0 && state().join() !== before.join(); left--) await sleep(50);
+  const assertRestored = async (before: readonly string[]): Promise<void> => {
+    for (let attempts = 100; attempts > 0 && state().join() !== before.join(); attempts--)
+      await sleep(50);
     assert.deepEqual(state(), before);
   };
   const isUp = (): boolean => /\bUP\b/.test(node.sh('ip -br link show e0').split('<')[1] ?? '');
 
   it('takes the interface down, and restores everything that Linux deletes', async () => {
     const before = state();
-    assert.equal(await fault.inject(down('r1:e0'), node.lab), 'r1:e0 down');
+    assert.equal(await fault.inject(adminDownFault('r1:e0'), node.lab), 'r1:e0 down');
     assert.equal(isUp(), false);
     assert.doesNotMatch(state().join('\n'), /10\.9\.0\.0|fd00::1/);
     await fault.heal();
     assert.equal(isUp(), true);
-    await isAgain(before);
+    await assertRestored(before);
   });
 
   for (const [first, second] of [
@@ -123,14 +124,15 @@ describe('admin-down in a node', () => {
         ip route add 10.6.0.0/16 nhid 3`);
       const multipath = (): string => node.sh('ip route show root 10.4.0.0/14 | sort');
       const before = multipath();
-      for (const dev of ['e0', 'e1']) await fault.inject(down(`r1:${dev}`), node.lab, dev);
+      for (const dev of ['e0', 'e1'])
+        await fault.inject(adminDownFault(`r1:${dev}`), node.lab, dev);
       assert.equal(multipath(), '');
       assert.deepEqual((await fault.journal.undo(first)).failures, []);
       for (const to of ['10.5.0.1', '10.6.0.1']) {
         assert.match(node.sh(`ip route get ${to}`), new RegExp(`dev ${first}`));
       }
       await fault.heal();
-      for (let left = 100; left > 0 && multipath() !== before; left--) await sleep(50);
+      for (let attempts = 100; attempts > 0 && multipath() !== before; attempts--) await sleep(50);
       assert.equal(multipath(), before);
     });
   }
@@ -141,7 +143,7 @@ describe('admin-down in a node', () => {
       ip route append 10.4.0.0/16 dev lo
       ip route append 10.4.0.0/16 via 10.1.0.3`);
     const before = node.sh('ip route show 10.4.0.0/16');
-    await fault.inject(down('r1:e0'), node.lab);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
     await fault.heal();
     assert.deepEqual(
       node.sh('ip route show 10.4.0.0/16').match(/via \S+|dev lo/g),
@@ -153,7 +155,7 @@ describe('admin-down in a node', () => {
     node.sh(`
       ip address add fd01::1/64 dev e0 nodad valid_lft 900 preferred_lft 900
       ip route add fd08::/64 via fd00::2 expires 900`);
-    await fault.inject(down('r1:e0'), node.lab);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
     await fault.heal();
     assert.match(node.sh('ip -o address show to fd01::1'), /valid_lft \d{3}sec/);
     assert.match(node.sh('ip -6 route show fd08::/64'), /expires \d{3}sec/);
@@ -161,14 +163,14 @@ describe('admin-down in a node', () => {
 
   it('leaves the routes of daemons to the daemons', async () => {
     node.sh('ip route add 10.4.0.0/16 via 10.1.0.2 proto 186');
-    await fault.inject(down('r1:e0'), node.lab);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
     await fault.heal();
     assert.equal(node.sh('ip route show 10.4.0.0/16'), '');
   });
 
   it('names a route that it cannot restore, and restores the others', async () => {
     node.sh('ip address add 10.3.0.1/24 dev e0; ip route add 10.4.0.0/16 via 10.3.0.2');
-    await fault.inject(down('r1:e0'), node.lab);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
     node.sh('ip address del 10.3.0.1/24 dev e0');
     const { failures } = await fault.journal.undoAll();
     assert.match(failures.join(), /could not restore route 10\.4\.0\.0\/16: ENETUNREACH[^;]*$/);
@@ -176,24 +178,24 @@ describe('admin-down in a node', () => {
   });
 
   it('reports an interface that came up before the fault ended', async () => {
-    await fault.inject(down('r1:e0'), node.lab);
-    assert.equal(await fault.looks[0]?.(), undefined);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
+    assert.equal(await fault.effectChecks[0]?.(), undefined);
     node.sh('ip link set e0 up');
-    assert.equal(await fault.looks[0]?.(), 'r1:e0 came up again before the fault ended');
+    assert.equal(await fault.effectChecks[0]?.(), 'r1:e0 came up again before the fault ended');
   });
 
   it('heals idempotently', async () => {
     const before = state();
-    await fault.inject(down('r1:e0'), node.lab);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
     await fault.heal();
     await fault.heal();
-    await isAgain(before);
+    await assertRestored(before);
   });
 
   it('leaves an interface down if it was already down', async () => {
     node.sh('ip link set e0 down');
-    await fault.inject(down('r1:e0'), node.lab);
-    assert.equal(await fault.looks.at(-1)?.(), 'r1:e0 was already down');
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
+    assert.equal(await fault.effectChecks.at(-1)?.(), 'r1:e0 was already down');
     await fault.heal();
     assert.equal(isUp(), false);
   });
@@ -206,21 +208,21 @@ describe('admin-down in a node', () => {
       ip route add fd00::/64 dev e0 metric 700
       ip route add 10.4.0.0/16 via 10.1.0.2 proto kernel`);
     const before = state();
-    await fault.inject(down('r1:e0'), node.lab);
+    await fault.inject(adminDownFault('r1:e0'), node.lab);
     await fault.heal();
-    await isAgain(before);
+    await assertRestored(before);
   });
 
   it('undoes a partial injection', async () => {
     const before = state();
-    const both = down('r1:e0', 'r1:e9');
+    const both = adminDownFault('r1:e0', 'r1:e9');
     await assert.rejects(fault.inject(both, node.lab), /r1:e9 does not exist/);
     await fault.heal();
-    await isAgain(before);
+    await assertRestored(before);
   });
 
   it('rejects a link fault', async () => {
-    const other = { ...down('r1:e0'), kind: 'black-hole' };
+    const other = { ...adminDownFault('r1:e0'), kind: 'black-hole' };
     await assert.rejects(fault.inject(other, node.lab), /is not a node fault/);
   });
 });

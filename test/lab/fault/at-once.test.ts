@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { RunEvents, type Acted } from './run-events.ts';
+import { RunEvents, type TimedNodeFaultEvent } from './run-events.ts';
 
 /** Faults in several nodes, some of which take long, in the warp clock. */
 describe('concurrent node faults', function () {
@@ -10,35 +10,39 @@ describe('concurrent node faults', function () {
   });
 
   /** how late it began, and how long it took */
-  const lateUs = ({ from, scheduled }: Acted): number => (from - scheduled) / 1000;
-  const tookS = ({ from, to }: Acted): number => Math.round((to - from) / 1e8) / 10;
-  const isExact = (acted: Acted): void => {
-    assert.ok(lateUs(acted) >= 0 && lateUs(acted) < 200, `${String(lateUs(acted))} us late`);
+  const lateUs = ({ from, scheduled }: TimedNodeFaultEvent): number => (from - scheduled) / 1000;
+  const durationS = ({ from, to }: TimedNodeFaultEvent): number =>
+    Math.round((to - from) / 1e8) / 10;
+  const assertOnTime = (faultEvent: TimedNodeFaultEvent): void => {
+    assert.ok(
+      lateUs(faultEvent) >= 0 && lateUs(faultEvent) < 200,
+      `${String(lateUs(faultEvent))} us late`,
+    );
   };
 
   it('does not wait for a slow fault in another node', () => {
     for (const edge of ['on', 'off'] as const) {
-      const [slow, still] = [run.acted('slow', edge), run.acted('still', edge)];
-      for (const each of [slow, still]) isExact(each);
-      assert.equal(tookS(slow), 2);
+      const [slow, still] = [run.nodeFaultEvent('slow', edge), run.nodeFaultEvent('still', edge)];
+      for (const each of [slow, still]) assertOnTime(each);
+      assert.equal(durationS(slow), 2);
       assert.ok(still.from > slow.from && still.to < slow.to);
     }
   });
 
   it('runs faults in the same node in scheduled order', () => {
-    const waitedUs = (run.acted('after').from - run.acted('slow').to) / 1000;
-    assert.ok(waitedUs >= 0 && waitedUs < 200, String(waitedUs));
+    const gapUs = (run.nodeFaultEvent('after').from - run.nodeFaultEvent('slow').to) / 1000;
+    assert.ok(gapUs >= 0 && gapUs < 200, String(gapUs));
   });
 
   it('starts simultaneous faults together, and one fault in all of its nodes together', () => {
     const both = run.events.flatMap((event) =>
       event.type === 'node-fault' && event.step === 'both' && event.edge === 'on' ? [event] : [],
     );
-    assert.deepEqual(both.map(tookS), [1, 1]);
-    for (const each of both) isExact(each);
-    const every = run.acted('every');
-    isExact(every);
-    assert.equal(tookS(every), 1);
+    assert.deepEqual(both.map(durationS), [1, 1]);
+    for (const each of both) assertOnTime(each);
+    const every = run.nodeFaultEvent('every');
+    assertOnTime(every);
+    assert.equal(durationS(every), 1);
     assert.equal(every.readBack, 'left: sleep 1; right: sleep 1');
   });
 
@@ -49,11 +53,11 @@ describe('concurrent node faults', function () {
     assert.ok(half?.type === 'node-fault');
     assert.equal(half.readBack, '');
     assert.match(half.problems.join(), /^right: sh -c .*: exit code 1$/);
-    assert.match(run.said('look'), /127\.0\.0\.1/);
-    assert.doesNotMatch(run.said('look'), /10\.0\.0\.77/);
+    assert.match(run.execOutput('look'), /127\.0\.0\.1/);
+    assert.doesNotMatch(run.execOutput('look'), /10\.0\.0\.77/);
   });
 
   it('undoes everything', () => {
-    run.nothingLeft();
+    run.assertAllUndone();
   });
 });

@@ -4,7 +4,7 @@ import { faultKinds } from '../../../src/fault/registry.ts';
 import type { CraftedFrame } from '../../../src/want/want.ts';
 
 /** A capture file, libpcap format (pcap-savefile(5)), of one frame. */
-function pcap({ hex, bytes }: CraftedFrame): Buffer {
+function toPcap({ hex, bytes }: CraftedFrame): Buffer {
   const frame = Buffer.alloc(bytes);
   frame.write(hex, 'hex');
   const header = Buffer.alloc(24 + 16);
@@ -19,17 +19,17 @@ function pcap({ hex, bytes }: CraftedFrame): Buffer {
 }
 
 /** What tcpdump says of the frames that a fault with these parameters sends. */
-function tcpdump(kind: string, written: object): string {
+function decodeWithTcpdump(kind: string, written: object): string {
   const fault = faultKinds[kind];
   assert.ok(fault?.acts === 'wire');
   const at = { link: 'l', direction: 'a>b' } as const;
-  const wants = fault.wants(fault.schema.parse(written), at, 'f');
-  const frames = wants.flatMap((want) => (want.kind === 'send' ? want.frames : []));
+  const states = fault.wants(fault.schema.parse(written), at, 'f');
+  const frames = states.flatMap((desired) => (desired.kind === 'send' ? desired.frames : []));
   assert.ok(frames.length > 0);
   return frames
     .map((frame) =>
       execFileSync('tcpdump', ['-r', '-', '-n', '-e', '-vvv', '-t'], {
-        input: pcap(frame),
+        input: toPcap(frame),
         encoding: 'utf8',
         stdio: ['pipe', 'pipe', 'ignore'],
       }).replaceAll(/\s+/g, ' '),
@@ -62,11 +62,11 @@ describe('crafted frames in tcpdump', () => {
     ['storm', { rate: '1k/s', of: 'unknown-unicast' }, /> 02:ca:05:ff:ff:ff, /],
     ['storm', { rate: '1k/s', of: 'arp', size: '64B' }, /length 64: .*Request who-has 0\.0\.0\.0 tell 0\.0\.0\.0/],
   ]; // prettier-ignore
-  for (const [kind, written, ...says] of cases) {
+  for (const [kind, written, ...patterns] of cases) {
     it(`decodes ${kind} ${JSON.stringify(written)}`, () => {
-      const said = tcpdump(kind, written);
-      for (const pattern of says) assert.match(said, pattern);
-      assert.doesNotMatch(said, /bad|incorrect|wrong|truncated|\[\|/);
+      const output = decodeWithTcpdump(kind, written);
+      for (const pattern of patterns) assert.match(output, pattern);
+      assert.doesNotMatch(output, /bad|incorrect|wrong|truncated|\[\|/);
     });
   }
 });

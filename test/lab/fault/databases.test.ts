@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { RequestEvent } from '../../../src/ledger/ledger-log.ts';
+import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
 import { RunEvents } from './run-events.ts';
 
 const S = 1e9;
@@ -13,47 +13,49 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
   });
 
   /** What became of the requests to each store that were begun between two moments, in s. */
-  const requests = (fromS: number, toS: number): readonly RequestEvent[] => {
-    const then = run.events.filter(
-      (event): event is RequestEvent =>
+  const requestsBetween = (fromS: number, toS: number): readonly LedgerRequestEvent[] => {
+    const matching = run.events.filter(
+      (event): event is LedgerRequestEvent =>
         event.type === 'store-request' && event.since >= fromS * S && event.since < toS * S,
     );
-    assert.deepEqual([...new Set(then.map(({ ledger }) => ledger))].sort(), ['items', 'keys', 'rows']); // prettier-ignore
-    return then;
+    assert.deepEqual([...new Set(matching.map(({ ledger }) => ledger))].sort(), ['items', 'keys', 'rows']); // prettier-ignore
+    return matching;
   };
 
   it('undoes all faults, and all clients are served again', () => {
-    run.endedWell();
+    run.assertCompleted();
     assert.equal(run.code, 0, run.output);
-    assert.deepEqual(run.unheeded(), []);
+    assert.deepEqual(run.ineffectiveSteps(), []);
   });
 
   it('pause leaves requests unanswered', () => {
-    for (const { told, ledger } of requests(1, 1.9)) assert.equal(told, 'unknown', ledger);
+    for (const { told, ledger } of requestsBetween(1, 1.9)) assert.equal(told, 'unknown', ledger);
   });
 
   it('disk-slow delays writes', () => {
-    for (const { t, since, ledger } of requests(6, 7.5)) assert.ok(t - since >= 0.2 * S, ledger);
+    for (const { t, since, ledger } of requestsBetween(6, 7.5))
+      assert.ok(t - since >= 0.2 * S, ledger);
   });
 
   it('clock-skew shifts the time by an hour', () => {
-    const trueS = Number(run.told('true-time'));
-    const [redisS] = run.told('redis-time').split('\n').map(Number);
-    for (const shownS of [Number(run.told('pg-time')), redisS ?? NaN]) {
-      assert.ok(Math.abs(shownS - trueS - 3600) <= 1, `${shownS} at ${trueS}`);
+    const trueS = Number(run.actionOutput('true-time'));
+    const [redisS] = run.actionOutput('redis-time').split('\n').map(Number);
+    for (const reportedS of [Number(run.actionOutput('pg-time')), redisS ?? NaN]) {
+      assert.ok(Math.abs(reportedS - trueS - 3600) <= 1, `${reportedS} at ${trueS}`);
     }
   });
 
   it('kill and node-stop make requests fail or time out', () => {
-    for (const { told, ledger } of requests(20.5, 21.8)) assert.equal(told, 'failed', ledger);
+    for (const { told, ledger } of requestsBetween(20.5, 21.8))
+      assert.equal(told, 'failed', ledger);
     // who calls a node without power may be through when it is back, at 31 s
-    for (const { told, t, ledger } of requests(29.5, 30.8)) {
+    for (const { told, t, ledger } of requestsBetween(29.5, 30.8)) {
       assert.ok(told !== 'acked' || t >= 31 * S, ledger);
     }
   });
 
   it('disk-full prevents new tables and snapshots', () => {
-    assert.match(run.told('pg-full'), /No space left on device/);
-    assert.match(run.told('redis-full'), /^ERR/);
+    assert.match(run.actionOutput('pg-full'), /No space left on device/);
+    assert.match(run.actionOutput('redis-full'), /^ERR/);
   });
 });

@@ -29,9 +29,14 @@ describe('a restarted program', function () {
       recovery: '5s',
       expect: [{ name: 'served', eventually: 'ping.ok', of: 'killed.end', within: '2s' }],
     });
-    assert.match(run.acted('killed', 'off').readBack, /^left: once \(pid \d+\) is running again$/);
-    const left = run.events.flatMap((event) => (event.type === 'not-back' ? event.what : []));
-    assert.deepEqual(left, ['left: once was restarted but is no longer running']);
+    assert.match(
+      run.nodeFaultEvent('killed', 'off').readBack,
+      /^left: once \(pid \d+\) is running again$/,
+    );
+    const notRecovered = run.events.flatMap((event) =>
+      event.type === 'not-back' ? event.what : [],
+    );
+    assert.deepEqual(notRecovered, ['left: once was restarted but is no longer running']);
     assert.equal(run.code, 1, run.output);
     assert.match(
       run.output,

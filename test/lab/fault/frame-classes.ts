@@ -6,7 +6,7 @@ import type { PROTOCOL_WORDS } from './protocols/protocols.ts';
 import type { RunEvents } from './run-events.ts';
 
 /** Sorts of frames on the wire of r2, no frame in two of them: by whom they are told apart is tcpdump (pcap-filter(7)). */
-export const SORTS = {
+export const FRAME_FILTERS = {
   bpdu: 'stp',
   vrrp: 'ip proto 112',
   'ospf hello': 'ip proto 89 and ip[21] = 1',
@@ -30,25 +30,27 @@ export const SORTS = {
   ping6: 'icmp6 and (ip6[40] = 128 or ip6[40] = 129)',
 } as const;
 
-export type Sort = keyof typeof SORTS;
+export type FrameType = keyof typeof FRAME_FILTERS;
 
 export interface ClassCase {
   readonly name: string;
   /** as `match:` of impair, or the parameters of drop */
   readonly match: Readonly<Record<string, unknown>>;
   /** the sorts that are in the class; every other one passes */
-  readonly inside: readonly Sort[];
+  readonly inside: readonly FrameType[];
   /** those of them that r2 sends, where that is less */
-  readonly insideBack?: readonly Sort[];
+  readonly insideBack?: readonly FrameType[];
   /** what nobody says when these are lost both ways */
-  readonly unsaid?: readonly Sort[];
+  readonly suppressed?: readonly FrameType[];
   /** slots until TCP has found its way back: its timeouts double while nothing arrives */
-  readonly rest?: number;
+  readonly recoverySlots?: number;
 }
 
-const V6: readonly Sort[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbour solicitation'];
-const NOT_V4: readonly Sort[] = [...V6, 'bpdu', 'arp request', 'arp reply', 'gratuitous arp'];
-const V4 = (Object.keys(SORTS) as Sort[]).filter((sort) => !NOT_V4.includes(sort));
+const V6: readonly FrameType[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbour solicitation'];
+const NOT_V4: readonly FrameType[] = [...V6, 'bpdu', 'arp request', 'arp reply', 'gratuitous arp'];
+const V4 = (Object.keys(FRAME_FILTERS) as FrameType[]).filter(
+  (frameType) => !NOT_V4.includes(frameType),
+);
 
 type SwitchedClass = Exclude<ProtocolClass, keyof typeof PROTOCOL_WORDS>;
 
@@ -58,9 +60,9 @@ const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'
   ospf: { inside: ['ospf hello', 'ospfv3 hello', 'ospf update'] },
   'ospf-hello': { inside: ['ospf hello', 'ospfv3 hello'] },
   bfd: { inside: ['bfd'] },
-  bgp: { inside: ['bgp'], rest: 2 },
+  bgp: { inside: ['bgp'], recoverySlots: 2 },
   arp: { inside: ['arp request', 'arp reply', 'gratuitous arp'] },
-  'arp-request': { inside: ['arp request', 'gratuitous arp'], unsaid: ['arp reply'] },
+  'arp-request': { inside: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
   'arp-reply': { inside: ['arp reply'] },
   garp: { inside: ['gratuitous arp'] },
   igmp: { inside: ['igmp'] },
@@ -70,11 +72,11 @@ const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'
   dns: { inside: ['dns'] },
   vxlan: { inside: ['vxlan'] },
   icmp: { inside: ['ping', 'large ping', 'ping6', 'mld'] },
-  tcp: { inside: ['bgp', 'other tcp'], rest: 2 },
+  tcp: { inside: ['bgp', 'other tcp'], recoverySlots: 2 },
   udp: { inside: ['bfd', 'corosync', 'dns', 'vxlan', 'other udp'] },
-  ipv4: { inside: V4, rest: 2 },
+  ipv4: { inside: V4, recoverySlots: 2 },
   ipv6: { inside: V6 },
-  broadcast: { inside: ['arp request', 'gratuitous arp'], unsaid: ['arp reply'] },
+  broadcast: { inside: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
   multicast: {
     inside: [
       'bpdu',
@@ -113,16 +115,18 @@ const FIRST_S = 10;
 const QUIET_SLOTS = 2;
 
 /** The first slot of each case. */
-export const firstSlots: readonly number[] = CLASS_CASES.map(
-  (_, k) => QUIET_SLOTS + CLASS_CASES.slice(0, k).reduce((sum, { rest = 0 }) => sum + 2 + rest, 0),
+export const FIRST_SLOTS: readonly number[] = CLASS_CASES.map(
+  (_, k) =>
+    QUIET_SLOTS +
+    CLASS_CASES.slice(0, k).reduce((sum, { recoverySlots: rest = 0 }) => sum + 2 + rest, 0),
 );
-const slots = (firstSlots.at(-1) ?? 0) + 2;
+const slots = (FIRST_SLOTS.at(-1) ?? 0) + 2;
 
 /** What tcpdump heard on an interface, a line per sort: the number of frames in each slot, + for ten and more. */
-const COUNT = [
-  ...Object.entries(SORTS).map(
-    ([sort, filter]) =>
-      `tcpdump -nttr /run/heard '${filter}' 2>/dev/null | awk -v first=$(cat /run/first) -v name='${sort}' '
+const COUNT_SCRIPT = [
+  ...Object.entries(FRAME_FILTERS).map(
+    ([frameType, filter]) =>
+      `tcpdump -nttr /run/heard '${filter}' 2>/dev/null | awk -v first=$(cat /run/first) -v name='${frameType}' '
     { at = ($1 - first) / ${SLOT_S}; into = at - int(at); if (at > 0 && into > 0.03 && into < 0.97) n[int(at)]++ }
     END { for (k = 0; k < ${slots}; k++) row = row (n[k] > 9 ? "+" : n[k] + 0); print name ":" row }'`,
   ),
@@ -134,14 +138,14 @@ const step = (id: string, atS: number, as: string, argv: readonly string[], rc =
   act: { as, argv, rc, within: '10m' },
 });
 
-function listen(where: string, as: string, device: string): readonly object[] {
+function listen(side: string, as: string, device: string): readonly object[] {
   const tcpdump = ['tcpdump', '-ni', device, '-Q', 'in', '-Z', 'root', '-s', '128', '-w'];
   const forS = String(slots * SLOT_S + 4);
   const until = ['timeout', '--signal', 'INT', forS];
   return [
-    step(`listen-${where}`, FIRST_S - 2, as, [...until, ...tcpdump, '/run/heard'], 124),
-    step(`first-${where}`, FIRST_S, as, ['sh', '-c', 'date +%s.%N >/run/first']),
-    step(where, FIRST_S + slots * SLOT_S + 5, as, ['bash', '-c', COUNT]),
+    step(`listen-${side}`, FIRST_S - 2, as, [...until, ...tcpdump, '/run/heard'], 124),
+    step(`first-${side}`, FIRST_S, as, ['sh', '-c', 'date +%s.%N >/run/first']),
+    step(side, FIRST_S + slots * SLOT_S + 5, as, ['bash', '-c', COUNT_SCRIPT]),
   ];
 }
 
@@ -163,7 +167,7 @@ const scenario: object = {
     ...listen('toward', 'r2', 'eth1'),
     ...listen('back', 'sw-b', 'eth4'),
     ...CLASS_CASES.flatMap(({ match }, k) => {
-      const atS = FIRST_S + (firstSlots[k] ?? 0) * SLOT_S;
+      const atS = FIRST_S + (FIRST_SLOTS[k] ?? 0) * SLOT_S;
       const loss = { gemodel: { p: '50%', r: '50%', 'loss-bad': '100%', 'loss-good': '100%' } };
       return [
         {
@@ -184,23 +188,26 @@ const scenario: object = {
   recovery: '5s',
 };
 
-type Heard = ReadonlyMap<Sort, readonly number[]>;
+type FrameCounts = ReadonlyMap<FrameType, readonly number[]>;
 
-function heard(run: RunEvents, where: 'toward' | 'back'): Heard {
-  const lines = run.told(where).trimEnd().split('\n');
-  const rows = lines.map((line): [Sort, number[]] => {
-    const [sort, row = ''] = line.split(':');
-    return [sort as Sort, row.split('').map((digit) => (digit === '+' ? 10 : Number(digit)))];
+function readFrameCounts(run: RunEvents, side: 'toward' | 'back'): FrameCounts {
+  const lines = run.actionOutput(side).trimEnd().split('\n');
+  const rows = lines.map((line): [FrameType, number[]] => {
+    const [frameType, row = ''] = line.split(':');
+    return [
+      frameType as FrameType,
+      row.split('').map((digit) => (digit === '+' ? 10 : Number(digit))),
+    ];
   });
-  assert.equal(rows.length, Object.keys(SORTS).length, run.told(where));
+  assert.equal(rows.length, Object.keys(FRAME_FILTERS).length, run.actionOutput(side));
   return new Map(rows);
 }
 
 /** The sorts of which nothing was heard in a slot. */
-const silent = (rows: Heard, slot: number): readonly Sort[] =>
-  [...rows].filter(([, counts]) => (counts[slot] ?? 0) === 0).map(([sort]) => sort);
+const getMissingTypes = (rows: FrameCounts, slot: number): readonly FrameType[] =>
+  [...rows].filter(([, counts]) => (counts[slot] ?? 0) === 0).map(([frameType]) => frameType);
 
-const sorted = (sorts: readonly Sort[]): readonly Sort[] => [...sorts].sort();
+const sorted = (frameTypes: readonly FrameType[]): readonly FrameType[] => [...frameTypes].sort();
 
 export const frameClasses: MeasuredScenario = {
   name: 'frame classes',
@@ -211,22 +218,25 @@ export const frameClasses: MeasuredScenario = {
       about: 'tcpdump sees every frame type without a fault',
       check: (run) => {
         for (let slot = 0; slot < QUIET_SLOTS; slot++) {
-          assert.deepEqual(silent(heard(run, 'toward'), slot), []);
-          assert.deepEqual(silent(heard(run, 'back'), slot), ['bpdu']);
+          assert.deepEqual(getMissingTypes(readFrameCounts(run, 'toward'), slot), []);
+          assert.deepEqual(getMissingTypes(readFrameCounts(run, 'back'), slot), ['bpdu']);
         }
       },
     },
-    ...CLASS_CASES.flatMap(({ name, inside, insideBack = inside, unsaid = [] }, k) => {
-      const slot = firstSlots[k] ?? 0;
+    ...CLASS_CASES.flatMap(({ name, inside, insideBack = inside, suppressed: unsaid = [] }, k) => {
+      const slot = FIRST_SLOTS[k] ?? 0;
       return [
         {
           kind: 'drop',
           about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
           check: (run: RunEvents): void => {
-            assert.deepEqual(sorted(silent(heard(run, 'toward'), slot)), sorted(inside));
-            const back = silent(heard(run, 'back'), slot);
-            const heardBack = inside.filter((sort) => !back.includes(sort));
-            assert.ok(heardBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
+            assert.deepEqual(
+              sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot)),
+              sorted(inside),
+            );
+            const back = getMissingTypes(readFrameCounts(run, 'back'), slot);
+            const receivedBack = inside.filter((frameType) => !back.includes(frameType));
+            assert.ok(receivedBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
           },
         },
         {
@@ -234,9 +244,15 @@ export const frameClasses: MeasuredScenario = {
           about: `${name}, both ways: tcpdump misses only these frames`,
           check: (run: RunEvents): void => {
             const toward = [...inside, ...unsaid];
-            assert.deepEqual(sorted(silent(heard(run, 'toward'), slot + 1)), sorted(toward));
-            const back = new Set<Sort>([...insideBack, ...unsaid, 'bpdu']);
-            assert.deepEqual(sorted(silent(heard(run, 'back'), slot + 1)), sorted([...back]));
+            assert.deepEqual(
+              sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)),
+              sorted(toward),
+            );
+            const back = new Set<FrameType>([...insideBack, ...unsaid, 'bpdu']);
+            assert.deepEqual(
+              sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)),
+              sorted([...back]),
+            );
           },
         },
       ];

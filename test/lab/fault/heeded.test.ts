@@ -13,7 +13,7 @@ describe('a fault without effect', function () {
 
     it('makes the run inconclusive', () => {
       assert.equal(run.code, 2, run.output);
-      run.nothingLeft();
+      run.assertAllUndone();
     });
 
     for (const [step, reason] of [
@@ -27,7 +27,7 @@ describe('a fault without effect', function () {
       ['unheard', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
     ] as const) {
       it(`reports the reason for step ${step}`, () => {
-        const { unheeded = [] } = run.acted(step, 'off');
+        const { unheeded = [] } = run.nodeFaultEvent(step, 'off');
         assert.equal(unheeded.length, 1);
         assert.match(unheeded[0] ?? '', reason);
         assert.ok(run.output.includes(`'${step}' had no effect: ${unheeded[0] ?? ''}`), run.output);
@@ -46,10 +46,10 @@ describe('a fault without effect', function () {
   it('distinguishes ignored frames from accepted frames on a link', () => {
     const run = new RunEvents('not-believed.yml');
     assert.equal(run.code, 2, run.output);
-    const heeded = run.events.flatMap((event) =>
+    const reactions = run.events.flatMap((event) =>
       event.type === 'dose' && event.quantity === 'heeded' ? [[event.step, event.measured]] : [],
     );
-    assert.deepEqual(Object.fromEntries(heeded), {
+    assert.deepEqual(Object.fromEntries(reactions), {
       ...{ taken: 1, nobodys: 0, moved: 1, 'at-home': 0, 'at-a-host': 0, blocked: 0 },
       ...{ 'taken-again': 1, 'taken-by-six': 1 },
     });

@@ -1,7 +1,7 @@
 import type { RunEvents } from './run-events.ts';
 
 /** An effect of a kind of fault, as a tool that is not ours has seen it. */
-export interface Measure {
+export interface EffectMeasurement {
   /** as in the registry of faults */
   readonly kind: string;
   /** what is measured, by what */
@@ -14,5 +14,5 @@ export interface Measure {
 export interface MeasuredScenario {
   readonly name: string;
   readonly scenario: string | object;
-  readonly measures: readonly Measure[];
+  readonly measures: readonly EffectMeasurement[];
 }

@@ -4,18 +4,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { faultKinds } from '../../../src/fault/registry.ts';
-import { hostIsolation } from '../../../src/kernel/host-isolation.ts';
+import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
 import { distDirectory } from '../../../src/kernel/places.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
 import type { TopologyNode } from '../../../src/lab/topology.ts';
-import { treesFor } from '../../lab-trees.ts';
-import { compiledWithFaults, examplesOfDocs } from '../../unit/docs/examples.ts';
-import { PROMISES, type PromiseName, type Result } from '../../contract/promises.ts';
+import { prepareLabImages } from '../../lab-trees.ts';
+import { writeDistWithExampleFaults, readDocExamples } from '../../unit/docs/examples.ts';
+import {
+  NODE_FAULT_CHECKS,
+  type NodeFaultCheckName,
+  type NodeFaultCheckResult,
+} from '../../contract/promises.ts';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const kinds = [
   ...Object.values(faultKinds).filter(({ acts }) => acts === 'node'),
-  ...[...examplesOfDocs().keys()].flatMap((path) => {
+  ...[...readDocExamples().keys()].flatMap((path) => {
     const [, name] = /\/src\/fault\/(.+)\/\1-run\.ts$/.exec(path) ?? [];
     return name === undefined ? [] : [{ name }];
   }),
@@ -23,10 +27,10 @@ const kinds = [
 
 /** Every kind, that of the guide among them, in a lab of two real routers, on the host's kernel and by its clock. */
 describe('node fault contract', function () {
-  const results = new Map<string, Result>();
+  const results = new Map<string, NodeFaultCheckResult>();
 
   before(async function () {
-    if (hostIsolation() === undefined) this.skip();
+    if (detectHostIsolation() === undefined) this.skip();
     const runDirectory = mkdtempSync(join(tmpdir(), 'contract-'));
     try {
       const files = join(here, 'routing');
@@ -36,19 +40,24 @@ describe('node fault contract', function () {
         writeFileSync(join(runDirectory, name), text.replace('connect 5', 'connect 1'));
       }
       const module = join(here, '../../contract/programs/node-faults.mjs');
-      const where = { kernel: 'host', clock: 'real', seed: 1, memoryMb: 512 } as const;
+      const sandboxOptions = { kernel: 'host', clock: 'real', seed: 1, memoryMb: 512 } as const;
       const dist = join(runDirectory, 'dist');
       mkdirSync(dist);
-      compiledWithFaults(distDirectory(), dist);
+      writeDistWithExampleFaults(distDirectory(), dist);
       const args = ['netns', dist];
       const routers = ['r1', 'r2'].map((name) => ({ name, image: 'frr', mappedImage: 'frr' }));
-      const layers = await treesFor({ nodes: routers as unknown as TopologyNode[] }, runDirectory);
-      const how = { runDirectory, module, args, layers, stallAfterMs: 60_000 };
+      const layers = await prepareLabImages(
+        { nodes: routers as unknown as TopologyNode[] },
+        runDirectory,
+      );
+      const programOptions = { runDirectory, module, args, layers, stallAfterMs: 60_000 };
       // that of a user who shares nothing is not that of nodes
       const umask = process.umask(0o077);
-      const sandbox = await startSandbox({ ...where, ...how }).finally(() => process.umask(umask));
+      const sandbox = await startSandbox({ ...sandboxOptions, ...programOptions }).finally(() =>
+        process.umask(umask),
+      );
       sandbox.onLine((line) => {
-        const result = JSON.parse(line) as Result;
+        const result = JSON.parse(line) as NodeFaultCheckResult;
         results.set(result.kind ?? '', result);
       });
       const { code } = await sandbox.exited;
@@ -60,11 +69,11 @@ describe('node fault contract', function () {
 
   for (const { name } of kinds) {
     describe(name, () => {
-      for (const [promise, about] of Object.entries(PROMISES)) {
+      for (const [promise, about] of Object.entries(NODE_FAULT_CHECKS)) {
         it(about, () => {
           const result = results.get(name);
           assert.equal(result?.failed, undefined, name);
-          assert.equal(result?.[promise as PromiseName], 'yes', name);
+          assert.equal(result?.[promise as NodeFaultCheckName], 'yes', name);
         });
       }
     });

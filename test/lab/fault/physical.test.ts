@@ -6,9 +6,9 @@ import { processes } from './processes.ts';
 import { PROTOCOL_WORDS, protocols } from './protocols/protocols.ts';
 import { RunEvents } from './run-events.ts';
 import { services } from './services.ts';
-import { wires } from './wires.ts';
+import { linkFaults } from './wires.ts';
 
-const scenarios = [wires, frameClasses, protocols, processes, services];
+const scenarios = [linkFaults, frameClasses, protocols, processes, services];
 
 /** What faults really do, in the embedded kernel, as tools see it that are not ours. */
 describe('fault effects measured by independent tools', function () {
@@ -24,11 +24,11 @@ describe('fault effects measured by independent tools', function () {
       });
 
       it('completes without errors', () => {
-        run.endedWell();
+        run.assertCompleted();
       });
 
       it('reports no fault without an effect', () => {
-        assert.deepEqual(run.unheeded(), []);
+        assert.deepEqual(run.ineffectiveSteps(), []);
       });
 
       for (const { kind, about, check } of measures) {

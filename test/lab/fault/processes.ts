@@ -13,12 +13,12 @@ export const processes: MeasuredScenario = {
       about: 'the process exits, its peer takes over, and it restarts at the end',
       check: (run) => {
         assert.match(
-          run.acted('killed').readBack,
+          run.nodeFaultEvent('killed').readBack,
           /^r1: keepalived \(pid \d+\), keepalived \(pid \d+\) ended by SIGKILL$/,
         );
-        assert.doesNotMatch(run.said('killed-ps'), /keepalived/);
-        assert.match(run.said('killed-r2'), VIP);
-        assert.match(run.said('restarted-ps'), /keepalived/);
+        assert.doesNotMatch(run.execOutput('killed-ps'), /keepalived/);
+        assert.match(run.execOutput('killed-r2'), VIP);
+        assert.match(run.execOutput('restarted-ps'), /keepalived/);
         const exited = run.events.find((event) => event.type === 'service-exited');
         assert.ok(exited?.type === 'service-exited' && exited.signal === 'SIGKILL');
       },
@@ -37,22 +37,22 @@ export const processes: MeasuredScenario = {
       kind: 'pause',
       about: 'the daemon is silent but keeps its address, so there are two masters',
       check: (run) => {
-        assert.match(run.acted('paused').readBack, /paused \(cgroup freezer\)$/);
-        assert.match(run.said('paused-cpu'), /\b0 packets captured/);
-        assert.match(run.said('paused-r1'), VIP);
-        assert.match(run.said('paused-r2'), VIP);
-        assert.doesNotMatch(run.said('resumed-r2'), VIP);
-        const stoodStill = /after ([\d.]+) s/.exec(run.acted('paused', 'off').readBack)?.[1];
-        assert.ok(Math.abs(Number(stoodStill) - 10) < 0.05, stoodStill);
+        assert.match(run.nodeFaultEvent('paused').readBack, /paused \(cgroup freezer\)$/);
+        assert.match(run.execOutput('paused-cpu'), /\b0 packets captured/);
+        assert.match(run.execOutput('paused-r1'), VIP);
+        assert.match(run.execOutput('paused-r2'), VIP);
+        assert.doesNotMatch(run.execOutput('resumed-r2'), VIP);
+        const frozenS = /after ([\d.]+) s/.exec(run.nodeFaultEvent('paused', 'off').readBack)?.[1];
+        assert.ok(Math.abs(Number(frozenS) - 10) < 0.05, frozenS);
       },
     },
     {
       kind: 'restart',
       about: 'the daemon has a new PID',
       check: (run) => {
-        assert.match(run.said('before-restart'), /^\d+ \d+$/);
-        assert.match(run.said('after-restart'), /^\d+ \d+$/);
-        assert.notEqual(run.said('before-restart'), run.said('after-restart'));
+        assert.match(run.execOutput('before-restart'), /^\d+ \d+$/);
+        assert.match(run.execOutput('after-restart'), /^\d+ \d+$/);
+        assert.notEqual(run.execOutput('before-restart'), run.execOutput('after-restart'));
       },
     },
     {
@@ -60,23 +60,23 @@ export const processes: MeasuredScenario = {
       about: "the node does not answer, and its peer's interface has no carrier",
       check: (run) => {
         assert.match(
-          run.acted('off').readBack,
+          run.nodeFaultEvent('off').readBack,
           /^r1: powered off \([1-9]\d* processes before, 0 now\)$/,
         );
-        assert.match(run.said('off-ping'), /unreachable/);
-        assert.match(run.said('off-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
-        assert.match(run.said('on-switch'), /eth1@\S+ +UP .*LOWER_UP/);
-        assert.match(run.said('on-links'), /eth1@\S+ +UP +aa:c1:ab:/);
-        assert.match(run.said('on-ping'), /alive/);
+        assert.match(run.execOutput('off-ping'), /unreachable/);
+        assert.match(run.execOutput('off-switch'), /eth1@\S+ +(DOWN|LOWERLAYERDOWN) .*NO-CARRIER/);
+        assert.match(run.execOutput('on-switch'), /eth1@\S+ +UP .*LOWER_UP/);
+        assert.match(run.execOutput('on-links'), /eth1@\S+ +UP +aa:c1:ab:/);
+        assert.match(run.execOutput('on-ping'), /alive/);
       },
     },
     {
       kind: 'node-pause',
       about: 'the node does not answer, and its peer keeps carrier',
       check: (run) => {
-        assert.match(run.said('still-ping'), /unreachable/);
-        assert.match(run.said('still-switch'), /eth1@\S+ +UP .*LOWER_UP/);
-        assert.match(run.said('awake-ping'), /alive/);
+        assert.match(run.execOutput('still-ping'), /unreachable/);
+        assert.match(run.execOutput('still-switch'), /eth1@\S+ +UP .*LOWER_UP/);
+        assert.match(run.execOutput('awake-ping'), /alive/);
       },
     },
   ],

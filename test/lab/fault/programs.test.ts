@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RunEvents } from './run-events.ts';
 
-function exitsOf(run: RunEvents) {
+function getExits(run: RunEvents) {
   return run.events.filter((event) => event.type === 'program-exited');
 }
 
@@ -19,10 +19,10 @@ describe('a killed program', function () {
 
   it('does not count as a crash', () => {
     assert.equal(run.code, 0, run.output);
-    run.endedWell();
+    run.assertCompleted();
     // The act that kills zebra is known only to the check.
     assert.deepEqual(
-      exitsOf(run).map(({ program }) => program),
+      getExits(run).map(({ program }) => program),
       ['zebra'],
     );
   });
@@ -38,15 +38,18 @@ describe('a killed program', function () {
   });
 
   it('does not duplicate the other programs of its wrapper', () => {
-    assert.equal(run.told('helpers'), '1\n');
+    assert.equal(run.actionOutput('helpers'), '1\n');
   });
 
   it('returns with an empty last argument, and still ignores SIGHUP', () => {
-    assert.match(run.told('empty-argument'), /^\/bin\/sh,\/worker\.sh,,SigIgn:\s+\w+[13579bdf]\n$/);
+    assert.match(
+      run.actionOutput('empty-argument'),
+      /^\/bin\/sh,\/worker\.sh,,SigIgn:\s+\w+[13579bdf]\n$/,
+    );
   });
 
   it('returns in the background with its user, directory and output', () => {
-    assert.equal(run.told('file'), 'started file uid=65534 groups=1 7 in /var\n'.repeat(2));
+    assert.equal(run.actionOutput('file'), 'started file uid=65534 groups=1 7 in /var\n'.repeat(2));
     // The third start is the reboot.
     assert.deepEqual(
       starts('background/exec'),
@@ -55,11 +58,14 @@ describe('a killed program', function () {
   });
 
   it('returns with its original command after it has changed its title', () => {
-    assert.deepEqual([run.told('titled-ping'), run.told('detached-ping')], ['PONG\n', 'PONG\n']);
+    assert.deepEqual(
+      [run.actionOutput('titled-ping'), run.actionOutput('detached-ping')],
+      ['PONG\n', 'PONG\n'],
+    );
   });
 
   it('gets the configuration that was saved during the run', () => {
-    assert.match(run.told('saved'), /^router bgp 64999$/m);
+    assert.match(run.actionOutput('saved'), /^router bgp 64999$/m);
   });
 
   it('can have a skewed clock after a change of user', () => {
@@ -136,7 +142,7 @@ describe('programs that exit by themselves', function () {
   this.timeout(600_000);
   let run: RunEvents;
   const exits = (node: string) =>
-    exitsOf(run)
+    getExits(run)
       .filter((exit) => exit.node === node)
       .map(({ program, code, signal, output }) => [program, signal ?? code, output]);
 
@@ -178,7 +184,7 @@ describe('programs that exit by themselves', function () {
   });
 
   it('do not include the processes of a timed-out command, which all end', () => {
-    assert.doesNotMatch(run.told('late'), /late/);
+    assert.doesNotMatch(run.actionOutput('late'), /late/);
     assert.deepEqual(exits('client'), []);
   });
 });

@@ -48,18 +48,20 @@ describe('a config fault with a rejected FRR command', function () {
     ['refused', /^r1: vtysh rejected 'neighbor 10\.9\.9\.9 shutdown': Specify remote-as/],
   ] as const) {
     it(`leaves none of its commands applied: ${step}`, () => {
-      const acted = run.events.find((event) => event.type === 'node-fault' && event.step === step);
-      assert.ok(acted?.type === 'node-fault', run.output);
-      assert.equal(acted.problems.length, 1, acted.problems.join('\n'));
-      assert.match(acted.problems[0] ?? '', problem);
-      assert.match(run.said(`after-${step}`), /interface|router bgp/);
-      assert.doesNotMatch(run.said(`after-${step}`), /bandwidth/);
+      const faultEvent = run.events.find(
+        (event) => event.type === 'node-fault' && event.step === step,
+      );
+      assert.ok(faultEvent?.type === 'node-fault', run.output);
+      assert.equal(faultEvent.problems.length, 1, faultEvent.problems.join('\n'));
+      assert.match(faultEvent.problems[0] ?? '', problem);
+      assert.match(run.execOutput(`after-${step}`), /interface|router bgp/);
+      assert.doesNotMatch(run.execOutput(`after-${step}`), /bandwidth/);
     });
   }
 
   it('makes the run inconclusive and leaves nothing behind', () => {
     assert.equal(run.code, 2, run.output);
     assert.match(run.output, /vtysh rejected 'bandwidht 8'/);
-    run.nothingLeft();
+    run.assertAllUndone();
   });
 });

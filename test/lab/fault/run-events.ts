@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
-import type { NodeFaultActed, RunEvent } from '../../../src/record/events.ts';
+import type { NodeFaultEvent, RunEvent } from '../../../src/record/events.ts';
 import type { RunFile } from '../../../src/record/run-file.ts';
 import type { JournalEntry } from '../../../src/undo/journal.ts';
 import { SEED } from '../run/chaos-run.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
-export type Acted = NodeFaultActed & { readonly t: number };
+export type TimedNodeFaultEvent = NodeFaultEvent & { readonly t: number };
 
 /** A scenario, run to its end in the embedded kernel by the built CLI, with what it left. */
 export class RunEvents {
@@ -25,18 +25,30 @@ export class RunEvents {
   readonly #plan: RunFile['plan'];
 
   /** @param scenario a file of this directory, or what would stand in one (with absolute paths) */
-  constructor(scenario: string | object, ...more: readonly string[]) {
+  constructor(scenario: string | object, ...extraArgs: readonly string[]) {
     const out = mkdtempSync(join(tmpdir(), 'chaos-test-'));
-    const written = `${out}.yml`;
+    const scenarioPath = `${out}.yml`;
     try {
-      if (typeof scenario === 'object') writeFileSync(written, JSON.stringify(scenario));
-      const file = typeof scenario === 'object' ? written : join(root, 'test/lab/fault', scenario);
-      const seed = more.includes('--seed') ? [] : ['--seed', SEED];
-      const where = ['--kernel', 'embedded', '--clock', 'warp', ...seed];
-      const argv = [join(root, 'dist/cli/main.js'), 'run', file, ...where, '--quiet', '--out', out];
-      const done = spawnSync(process.execPath, [...argv, ...more], { cwd: root, encoding: 'utf8' });
-      this.code = done.status;
-      this.output = done.stdout + done.stderr;
+      if (typeof scenario === 'object') writeFileSync(scenarioPath, JSON.stringify(scenario));
+      const file =
+        typeof scenario === 'object' ? scenarioPath : join(root, 'test/lab/fault', scenario);
+      const seed = extraArgs.includes('--seed') ? [] : ['--seed', SEED];
+      const runFlags = ['--kernel', 'embedded', '--clock', 'warp', ...seed];
+      const argv = [
+        join(root, 'dist/cli/main.js'),
+        'run',
+        file,
+        ...runFlags,
+        '--quiet',
+        '--out',
+        out,
+      ];
+      const result = spawnSync(process.execPath, [...argv, ...extraArgs], {
+        cwd: root,
+        encoding: 'utf8',
+      });
+      this.code = result.status;
+      this.output = result.stdout + result.stderr;
       const text = (name: string): string => readFileSync(join(out, name), 'utf8');
       const lines = (name: string): unknown[] =>
         text(name)
@@ -55,22 +67,22 @@ export class RunEvents {
       this.#plan = (JSON.parse(text('run.json')) as RunFile).plan;
     } finally {
       rmSync(out, { recursive: true, force: true });
-      rmSync(written, { force: true });
+      rmSync(scenarioPath, { force: true });
     }
   }
 
   /** Nothing crashed, every command ended as it should, all that was done in nodes is undone. */
-  endedWell(): void {
+  assertCompleted(): void {
     assert.ok(this.code === 0 || this.code === 2, this.output);
     const failed = this.events.filter(
       (event) => event.type === 'act' && event.rc !== event.expected,
     );
     assert.deepEqual(failed, []);
-    this.nothingLeft();
+    this.assertAllUndone();
   }
 
   /** All that was done in nodes is undone. */
-  nothingLeft(): void {
+  assertAllUndone(): void {
     assert.ok(
       this.events.every((event) => event.type !== 'not-undone' && event.type !== 'not-back'),
     );
@@ -81,17 +93,17 @@ export class RunEvents {
 
   /** The kinds of faults that came into force. */
   injectedKinds(): ReadonlySet<string> {
-    const begun = new Set(
+    const startedSteps = new Set(
       this.events.flatMap((event) =>
         event.type === 'edge' && event.edge === 'start' ? [event.step] : [],
       ),
     );
-    const steps = this.#plan.steps.filter(({ id }) => begun.has(id));
+    const steps = this.#plan.steps.filter(({ id }) => startedSteps.has(id));
     return new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
   }
 
   /** What a step did to nodes at one of its ends; fails where it was not done. */
-  acted(step: string, edge: 'on' | 'off' = 'on'): Acted {
+  nodeFaultEvent(step: string, edge: 'on' | 'off' = 'on'): TimedNodeFaultEvent {
     const found = this.events.find(
       (event) => event.type === 'node-fault' && event.step === step && event.edge === edge,
     );
@@ -104,10 +116,10 @@ export class RunEvents {
   }
 
   /** The steps of which nobody took notice. */
-  unheeded(): readonly string[] {
+  ineffectiveSteps(): readonly string[] {
     return this.events.flatMap((event) => {
       if (event.type === 'node-fault')
-        return (event.unheeded ?? []).map((why) => `${event.step}: ${why}`);
+        return (event.unheeded ?? []).map((reason) => `${event.step}: ${reason}`);
       const isIgnored =
         event.type === 'dose' && event.quantity === 'heeded' && event.measured !== 1;
       return isIgnored ? [event.step] : [];
@@ -123,12 +135,12 @@ export class RunEvents {
   }
 
   /** What a step's command said (`exec`). */
-  said(step: string): string {
-    return /^[^:]*: [^:]*: (.*)$/u.exec(this.acted(step).readBack)?.[1] ?? '';
+  execOutput(step: string): string {
+    return /^[^:]*: [^:]*: (.*)$/u.exec(this.nodeFaultEvent(step).readBack)?.[1] ?? '';
   }
 
   /** What an operator's command said (`act`). */
-  told(step: string): string {
+  actionOutput(step: string): string {
     const found = this.events.find((event) => event.type === 'act' && event.step === step);
     assert.ok(found?.type === 'act', `${step} did not run:\n${this.output}`);
     return found.output;

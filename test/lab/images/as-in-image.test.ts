@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { hostIsolation } from '../../../src/kernel/host-isolation.ts';
+import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import { chaos } from '../../cli/chaos.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const AS_USER = 'setpriv --reuid 65534 --regid 65534 --clear-groups';
 
@@ -54,7 +54,7 @@ const INTERFACES = 'auto eth1\niface eth1 inet static\n  address 192.0.2.1/24\n'
 
 describe('file attributes in a node', function () {
   this.timeout(600_000);
-  const work = scratch();
+  const work = useTempDirectory();
 
   it('restores any mode and owner from a plain layer', function () {
     if (process.getuid?.() !== 0) this.skip();
@@ -67,7 +67,7 @@ describe('file attributes in a node', function () {
 
   for (const kernel of ['host', 'embedded'] as const) {
     it(`supports setuid programs and capabilities on the ${kernel} kernel`, async function () {
-      const found = kernel === 'host' ? hostIsolation() : await findKernel();
+      const found = kernel === 'host' ? detectHostIsolation() : await findKernel();
       if (found === undefined) this.skip();
       writeFileSync(join(work.path(), 'lab.clab.yml'), LAB);
       writeFileSync(join(work.path(), 'run.yml'), SCENARIO);
@@ -75,14 +75,14 @@ describe('file attributes in a node', function () {
       const argv = ['run', 'run.yml', '--quiet', '--kernel', kernel, '--out', 'out'];
       const { code, stdout, stderr } = chaos(argv, work.path());
       assert.equal(code, 0, `${stdout}${stderr}`);
-      const said = readFileSync(join(work.path(), 'out', 'logs', 'a', 'exec.log'), 'utf8');
+      const log = readFileSync(join(work.path(), 'out', 'logs', 'a', 'exec.log'), 'utf8');
       assert.match(
-        said,
+        log,
         /^\/etc\/frr 755 frr:frr\n\/var\/tmp 1777 root:root\n\/usr\/bin\/su 4755 root:root$/m,
       );
-      assert.match(said, /^\/mnt tmpfs$/m, 'a setuid program');
-      assert.match(said, / 1 received/, 'a program with a capability');
-      assert.doesNotMatch(said, /chaos-attributes/);
+      assert.match(log, /^\/mnt tmpfs$/m, 'a setuid program');
+      assert.match(log, / 1 received/, 'a program with a capability');
+      assert.doesNotMatch(log, /chaos-attributes/);
       const alpine = join(work.path(), 'out', 'logs', 'alpine', 'exec.log');
       assert.match(readFileSync(alpine, 'utf8'), /^of busybox$/m, "Alpine's shell");
     });

@@ -33,7 +33,7 @@ const sha256 = (data: string | Buffer): string => createHash('sha256').update(da
 
 export async function startDebianServer(): Promise<DebianServer> {
   const home = mkdtempSync(join(tmpdir(), 'chaos-debian-'));
-  const at = (...names: string[]): string => join(home, ...names);
+  const pathTo = (...names: string[]): string => join(home, ...names);
   const write = (path: string, data: string | Buffer, mode = 0o644): void => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     writeFileSync(path, data, { mode });
@@ -41,13 +41,13 @@ export async function startDebianServer(): Promise<DebianServer> {
   const gpg = (argv: string[], input = ''): string =>
     execaSync('gpg', ['--homedir', home, '--batch', '--passphrase', '', ...argv], { input }).stdout;
   gpg(['--quick-generate-key', 'Test mirror', 'ed25519', 'sign', 'never']);
-  gpg(['--output', at('key.gpg'), '--export']);
+  gpg(['--output', pathTo('key.gpg'), '--export']);
 
   const requests: string[] = [];
   const server = createServer((request, response) => {
     const path = decodeURIComponent(new URL(request.url ?? '', 'http://localhost').pathname);
     requests.push(path);
-    readFile(at('www', path)).then(
+    readFile(pathTo('www', path)).then(
       (data) => response.end(data),
       () => response.writeHead(404, { 'content-length': 0 }).end(),
     );
@@ -84,14 +84,14 @@ export async function startDebianServer(): Promise<DebianServer> {
     environment: {
       CHAOS_DEBIAN_MIRROR: `${url}/debian`,
       CHAOS_DEBIAN_SECURITY_MIRROR: `${url}/security`,
-      CHAOS_DEBIAN_KEYRING: at('key.gpg'),
+      CHAOS_DEBIAN_KEYRING: pathTo('key.gpg'),
     },
     deb(name, version, fields = {}, postinst) {
       const all = { Package: name, Version: version, Architecture: 'all', ...fields };
       const control = Object.entries({ ...all, Maintainer: 'Test', Description: 'test' })
         .map(([key, value]) => `${key}: ${value}\n`)
         .join('');
-      const root = at('debs', sha256(control));
+      const root = pathTo('debs', sha256(control));
       write(join(root, 'DEBIAN/control'), control);
       if (postinst !== undefined) write(join(root, 'DEBIAN/postinst'), postinst, 0o755);
       const file = `${root}.deb`;
@@ -100,15 +100,17 @@ export async function startDebianServer(): Promise<DebianServer> {
     },
     publish({ main = [], security = [], time }) {
       const isSnapshot = time !== undefined;
-      const archive = isSnapshot ? at('www/archive/debian', time) : at('www/debian');
-      const updates = isSnapshot ? at('www/archive/debian-security', time) : at('www/security');
+      const archive = isSnapshot ? pathTo('www/archive/debian', time) : pathTo('www/debian');
+      const updates = isSnapshot
+        ? pathTo('www/archive/debian-security', time)
+        : pathTo('www/security');
       for (const root of [archive, updates]) rmSync(root, { recursive: true, force: true });
       writeSuite(archive, 'bookworm', main, false);
       writeSuite(archive, 'bookworm-updates', [], isSnapshot);
       writeSuite(updates, 'bookworm-security', security, isSnapshot);
     },
     clear() {
-      rmSync(at('www'), { recursive: true, force: true });
+      rmSync(pathTo('www'), { recursive: true, force: true });
       requests.length = 0;
     },
     close() {

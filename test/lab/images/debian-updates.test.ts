@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { download } from '../../../src/image/download.ts';
-import { installedVersions, STATUS } from '../../../src/image/dpkg-status.ts';
-import { ensureWithPackages } from '../../../src/image/ensure-packages.ts';
-import { ensureTrees } from '../../../src/image/ensure.ts';
-import { readArchive } from '../../../src/image/read-archive.ts';
+import { downloadPackages } from '../../../src/image/download.ts';
+import { readInstalledVersions, DPKG_STATUS_PATH } from '../../../src/image/dpkg-status.ts';
+import { ensureImageWithPackages } from '../../../src/image/ensure-packages.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
+import { loadPackageLists } from '../../../src/image/read-archive.ts';
 import { layerDirectory } from '../../../src/image/store.ts';
 import { tryImageBuild } from '../../../src/image/try-build.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 import { startDebianServer, type Deb, type DebianServer } from './debian-server.ts';
 
 const TIME = '20240102T030405Z';
 
-const lockOf = (...debs: Deb[]) =>
+const toLock = (...debs: Deb[]) =>
   Object.fromEntries(debs.map(({ name, version, sha256 }) => [name, { version, sha256 }]));
 
 describe('packages from a Debian mirror that changes', function () {
   this.timeout(600_000);
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   let server: DebianServer;
-  let said: string[];
+  let messages: string[];
   /** Versions 0 to 3 of a library, and of a tool from the same source that needs exactly that version. */
   let lib: Deb[];
   let tool: Deb[];
@@ -36,22 +36,32 @@ describe('packages from a Debian mirror that changes', function () {
   after(() => server.close());
   beforeEach(() => {
     server.clear();
-    said = [];
+    messages = [];
   });
 
   /** Downloads packages for an image that has `installed`, and returns the chosen versions. */
   async function add(packages, { installed = [], builtIn = [], lab = [], env = {} }) {
     const directory = mkdtempSync(join(path(), 'with space-'));
     const layer = join(directory, 'layer');
-    mkdirSync(dirname(join(layer, STATUS)), { recursive: true });
+    mkdirSync(dirname(join(layer, DPKG_STATUS_PATH)), { recursive: true });
     const status = installed.map(({ control }) => `${control}Status: install ok installed\n`);
-    writeFileSync(join(layer, STATUS), status.join('\n'));
-    const [builtInLock, labLock] = [lockOf(...builtIn), lockOf(...lab)];
-    const wanted = { locks: [{ packages: builtInLock }, { packages: labLock }], times: [TIME] };
-    const say = (line: string) => said.push(line);
+    writeFileSync(join(layer, DPKG_STATUS_PATH), status.join('\n'));
+    const [builtInLock, labLock] = [toLock(...builtIn), toLock(...lab)];
+    const request = { locks: [{ packages: builtInLock }, { packages: labLock }], times: [TIME] };
+    const report = (line: string) => messages.push(line);
     const environment = { ...server.environment, ...env };
-    const apt = await readArchive(join(directory, 'apt'), 'bookworm', wanted, say, environment);
-    const added = await download(apt, { packages, layers: [layer], builtInLock, labLock }, say);
+    const apt = await loadPackageLists(
+      join(directory, 'apt'),
+      'bookworm',
+      request,
+      report,
+      environment,
+    );
+    const added = await downloadPackages(
+      apt,
+      { packages, layers: [layer], builtInLock, labLock },
+      report,
+    );
     return Object.entries(added).map(([name, { version }]) => `${name} ${version}`);
   }
 
@@ -63,7 +73,10 @@ describe('packages from a Debian mirror that changes', function () {
     const image = { installed: [lib[1]], builtIn: [lib[1], tool[1]] };
     assert.deepEqual(await add(['other'], image), ['other 1']);
     assert.deepEqual(await add(['tool'], image), ['lib 2', 'tool 2']);
-    assert.match(said.join(), /lib 2 instead of 1, tool 2 instead of 1.*CHAOS_DEBIAN_SNAPSHOT=1/);
+    assert.match(
+      messages.join(),
+      /lib 2 instead of 1, tool 2 instead of 1.*CHAOS_DEBIAN_SNAPSHOT=1/,
+    );
   });
 
   it('replaces a locked dependency that is still in the archive but too old', async () => {
@@ -126,12 +139,15 @@ describe('packages from a Debian mirror that changes', function () {
       server.publish({ time: TIME, main: [lib[1]] });
       const env = { ...optIn(), CHAOS_DEBIAN_KEYRING: '' };
       await assert.rejects(add(['lib'], { lab: [lib[1]], env }), /locked versions: lib 1$/);
-      assert.match(said.join('\n'), /cannot read the snapshot of 20240102T030405Z/);
+      assert.match(messages.join('\n'), /cannot read the snapshot of 20240102T030405Z/);
     });
   });
 
   it("builds images across an update, for a user's PATH, TMPDIR and proxy", async () => {
-    const [base] = await ensureTrees(['base'], { environment: process.env, progress: () => {} });
+    const [base] = await ensureBuiltInImages(['base'], {
+      environment: process.env,
+      progress: () => {},
+    });
     // Only root can build on a layer of the shared store without rebuilding it.
     if (process.getuid?.() !== 0) return assert.equal(await tryImageBuild(process.env), undefined);
     const environment = {
@@ -141,32 +157,35 @@ describe('packages from a Debian mirror that changes', function () {
     };
     assert.equal(await tryImageBuild(environment), undefined);
     assert.equal(existsSync(join(path(), 'chaos')), false);
-    const options = { environment, progress: (line: string) => said.push(line) };
-    const wanted = { below: base, packages: ['jq-extra'] };
+    const options = { environment, progress: (line: string) => messages.push(line) };
+    const request = { below: base, packages: ['jq-extra'] };
     const script = '#!/bin/sh\nset -e\nmktemp\nenv >/etc/seen\n';
     const old = server.deb('jq-extra', '1', { Depends: `jq (= ${base.packages.jq})` }, script);
     const update = [server.deb('jq', '99'), server.deb('jq-extra', '2', { Depends: 'jq (= 99)' })];
-    const fileOf = ({ layers }, name: string) =>
+    const topLayerFile = ({ layers }, name: string) =>
       join(layerDirectory(layers.at(-1), environment), name);
 
     server.publish({ security: update });
-    const upgraded = await ensureWithPackages(wanted, {}, options);
-    assert.deepEqual(upgraded.added, lockOf(...update));
+    const upgraded = await ensureImageWithPackages(request, {}, options);
+    assert.deepEqual(upgraded.added, toLock(...update));
     assert.equal(upgraded.packages.jq, '99');
-    assert.equal(installedVersions(fileOf(upgraded, STATUS)).get('jq'), '99');
+    assert.equal(readInstalledVersions(topLayerFile(upgraded, DPKG_STATUS_PATH)).get('jq'), '99');
 
-    const locked = { 'jq-extra': { ...lockOf(old)['jq-extra'], lockedAt: TIME } };
-    await assert.rejects(ensureWithPackages(wanted, locked, options), {
+    const locked = { 'jq-extra': { ...toLock(old)['jq-extra'], lockedAt: TIME } };
+    await assert.rejects(ensureImageWithPackages(request, locked, options), {
       hint: /CHAOS_DEBIAN_SNAPSHOT=1/,
     });
     const bundled = { 'jq-extra': { ...locked['jq-extra'], isReplaceable: true } };
-    assert.deepEqual(await ensureWithPackages(wanted, bundled, options), upgraded);
+    assert.deepEqual(await ensureImageWithPackages(request, bundled, options), upgraded);
 
     server.publish({ time: TIME, security: [old] });
     const exactly = { ...options, environment: { ...environment, ...optIn() } };
-    const exact = await ensureWithPackages(wanted, bundled, exactly);
-    assert.deepEqual(exact.added, lockOf(old));
+    const exact = await ensureImageWithPackages(request, bundled, exactly);
+    assert.deepEqual(exact.added, toLock(old));
     assert.equal(exact.packages.jq, base.packages.jq);
-    assert.doesNotMatch(readFileSync(fileOf(exact, 'etc/seen'), 'utf8'), /TMPDIR|proxy|CHAOS/);
+    assert.doesNotMatch(
+      readFileSync(topLayerFile(exact, 'etc/seen'), 'utf8'),
+      /TMPDIR|proxy|CHAOS/,
+    );
   });
 });

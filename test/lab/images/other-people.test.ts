@@ -14,11 +14,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ensureTrees } from '../../../src/image/ensure.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
 import { layerDirectory } from '../../../src/image/store.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { makeSmallImage } from './small-image.ts';
-import { startRegistry, startStallingWire, type Registry } from './registry.ts';
+import { startRegistry, startStallingProxy, type TestRegistry } from './registry.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
@@ -26,7 +26,7 @@ describe('foreign images', function () {
   this.timeout(600_000);
   let work: string;
   let layout: string;
-  let registry: Registry;
+  let registry: TestRegistry;
   let name: string;
 
   before(async function () {
@@ -34,7 +34,7 @@ describe('foreign images', function () {
     work = mkdtempSync(join(tmpdir(), 'chaos-images-'));
     layout = join(work, 'layout');
     const options = { environment: process.env, progress: (line: string) => console.error(line) };
-    const [base] = await ensureTrees(['base'], options);
+    const [base] = await ensureBuiltInImages(['base'], options);
     makeSmallImage(layout, work, layerDirectory(base?.layers[0] ?? '', process.env) ?? '');
     registry = await startRegistry(work);
     name = `127.0.0.1:${String(registry.port)}/acme/box:7`;
@@ -68,7 +68,7 @@ describe('foreign images', function () {
     return { env: { XDG_CACHE_HOME: cache }, store: join(cache, 'chaos', 'trees') };
   };
 
-  const imagesIn = (env: Readonly<Record<string, string>>): readonly string[] => {
+  const listForeignImages = (env: Readonly<Record<string, string>>): readonly string[] => {
     const list = JSON.parse(chaos(['images', 'list', '--json'], work, { env }).stdout) as {
       readonly name: string;
       readonly release: string;
@@ -96,14 +96,14 @@ describe('foreign images', function () {
     const pinned = `${tag}@sha256:${digest}`;
     const pulled = chaos(['images', 'pull', pinned], work, { env });
     assert.equal(pulled.code, 0, pulled.stderr);
-    assert.deepEqual(imagesIn(env), [pinned]);
+    assert.deepEqual(listForeignImages(env), [pinned]);
   });
 
   it('pulls, runs and removes an image', () => {
     const { env, store } = newCache();
     const pulled = chaos(['images', 'pull', name], work, { env });
     assert.equal(pulled.code, 0, pulled.stderr);
-    assert.deepEqual(imagesIn(env), [name]);
+    assert.deepEqual(listForeignImages(env), [name]);
 
     const lab = join(work, 'box.clab.yml');
     writeFileSync(
@@ -123,7 +123,7 @@ describe('foreign images', function () {
       const early = chaos(['images', 'remove', name], work, { env });
       assert.equal(early.code, 69, early.stderr);
       assert.match(early.stderr, /in use by the lab box\d+ /);
-      assert.deepEqual(imagesIn(env), [name]);
+      assert.deepEqual(listForeignImages(env), [name]);
       // its tag becomes another image: the lab keeps what it stands on
       changeAndPush(name, 'insert', lab, '/srv/more');
       assert.equal(chaos(['images', 'pull', name], work, { env }).code, 0);
@@ -147,7 +147,7 @@ describe('foreign images', function () {
         env,
       });
       assert.equal(code, 0, stderr);
-      assert.deepEqual(imagesIn(env), ['acme/other']);
+      assert.deepEqual(listForeignImages(env), ['acme/other']);
       return readdirSync(join(store, 'layers'));
     });
     assert.deepEqual(digests[0], digests[1]);
@@ -182,20 +182,20 @@ describe('foreign images', function () {
 
   for (const signal of ['SIGINT', 'SIGKILL'] as const) {
     it(`leaves nothing behind when a pull is stopped by ${signal}`, async () => {
-      const wire = await startStallingWire(registry.port, 200_000);
+      const proxy = await startStallingProxy(registry.port, 200_000);
       const { env, store } = newCache();
-      const stalled = name.replace(/:\d+\//, `:${String(wire.port)}/`);
+      const stalled = name.replace(/:\d+\//, `:${String(proxy.port)}/`);
       const child = spawn(process.execPath, [main, 'images', 'pull', stalled], {
         env: { ...process.env, ...env },
         stdio: 'ignore',
       });
       const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
-      while (!hasBegun(store)) await sleep(20);
+      while (!hasStartedPull(store)) await sleep(20);
       child.kill(signal);
       const code = await ended;
-      await wire.stop();
+      await proxy.stop();
       if (signal === 'SIGINT') assert.equal(code, 130);
-      assert.deepEqual(imagesIn(env), []);
+      assert.deepEqual(listForeignImages(env), []);
       // the next one takes away what the killed one had, and works
       const again = chaos(['images', 'pull', name], work, { env });
       assert.equal(again.code, 0, again.stderr);
@@ -228,13 +228,13 @@ describe('foreign images', function () {
     assert.doesNotMatch(stdout, /\.json|work-|[0-9a-f]{16}/);
   });
 
-  const hasBegun = (store: string): boolean => {
+  const hasStartedPull = (store: string): boolean => {
     const work = readdirIfAny(store).find((one) => one.startsWith('work-'));
     return work !== undefined && readdirIfAny(join(store, work)).length > 0;
   };
 
   const assertEmpty = (store: string, env: Readonly<Record<string, string>>): void => {
-    assert.deepEqual(imagesIn(env), []);
+    assert.deepEqual(listForeignImages(env), []);
     assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock']);
     assert.deepEqual(readdirSync(join(store, 'layers')), []);
   };

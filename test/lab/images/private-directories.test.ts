@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { layerDirectory, storedTrees } from '../../../src/image/store.ts';
+import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
 import { images } from '../../../src/service/registry.ts';
 
 /** Debian's default configuration of FRR. A node must start with the lab's configuration only. */
@@ -9,9 +9,11 @@ const REPLACED = /^\/etc\/frr\/(?:daemons|frr\.conf|vtysh\.conf|support_bundle_c
 
 describe('private directories of built-in images', () => {
   it('hides no file that a package installed', function () {
-    const trees = storedTrees(process.env).filter(({ name }) => Object.hasOwn(images, name));
-    if (trees.length === 0) this.skip();
-    const hidden = trees.flatMap(({ name, release, layers }) =>
+    const manifests = listUsableImages(process.env).filter(({ name }) =>
+      Object.hasOwn(images, name),
+    );
+    if (manifests.length === 0) this.skip();
+    const hidden = manifests.flatMap(({ name, release, layers }) =>
       images[name].privateDirectories.flatMap(({ path }) =>
         layers
           .map((layer) => join(layerDirectory(layer, process.env), path))

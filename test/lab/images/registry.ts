@@ -4,13 +4,13 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-export interface Registry {
+export interface TestRegistry {
   readonly port: number;
   stop(): Promise<void>;
 }
 
 /** Debian's docker-registry on loopback, with its blobs below a directory. */
-export async function startRegistry(directory: string): Promise<Registry> {
+export async function startRegistry(directory: string): Promise<TestRegistry> {
   const port = await freePort();
   const config = join(directory, 'registry.yml');
   const storage = `{filesystem: {rootdirectory: ${join(directory, 'blobs')}}}`;
@@ -20,7 +20,7 @@ export async function startRegistry(directory: string): Promise<Registry> {
   );
   const child = spawn('docker-registry', ['serve', config], { stdio: 'ignore' });
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-  while (!(await answers(port))) await sleep(50);
+  while (!(await acceptsConnections(port))) await sleep(50);
   return {
     port,
     async stop() {
@@ -31,19 +31,19 @@ export async function startRegistry(directory: string): Promise<Registry> {
 }
 
 /** A wire to a port that lets so many bytes of answers through, and then nothing more. */
-export async function startStallingWire(to: number, bytes: number): Promise<Registry> {
-  let left = bytes;
+export async function startStallingProxy(to: number, bytes: number): Promise<TestRegistry> {
+  let remainingBytes = bytes;
   const sockets = new Set<Socket>();
-  const server = createServer((near) => {
-    const far = connect(to, '127.0.0.1');
-    for (const socket of [near, far]) {
+  const server = createServer((client) => {
+    const upstream = connect(to, '127.0.0.1');
+    for (const socket of [client, upstream]) {
       sockets.add(socket);
       socket.on('error', () => socket.destroy());
     }
-    near.pipe(far);
-    far.on('data', (data) => {
-      left -= data.length;
-      if (left > 0) near.write(data);
+    client.pipe(upstream);
+    upstream.on('data', (data) => {
+      remainingBytes -= data.length;
+      if (remainingBytes > 0) client.write(data);
     });
   });
   const port = await new Promise<number>((resolve) => {
@@ -67,7 +67,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-function answers(port: number): Promise<boolean> {
+function acceptsConnections(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
     socket.once('connect', () => {

@@ -12,21 +12,21 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureTrees } from '../../../src/image/ensure.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
 import { holdLayers } from '../../../src/image/in-use.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { ATTRIBUTES_FILE, isWhiteout, walk } from '../../../src/image/layer-files.ts';
-import { recipeDigest } from '../../../src/image/recipe-digest.ts';
-import { CONTENTS, fileOfTree } from '../../../src/image/store.ts';
-import type { ImageTree } from '../../../src/image/tree.ts';
+import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/image/layer-files.ts';
+import { imageRecipeDigest } from '../../../src/image/recipe-digest.ts';
+import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/image/store.ts';
+import type { ImageManifest } from '../../../src/image/tree.ts';
 import { chaos } from '../../cli/chaos.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 const NOBODY = 65_534;
 
 describe('image store', () => {
-  const work = scratch();
+  const work = useTempDirectory();
 
   before(function () {
     if (process.getuid?.() !== 0) this.skip();
@@ -49,27 +49,39 @@ describe('image store', () => {
     return layerDigest(directory);
   };
 
-  const treeOf = (name: string, digest: string): ImageTree => {
-    const tree = { name, layers: [digest], release: '', packages: {}, config: {} };
-    if (name !== 'base') return tree;
-    return { ...tree, release: 'bookworm', recipe: recipeDigest({ name, release: 'bookworm' }) };
+  const createManifest = (name: string, digest: string): ImageManifest => {
+    const manifest = { name, layers: [digest], release: '', packages: {}, config: {} };
+    if (name !== 'base') return manifest;
+    return {
+      ...manifest,
+      release: 'bookworm',
+      recipe: imageRecipeDigest({ name, release: 'bookworm' }),
+    };
   };
 
-  const keepOld = (name: string, text: string): string => {
+  const storeLegacyImage = (name: string, text: string): string => {
     for (const part of ['images', 'layers']) mkdirSync(store(part), { recursive: true });
     const digest = writeLayer(store('layers', name), text);
     execFileSync('mv', [store('layers', name), store('layers', digest)]);
-    const tree = treeOf(name, digest);
-    writeFileSync(store('images', fileOfTree(tree)), JSON.stringify(tree));
+    const manifest = createManifest(name, digest);
+    writeFileSync(store('images', manifestFileName(manifest)), JSON.stringify(manifest));
     return digest;
   };
 
-  const archiveOf = (tree: ImageTree, ...argv: readonly string[]): string => {
-    if (!existsSync(join(work.path(), CONTENTS))) {
-      writeFileSync(join(work.path(), CONTENTS), JSON.stringify([tree]));
+  const createArchive = (manifest: ImageManifest, ...argv: readonly string[]): string => {
+    if (!existsSync(join(work.path(), ARCHIVE_INDEX_FILE))) {
+      writeFileSync(join(work.path(), ARCHIVE_INDEX_FILE), JSON.stringify([manifest]));
     }
     const file = join(work.path(), 'images.tar');
-    execFileSync('tar', ['-cf', file, '-C', work.path(), CONTENTS, ...tree.layers, ...argv]);
+    execFileSync('tar', [
+      '-cf',
+      file,
+      '-C',
+      work.path(),
+      ARCHIVE_INDEX_FILE,
+      ...manifest.layers,
+      ...argv,
+    ]);
     return file;
   };
 
@@ -77,7 +89,7 @@ describe('image store', () => {
     for (const digest of readdirSync(store('layers'))) {
       assert.equal(layerDigest(store('layers', digest)), digest);
     }
-    for (const [path, stats] of walk(store())) {
+    for (const [path, stats] of walkDirectory(store())) {
       assert.equal(stats.uid, uid, path);
       assert.equal(stats.mode & 0o7022, 0, path);
       assert(stats.isFile() || stats.isDirectory() || isWhiteout(stats), path);
@@ -85,19 +97,19 @@ describe('image store', () => {
   };
 
   it('converts unused legacy layers, even if nothing needs building', async () => {
-    const base = keepOld('base', 'ours');
-    const used = keepOld('acme/used', 'in use');
-    const changed = keepOld('acme/changed', 'another text');
+    const base = storeLegacyImage('base', 'ours');
+    const used = storeLegacyImage('acme/used', 'in use');
+    const changed = storeLegacyImage('acme/changed', 'another text');
     writeFileSync(store('layers', changed, 'tmp', 'left'), 'by somebody else');
     using _held = holdLayers([store('layers', used)]);
-    const said: string[] = [];
-    const options = { environment: environment(), progress: (line: string) => said.push(line) };
-    assert.deepEqual((await ensureTrees(['base'], options))[0]?.layers, [base]);
+    const messages: string[] = [];
+    const options = { environment: environment(), progress: (line: string) => messages.push(line) };
+    assert.deepEqual((await ensureBuiltInImages(['base'], options))[0]?.layers, [base]);
     assert.equal(existsSync(store('layers', used, ATTRIBUTES_FILE)), false);
     assert.equal(lstatSync(store('layers', used, 'bin', 'tool')).mode & 0o7777, 0o4755);
     assert.equal(existsSync(store('layers', changed)), false);
     assert.match(
-      said.join('\n'),
+      messages.join('\n'),
       /because it was modified; affected images: (?:.* )?acme\/changed/,
     );
     execFileSync('rm', ['-r', store('layers', used)]);
@@ -107,7 +119,7 @@ describe('image store', () => {
   it("is readable by all users regardless of root's umask, and writable only by its owner", () => {
     const digest = writeLayer(join(work.path(), 'layer'), 'tool');
     execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
-    const file = archiveOf(treeOf('acme/tool:1', digest));
+    const file = createArchive(createManifest('acme/tool:1', digest));
     const argv = [
       '-c',
       'umask 077; exec "$@"',
@@ -124,13 +136,13 @@ describe('image store', () => {
     });
     assert.equal(status, 0, stderr);
     assertHarmless(0);
-    for (const [path, stats] of walk(join(work.path(), 'cache', 'chaos'))) {
+    for (const [path, stats] of walkDirectory(join(work.path(), 'cache', 'chaos'))) {
       if (path !== store('lock')) assert.equal(stats.mode & 0o444, 0o444, path);
     }
   });
 
   it('exports an archive that a user without build privileges can import', () => {
-    const digest = keepOld('acme/tool:1', 'tool');
+    const digest = storeLegacyImage('acme/tool:1', 'tool');
     const file = join(work.path(), 'images.tar');
     const env = environment();
     const exported = chaos(['images', 'export', file, 'acme/tool:1'], work.path(), { env });
@@ -154,16 +166,16 @@ describe('image store', () => {
   });
 
   it('reports the image that an import replaces', () => {
-    const before = keepOld('acme/tool:1', 'before');
+    const before = storeLegacyImage('acme/tool:1', 'before');
     const digest = writeLayer(join(work.path(), 'layer'), 'after');
     execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
-    const file = archiveOf(treeOf('acme/tool:1', digest));
+    const file = createArchive(createManifest('acme/tool:1', digest));
     const { code, stderr } = chaos(['images', 'import', file], work.path(), { env: environment() });
     assert.equal(code, 0, stderr);
     assert.match(stderr, new RegExp(`acme/tool:1 is ready and replaces ${before}`));
   });
 
-  const refused: readonly (readonly [string, RegExp, (digest: string) => void])[] = [
+  const invalidArchives: readonly (readonly [string, RegExp, (digest: string) => void])[] = [
     [
       'a layer that is a link',
       /images\.tar: layer [0-9a-f]{16} is not a directory/,
@@ -175,12 +187,12 @@ describe('image store', () => {
     [
       'a list that is a link',
       /images\.tar: chaos-images\.json is not a regular file/,
-      () => symlinkSync('/etc/passwd', join(work.path(), CONTENTS)),
+      () => symlinkSync('/etc/passwd', join(work.path(), ARCHIVE_INDEX_FILE)),
     ],
     [
       'a list that is none',
       /images\.tar: chaos-images\.json is not in the format of chaos images export/,
-      () => writeFileSync(join(work.path(), CONTENTS), 'root:x:0:0'),
+      () => writeFileSync(join(work.path(), ARCHIVE_INDEX_FILE), 'root:x:0:0'),
     ],
     [
       'a layer that has been changed',
@@ -194,12 +206,12 @@ describe('image store', () => {
         writeFileSync(join(work.path(), digest, ATTRIBUTES_FILE), '{"../x":{"mode":"100644"}}'),
     ],
   ];
-  for (const [what, message, spoil] of refused) {
+  for (const [what, message, corrupt] of invalidArchives) {
     it(`rejects ${what}`, () => {
       const digest = writeLayer(join(work.path(), 'layer'), 'tool');
       execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
-      spoil(digest);
-      const file = archiveOf(treeOf('acme/tool:1', digest));
+      corrupt(digest);
+      const file = createArchive(createManifest('acme/tool:1', digest));
       const env = environment();
       const { code, stderr } = chaos(['images', 'import', file], work.path(), { env });
       assert.equal(code, 64, stderr);

@@ -12,7 +12,7 @@ const main = join(root, 'dist/cli/main.js');
  * A real build on a machine without a kernel (in a mount namespace of its own), stopped as soon as it says of itself that it
  * goes on: so it takes no processor, and its lock stays.
  */
-const BUILDING = `
+const START_BUILD_SCRIPT = `
   set -e
   mount -t tmpfs none /var/cache/chaos/kernel
   "$NODE" "$MAIN" kernel build >/dev/null 2>&1 &
@@ -36,7 +36,7 @@ describe('a run while the embedded kernel is being built', function () {
   after(() => rmSync(out, { recursive: true, force: true }));
 
   function whileBuilding(script: string): { status: number | null; said: string } {
-    const argv = ['--mount', '--propagation', 'private', 'bash', '-c', BUILDING + script];
+    const argv = ['--mount', '--propagation', 'private', 'bash', '-c', START_BUILD_SCRIPT + script];
     const { status, stdout, stderr } = spawnSync('unshare', argv, {
       cwd: root,
       encoding: 'utf8',
@@ -47,22 +47,22 @@ describe('a run while the embedded kernel is being built', function () {
   }
 
   it('uses the host kernel when that is faster, and gives the reason', () => {
-    const { status, said } = whileBuilding(
+    const { status, said: output } = whileBuilding(
       '"$NODE" "$MAIN" run scenarios/vrrp-silent-cut.yml --out "$OUT/run"',
     );
-    assert.equal(status, 0, said);
-    assert.match(said, /; host kernel, real time: the embedded kernel is still being built/u);
+    assert.equal(status, 0, output);
+    assert.match(output, /; host kernel, real time: the embedded kernel is still being built/u);
   });
 
   it('waits for a requested kernel, but not for a build that was killed', () => {
-    const { status, said } = whileBuilding(`
+    const { status, said: output } = whileBuilding(`
       "$NODE" "$MAIN" run scenarios/two-nodes.yml --kernel embedded --out "$OUT/none" 2>"$OUT/said" &
       run=$!
       until grep -q 'waiting for the embedded kernel' "$OUT/said"; do kill -0 $run; sleep 0.1; done
       kill -KILL $build
       code=0; wait $run || code=$?
       cat "$OUT/said"; exit $code`);
-    assert.equal(status, 69, said);
-    assert.match(said, /the build has ended\n.*no embedded kernel.*\n.*chaos kernel build/su);
+    assert.equal(status, 69, output);
+    assert.match(output, /the build has ended\n.*no embedded kernel.*\n.*chaos kernel build/su);
   });
 });

@@ -59,8 +59,8 @@ describe('the process of the embedded kernel', function () {
         env: { TMPDIR: '/dev/shm', PATH: process.env['PATH'], UML_CONFINED_TO: confinedTo },
       },
     );
-    const said = await text(child.stdout);
-    return said.replaceAll('\r', '');
+    const output = await text(child.stdout);
+    return output.replaceAll('\r', '');
   }
 
   const system = ['r/bin', 'r/lib', 'r/lib64', 'r/usr', 'r/etc', 'w/dev/null'];
@@ -73,10 +73,13 @@ describe('the process of the embedded kernel', function () {
       ln -s /etc/passwd given/link; mkfifo given/pipe; mknod given/null c 1 3
       chmod 777 secret given; ln secret/file given/hard
       ls secret`;
-    const given = [`r${join(base, 'readable')}`, `w${join(base, 'given')}`];
-    const said = await inGuest(script, [...system, ...given].join(' '));
-    assert.match(said, /^text of readable\ntext of given\ncat: secret\/file: Permission denied$/m);
-    assert.match(said, /ls: cannot open directory 'secret': Permission denied/);
+    const allowed = [`r${join(base, 'readable')}`, `w${join(base, 'given')}`];
+    const output = await inGuest(script, [...system, ...allowed].join(' '));
+    assert.match(
+      output,
+      /^text of readable\ntext of given\ncat: secret\/file: Permission denied$/m,
+    );
+    assert.match(output, /ls: cannot open directory 'secret': Permission denied/);
     assert.deepEqual(readdirSync(join(base, 'given')).sort(), ['below', 'file', 'newer']);
     assert.deepEqual(readdirSync(join(base, 'secret')), ['file']);
     assert.deepEqual(readdirSync(join(base, 'readable')).sort(), ['file', 'script']);
@@ -85,8 +88,8 @@ describe('the process of the embedded kernel', function () {
   });
 
   it('can access other paths without the confinement', async () => {
-    const said = await inGuest('cat secret/file; ln -s /etc/passwd given/link', 'w/');
-    assert.match(said, /^text of secret$/m);
+    const output = await inGuest('cat secret/file; ln -s /etc/passwd given/link', 'w/');
+    assert.match(output, /^text of secret$/m);
     assert.throws(() => statSync(join(base, 'given/link')), { code: 'ENOENT' });
   });
 });

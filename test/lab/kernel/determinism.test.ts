@@ -16,16 +16,20 @@ const SKIPPED = new Set(['node_modules', 'reports', '.git', 'coverage']);
 
 describe('determinism of the warp clock', function () {
   this.timeout(600_000);
-  const made: string[] = [];
+  const directories: string[] = [];
 
   function scratch(at: string = tmpdir(), prefix = 'repeat-'): string {
     const path = mkdtempSync(join(at, prefix));
-    made.push(path);
+    directories.push(path);
     return path;
   }
 
   /** SHA-256 over what the program wrote, with the starter and the code taken from `checkout` */
-  async function digest(seed: number, checkout: string, runDirectory: string): Promise<string> {
+  async function runChecksum(
+    seed: number,
+    checkout: string,
+    runDirectory: string,
+  ): Promise<string> {
     copyFileSync(join(checkout, PROGRAMS, 'daemons.mjs'), join(runDirectory, 'daemons.mjs'));
     const outer = [join(checkout, PROGRAMS, 'outer.mjs')];
     const args = ['embedded', 'warp', runDirectory, 'daemons.mjs', String(seed)];
@@ -43,14 +47,14 @@ describe('determinism of the warp clock', function () {
   });
 
   after(() => {
-    for (const path of made) rmSync(path, { recursive: true, force: true });
+    for (const path of directories) rmSync(path, { recursive: true, force: true });
   });
 
   let reference = '';
 
   it('repeats with the same seed in another run directory', async () => {
-    reference = await digest(1, packageRoot, scratch());
-    assert.equal(await digest(1, packageRoot, scratch(tmpdir(), 'a-longer-name-')), reference);
+    reference = await runChecksum(1, packageRoot, scratch());
+    assert.equal(await runChecksum(1, packageRoot, scratch(tmpdir(), 'a-longer-name-')), reference);
   });
 
   it('repeats with unrelated files in /tmp, /var/tmp and the home directory', async () => {
@@ -58,7 +62,7 @@ describe('determinism of the warp clock', function () {
       const junk = scratch(at, 'junk-');
       for (let n = 0; n < 50; n++) writeFileSync(join(junk, `file-${n}`), 'x'.repeat(1000 * n));
     }
-    assert.equal(await digest(1, packageRoot, scratch()), reference);
+    assert.equal(await runChecksum(1, packageRoot, scratch()), reference);
   });
 
   it('repeats from another checkout with a longer path', async () => {
@@ -69,10 +73,10 @@ describe('determinism of the warp clock', function () {
       filter: (path) => !SKIPPED.has(path.slice(packageRoot.length + 1).split('/')[0] ?? ''),
     });
     symlinkSync(modulesDirectory(), join(checkout, 'node_modules'));
-    assert.equal(await digest(1, checkout, scratch()), reference);
+    assert.equal(await runChecksum(1, checkout, scratch()), reference);
   });
 
   it('differs with another seed', async () => {
-    assert.notEqual(await digest(2, packageRoot, scratch()), reference);
+    assert.notEqual(await runChecksum(2, packageRoot, scratch()), reference);
   });
 });

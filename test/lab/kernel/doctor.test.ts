@@ -3,15 +3,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { builtKernels } from '../../../src/kernel/find-kernel.ts';
-import { scratch } from '../../scratch.ts';
+import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
 describe('chaos doctor', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   before(function () {
-    if (process.getuid?.() !== 0 || builtKernels().length === 0) this.skip();
+    if (process.getuid?.() !== 0 || listBuiltKernels().length === 0) this.skip();
   });
 
   /** Runs doctor in a private mount namespace, after the shell commands in `damage`. */
@@ -23,7 +23,9 @@ describe('chaos doctor', () => {
       encoding: 'utf8',
     });
     assert.notEqual(stdout, '', stderr);
-    const checks = Object.fromEntries(JSON.parse(stdout).checks.map((one) => [one.name, one]));
+    const checks = Object.fromEntries(
+      JSON.parse(stdout).checks.map((check) => [check.name, check]),
+    );
     return { status, checks };
   }
 

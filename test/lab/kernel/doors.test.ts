@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 describe('a node in the embedded kernel', function () {
   this.timeout(600_000);
   let out = '';
-  let answers: Readonly<Record<string, unknown>> = {};
+  let results: Readonly<Record<string, unknown>> = {};
 
   before(() => {
     out = mkdtempSync(join(tmpdir(), 'doors-'));
@@ -23,50 +23,50 @@ describe('a node in the embedded kernel', function () {
     assert.equal(run.status, 0, run.stdout + run.stderr);
     const [line = ''] =
       /^\{.*\}$/m.exec(readFileSync(join(out, 'logs/inside/exec.log'), 'utf8')) ?? [];
-    answers = JSON.parse(line) as typeof answers;
+    results = JSON.parse(line) as typeof results;
   });
   after(() => {
     rmSync(out, { recursive: true, force: true });
   });
 
-  function answersOf(pattern: RegExp): readonly unknown[] {
-    const found = Object.entries(answers).filter(([name]) => pattern.test(name));
+  function resultsMatching(pattern: RegExp): readonly unknown[] {
+    const found = Object.entries(results).filter(([name]) => pattern.test(name));
     assert.notEqual(found.length, 0);
-    return [...new Set(found.map(([, answer]) => answer))];
+    return [...new Set(found.map(([, result]) => result))];
   }
 
   it('cannot mount host directories', () => {
-    assert.deepEqual(answersOf(/^hostfs/), ['ENODEV']);
+    assert.deepEqual(resultsMatching(/^hostfs/), ['ENODEV']);
   });
 
   it('cannot open host files as disks, or the memory device', () => {
-    assert.deepEqual(answersOf(/^disk/), ['ENXIO']);
-    assert.deepEqual(answersOf(/^memory/), ['ENXIO']);
+    assert.deepEqual(resultsMatching(/^disk/), ['ENXIO']);
+    assert.deepEqual(resultsMatching(/^memory/), ['ENXIO']);
   });
 
   it("cannot write to the engine's console", () => {
-    assert.deepEqual(answersOf(/^(console|system console)/), ['EIO']);
-    assert.deepEqual(answersOf(/^terminal/), ['ENXIO']);
+    assert.deepEqual(resultsMatching(/^(console|system console)/), ['EIO']);
+    assert.deepEqual(resultsMatching(/^terminal/), ['ENXIO']);
   });
 
   it('cannot make the kernel load modules or start programs', () => {
-    assert.deepEqual(answersOf(/^module/), ['EPERM']);
+    assert.deepEqual(resultsMatching(/^module/), ['EPERM']);
     assert.ok(!existsSync(join(out, 'from-a-node')));
   });
 
   it("cannot see the engine's processes, mounts, files or variables", () => {
-    assert.deepEqual(answers['processes'], ['init', 'python3']);
-    assert.ok(!(answers['mounted'] as readonly string[]).includes('hostfs'));
-    assert.deepEqual(answers['open'], [0, 1, 2]);
+    assert.deepEqual(results['processes'], ['init', 'python3']);
+    assert.ok(!(results['mounted'] as readonly string[]).includes('hostfs'));
+    assert.deepEqual(results['open'], [0, 1, 2]);
     assert.deepEqual(
-      (answers['variables'] as readonly string[]).filter((name) => name.startsWith('CHAOS')),
+      (results['variables'] as readonly string[]).filter((name) => name.startsWith('CHAOS')),
       [],
     );
   });
 
   it('can configure its network like a container on a Debian kernel', () => {
-    const said = readFileSync(join(out, 'logs/other/exec.log'), 'utf8');
-    assert.equal(said.match(/^done: /gm)?.length, 18, said);
-    assert.doesNotMatch(said, /^refused: /m);
+    const output = readFileSync(join(out, 'logs/other/exec.log'), 'utf8');
+    assert.equal(output.match(/^done: /gm)?.length, 18, output);
+    assert.doesNotMatch(output, /^refused: /m);
   });
 });

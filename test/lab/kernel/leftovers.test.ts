@@ -9,8 +9,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import type { KernelName } from '../../../src/record/run-file.ts';
-import { cgroups, ControlGroup } from '../cli/cgroup.ts';
-import { Machine } from '../cli/machine.ts';
+import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
+import { IsolatedMachine } from '../cli/machine.ts';
 
 /**
  * Whatever of ours is killed, whenever: nothing is left. Processes are followed by a cgroup, which nothing below the
@@ -20,12 +20,12 @@ import { Machine } from '../cli/machine.ts';
 const PROGRAMS = join(fileURLToPath(new URL('.', import.meta.url)), 'programs');
 const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 24);
 /** the longest wait from the start of the sandbox to the kill; boot and program take less on an idle machine */
-const LONGEST_MS = 1200;
+const MAX_KILL_DELAY_MS = 1200;
 
 type Victim = 'starter' | 'sandbox' | 'any';
 
-interface Scene {
-  readonly group: ControlGroup;
+interface StartedSandbox {
+  readonly group: TestCgroup;
   readonly runDirectory: string;
   readonly starter: ChildProcess;
 }
@@ -33,8 +33,13 @@ interface Scene {
 /** a user without any rights; user namespaces are all that it may have */
 const NOBODY = 65534;
 
-function start(machine: Machine, kernel: KernelName, user: number, cache: string): Scene {
-  const group = new ControlGroup();
+function start(
+  machine: IsolatedMachine,
+  kernel: KernelName,
+  user: number,
+  cache: string,
+): StartedSandbox {
+  const group = new TestCgroup();
   const runDirectory = join(machine.directory, 'run');
   mkdirSync(runDirectory);
   copyFileSync(join(PROGRAMS, 'stubborn.mjs'), join(runDirectory, 'stubborn.mjs'));
@@ -44,7 +49,7 @@ function start(machine: Machine, kernel: KernelName, user: number, cache: string
       ...['env', `XDG_CACHE_HOME=${cache}`],
       ...['setpriv', '--reuid', `${user}`, '--regid', `${user}`, '--clear-groups'],
       ...[process.execPath, join(PROGRAMS, 'outer.mjs')],
-      ...[kernel, 'real', machine.within('run'), 'stubborn.mjs'],
+      ...[kernel, 'real', machine.innerPath('run'), 'stubborn.mjs'],
     ]),
   );
   const starter = spawn(program, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -52,15 +57,15 @@ function start(machine: Machine, kernel: KernelName, user: number, cache: string
 }
 
 /** A pid of the kind that is to be killed; undefined where there is none (yet). */
-function victimOf(scene: Scene, kind: Victim, chance: number): number | undefined {
-  const starter = scene.starter.pid;
-  const below = scene.group.members().filter((pid) => pid !== starter);
+function pickVictim(started: StartedSandbox, kind: Victim, random: number): number | undefined {
+  const starter = started.starter.pid;
+  const below = started.group.members().filter((pid) => pid !== starter);
   if (kind === 'starter') return starter;
-  if (kind === 'any') return below[Math.floor(chance * below.length)];
-  return below.find((pid) => /^(\S*\/linux|unshare|setpriv)$/.test(programOf(pid)));
+  if (kind === 'any') return below[Math.floor(random * below.length)];
+  return below.find((pid) => /^(\S*\/linux|unshare|setpriv)$/.test(readProgramName(pid)));
 }
 
-function programOf(pid: number): string {
+function readProgramName(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[0] ?? '';
   } catch {
@@ -76,8 +81,8 @@ function kill(pid: number): void {
   }
 }
 
-async function killedOnce(
-  machine: Machine,
+async function killAndVerify(
+  machine: IsolatedMachine,
   kernel: KernelName,
   user: number,
   cache: string,
@@ -86,28 +91,32 @@ async function killedOnce(
 ): Promise<void> {
   const inCache = (): string[] => readdirSync(cache, { recursive: true, encoding: 'utf8' });
   const before = [machine.fingerprint(), inCache()];
-  const scene = start(machine, kernel, user, cache);
-  let said = '';
-  const stdout = scene.starter.stdout;
-  stdout?.setEncoding('utf8').on('data', (text: string) => (said += text));
+  const started = start(machine, kernel, user, cache);
+  let output = '';
+  const stdout = started.starter.stdout;
+  stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
   // Node loads the starter first
   if (stdout !== null) await once(stdout, 'data');
   await sleep(afterMs);
-  const victim = victimOf(scene, kind, Math.random());
-  const where = `${kernel}, ${kind} ${victim ?? 'none'} killed after ${Math.round(afterMs)} ms\n${said}`;
+  const victim = pickVictim(started, kind, Math.random());
+  const context = `${kernel}, ${kind} ${victim ?? 'none'} killed after ${Math.round(afterMs)} ms\n${output}`;
   try {
     if (victim !== undefined) kill(victim);
     // a guest or a daemon less may go on: then the starter is killed too
     await sleep(100);
-    if (kind !== 'starter') scene.starter.kill('SIGKILL');
-    assert.deepEqual(await scene.group.remaining(), [], `processes left: ${where}`);
+    if (kind !== 'starter') started.starter.kill('SIGKILL');
+    assert.deepEqual(await started.group.remaining(), [], `processes left: ${context}`);
     const after = [machine.fingerprint(), inCache()];
-    assert.deepEqual(after, before, `the machine state has changed: ${where}`);
-    assert.deepEqual(readdirSync(scene.runDirectory), ['stubborn.mjs'], `run directory: ${where}`);
+    assert.deepEqual(after, before, `the machine state has changed: ${context}`);
+    assert.deepEqual(
+      readdirSync(started.runDirectory),
+      ['stubborn.mjs'],
+      `run directory: ${context}`,
+    );
   } finally {
-    scene.group.kill();
-    await scene.group.remove();
-    rmSync(scene.runDirectory, { recursive: true, force: true });
+    started.group.kill();
+    await started.group.remove();
+    rmSync(started.runDirectory, { recursive: true, force: true });
   }
 }
 
@@ -115,12 +124,12 @@ describe('a killed sandbox', function () {
   this.timeout(INSTANTS * 30_000);
 
   let cache = '';
-  let machine: Machine | undefined;
+  let machine: IsolatedMachine | undefined;
 
   before(async function () {
     const kernel = await findKernel();
-    if (process.getuid?.() !== 0 || cgroups === undefined || kernel === undefined) this.skip();
-    machine = await Machine.start();
+    if (process.getuid?.() !== 0 || cgroupRoot === undefined || kernel === undefined) this.skip();
+    machine = await IsolatedMachine.start();
     chmodSync(machine.directory, 0o755);
     cache = mkdtempSync(join(tmpdir(), 'leftovers-cache-'));
     chmodSync(cache, 0o755);
@@ -140,17 +149,17 @@ describe('a killed sandbox', function () {
   ] as const)
     for (const kernel of ['host', 'embedded'] as const)
       it(`leaves nothing behind at ${instants} kill times: ${kernel}, as ${who}`, async function () {
-        if (user === NOBODY && kernel === 'host' && !userNamespaces()) this.skip();
+        if (user === NOBODY && kernel === 'host' && !hasUserNamespaces()) this.skip();
         assert(machine !== undefined);
         for (let n = 0; n < instants; n++) {
-          const afterMs = ((n + Math.random()) / instants) * LONGEST_MS;
-          await killedOnce(machine, kernel, user, cache, kinds[n % 3] ?? 'any', afterMs);
+          const afterMs = ((n + Math.random()) / instants) * MAX_KILL_DELAY_MS;
+          await killAndVerify(machine, kernel, user, cache, kinds[n % 3] ?? 'any', afterMs);
         }
       });
 });
 
-function userNamespaces(): boolean {
-  const nobody = ['--reuid', `${NOBODY}`, '--regid', `${NOBODY}`, '--clear-groups'];
-  const argv = [...nobody, 'unshare', '--user', '--map-root-user', '--net', 'true'];
+function hasUserNamespaces(): boolean {
+  const asNobody = ['--reuid', `${NOBODY}`, '--regid', `${NOBODY}`, '--clear-groups'];
+  const argv = [...asNobody, 'unshare', '--user', '--map-root-user', '--net', 'true'];
   return spawnSync('setpriv', argv).status === 0;
 }

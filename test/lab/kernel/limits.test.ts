@@ -4,14 +4,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
 describe('resource limits', function () {
   this.timeout(600_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   before(async function () {
     if ((await findKernel())?.warp === true) return;
@@ -19,7 +19,7 @@ describe('resource limits', function () {
     this.skip();
   });
 
-  const under = (limit: string, ...argv: readonly string[]): ReturnType<typeof spawnSync> =>
+  const runWithLimit = (limit: string, ...argv: readonly string[]): ReturnType<typeof spawnSync> =>
     spawnSync('sh', ['-c', `${limit}; exec "$0" "$@"`, process.execPath, main, ...argv], {
       cwd: directory.path(),
       encoding: 'utf8',
@@ -31,14 +31,14 @@ describe('resource limits', function () {
     // with fewer not even the program's own modules can be read
     ['ulimit -n 140', /needs \d+ open files, but ulimit -Hn allows only 140/],
   ] as const;
-  for (const [limit, says] of limits)
+  for (const [limit, pattern] of limits)
     it(`${limit} is reported before the run starts, and by doctor`, () => {
       const scenario = join(root, 'scenarios/two-nodes.yml');
-      const { status, stderr } = under(limit, 'run', scenario, '--quiet', '--out', 'run');
+      const { status, stderr } = runWithLimit(limit, 'run', scenario, '--quiet', '--out', 'run');
       assert.equal(status, 69, String(stderr));
-      assert.match(String(stderr), says);
+      assert.match(String(stderr), pattern);
       assert.match(String(stderr), /hint: ulimit/);
-      assert.match(String(under(limit, 'doctor', scenario).stdout), says);
+      assert.match(String(runWithLimit(limit, 'doctor', scenario).stdout), pattern);
     });
 
   it('reports out of memory when nodes write more than the guest has', () => {
@@ -55,10 +55,10 @@ describe('resource limits', function () {
     writeFileSync(join(directory.path(), 'lab.clab.yml'), [...lab, ...lines, links].join('\n'));
     writeFileSync(join(directory.path(), 'run.yml'), 'name: full\nlab: lab.clab.yml\n');
     const argv = ['run', 'run.yml', '--kernel', 'embedded', '--quiet', '--out', 'run'];
-    const { status, stdout } = under(':', ...argv);
+    const { status, stdout } = runWithLimit(':', ...argv);
     assert.equal(status, 2, String(stdout));
-    const says = /[Oo]ut of memory: the lab needs more than the embedded kernel's 2048 MB/;
-    assert.match(String(stdout), says);
-    assert.match(readFileSync(join(directory.path(), 'run/report.json'), 'utf8'), says);
+    const pattern = /[Oo]ut of memory: the lab needs more than the embedded kernel's 2048 MB/;
+    assert.match(String(stdout), pattern);
+    assert.match(readFileSync(join(directory.path(), 'run/report.json'), 'utf8'), pattern);
   });
 });

@@ -12,17 +12,19 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cacheOf, makeCacheDirectory } from '../../../src/host/cache-directory.ts';
-import { debianMirror } from '../../../src/host/debian-mirror.ts';
-import { applyPatches, fileDiffs } from '../../../src/kernel/apply-patches.ts';
+import { cacheDirectory, makeCacheDirectory } from '../../../src/host/cache-directory.ts';
+import { resolveDebianMirror } from '../../../src/host/debian-mirror.ts';
+import { applyPatches, splitFileDiffs } from '../../../src/kernel/apply-patches.ts';
 import type { BuildCommandOptions } from '../../../src/kernel/build-command.ts';
 import { findSource, SeriesNotOffered, unpackSource } from '../../../src/kernel/kernel-source.ts';
-import { recipePatches } from '../../../src/kernel/recipe.ts';
+import { listRecipePatches } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
 
 /** The files of the original source that the patches change. */
 function patchedFiles(series: string): readonly string[] {
-  const diffs = recipePatches(series).flatMap((path) => fileDiffs(readFileSync(path, 'utf8')));
+  const diffs = listRecipePatches(series).flatMap((path) =>
+    splitFileDiffs(readFileSync(path, 'utf8')),
+  );
   const created = diffs.filter(({ text }) => /^@@ -0,0 /m.test(text)).map(({ file }) => file);
   const files = diffs.map(({ file }) => file).filter((file) => !created.includes(file));
   return [...new Set(files)].sort();
@@ -30,10 +32,10 @@ function patchedFiles(series: string): readonly string[] {
 
 /** Returns a directory with these files from Debian's current source. Each version is downloaded once. */
 async function originalFiles(series: KernelSeries, command: BuildCommandOptions): Promise<string> {
-  const source = await findSource(series, debianMirror(process.env), command);
+  const source = await findSource(series, resolveDebianMirror(process.env), command);
   const files = patchedFiles(series.name);
   const key = createHash('sha256').update(files.join('\n')).digest('hex').slice(0, 8);
-  const cache = join(cacheOf(process.env), 'patch-test');
+  const cache = join(cacheDirectory(process.env), 'patch-test');
   const directory = join(cache, `${source.version}-${key}`);
   if (existsSync(directory)) return directory;
   const tree = join(command.cwd, 'unpacked');
@@ -55,7 +57,7 @@ describe("the kernel patches on Debian's current sources", () => {
         const tree = join(cwd, 'tree');
         const original = await originalFiles(series, { cwd, lock, log: join(cwd, 'log') });
         cpSync(original, tree, { recursive: true });
-        const fuzzy = applyPatches(tree, recipePatches(series.name));
+        const fuzzy = applyPatches(tree, listRecipePatches(series.name));
         problems.push(...fuzzy.map((change) => `Linux ${series.name}: ${change} needs fuzz`));
       } catch (error) {
         // Backports drops each series after some months. Users then get the long-term series, so that alone is no failure.

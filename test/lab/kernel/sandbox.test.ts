@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { hostIsolation } from '../../../src/kernel/host-isolation.ts';
+import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
 import { distDirectory } from '../../../src/kernel/places.ts';
 import type { Sandbox } from '../../../src/kernel/sandbox.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
@@ -12,7 +12,7 @@ import type { ClockName, KernelName } from '../../../src/record/run-file.ts';
 
 const PROGRAMS = fileURLToPath(new URL('./programs/', import.meta.url));
 
-interface Seen {
+interface SandboxView {
   readonly argv: readonly string[];
   readonly environment: readonly string[];
   readonly hostname: string;
@@ -35,7 +35,7 @@ for (const [kernel, clock] of KINDS)
     let running: Sandbox | undefined;
 
     before(async function () {
-      const found = kernel === 'host' ? hostIsolation() : await findKernel();
+      const found = kernel === 'host' ? detectHostIsolation() : await findKernel();
       if (found === undefined) this.skip();
     });
     beforeEach(() => {
@@ -68,12 +68,12 @@ for (const [kernel, clock] of KINDS)
 
     it('runs the module, delivers two lines to it, and returns its exit code', async () => {
       const { sandbox, line } = await start();
-      const seen = JSON.parse(await line(0)) as Seen;
+      const view = JSON.parse(await line(0)) as SandboxView;
       const at = kernel === 'host' ? runDirectory : '/run-dir';
-      assert.deepEqual(seen.argv, [at, 'first', 'second=2']);
-      assert.equal(seen.hostname, 'lab');
-      assert.deepEqual(seen.interfaces, ['lo']);
-      assert.ok(!seen.environment.some((name) => /^(npm_|NODE_|XDG_)/.test(name)));
+      assert.deepEqual(view.argv, [at, 'first', 'second=2']);
+      assert.equal(view.hostname, 'lab');
+      assert.deepEqual(view.interfaces, ['lo']);
+      assert.ok(!view.environment.some((name) => /^(npm_|NODE_|XDG_)/.test(name)));
       assert.equal(await line(1), '{"written":true}');
       assert.equal(readFileSync(join(runDirectory, 'written'), 'utf8'), 'at once');
       sandbox.send('interrupt');
@@ -94,10 +94,10 @@ for (const [kernel, clock] of KINDS)
     if (kernel === 'embedded')
       it('sees no leftover files, and does not modify the host', async () => {
         const { sandbox, line } = await start();
-        const seen = JSON.parse(await line(0)) as Seen;
+        const view = JSON.parse(await line(0)) as SandboxView;
         sandbox.kill();
         await sandbox.exited;
-        assert.deepEqual(seen.empty, {
+        assert.deepEqual(view.empty, {
           '/tmp': [],
           '/root': [],
           '/home': [],
@@ -105,8 +105,8 @@ for (const [kernel, clock] of KINDS)
           '/var/lib': [],
           '/run': ['lock', 'mount'],
         });
-        assert.equal(seen.intoOurCode, 'EROFS');
-        assert.equal(seen.intoTheSystem, 'done', 'the system is writable, in memory');
+        assert.equal(view.intoOurCode, 'EROFS');
+        assert.equal(view.intoTheSystem, 'done', 'the system is writable, in memory');
         assert.ok(!existsSync('/usr/intruder'));
         assert.ok(!existsSync(join(distDirectory(), 'intruder')));
       });

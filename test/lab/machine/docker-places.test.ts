@@ -1,38 +1,38 @@
 import assert from 'node:assert/strict';
-import { machineForSuite, type MachineWithDocker } from './machine-with-docker.ts';
-import { assertHeld } from '../run/held.ts';
+import { useDockerMachine, type MachineWithDocker } from './machine-with-docker.ts';
+import { assertRunPassed } from '../run/held.ts';
 
 const SCENARIO = 'scenarios/two-nodes.yml';
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'host'];
 
-interface Report {
+interface ReportFields {
   readonly checks: readonly { readonly name: string; readonly outcome: string }[];
 }
 
 /** The machine's daemon and one of a run's own on the machine's kernel; the embedded kernel plays the machine. */
 describe('the choice of Docker daemon', function () {
   this.timeout(600_000);
-  const machine = machineForSuite();
+  const machine = useDockerMachine();
 
-  async function reportOf(directory: string): Promise<Report> {
-    return JSON.parse(await machine().read(`${directory}/report.json`)) as Report;
+  async function readReport(directory: string): Promise<ReportFields> {
+    return JSON.parse(await machine().read(`${directory}/report.json`)) as ReportFields;
   }
 
   it('does not change the result, and leaves nothing behind', async () => {
     const before = await machine().look();
-    const ways = {
+    const variants = {
       netns: ['--kernel', 'host'],
       own: [...CONTAINERS, '--docker', 'own'],
       host: CONTAINERS,
     };
     const outcomes: Record<string, unknown> = {};
-    for (const [name, argv] of Object.entries(ways)) {
+    for (const [name, argv] of Object.entries(variants)) {
       const directory = `/tmp/${name}`;
-      const words = ['run', SCENARIO, '--seed', '1', '--out', directory];
-      const run = await machine().chaos(...words, ...argv);
-      const report = await reportOf(directory);
-      assertHeld(report, run);
-      outcomes[name] = report.checks.map((each) => [each.name, each.outcome]);
+      const command = ['run', SCENARIO, '--seed', '1', '--out', directory];
+      const run = await machine().chaos(...command, ...argv);
+      const report = await readReport(directory);
+      assertRunPassed(report, run);
+      outcomes[name] = report.checks.map((check) => [check.name, check.outcome]);
       const { docker } = JSON.parse(await machine().read(`${directory}/run.json`)) as {
         readonly docker: { readonly place: string; readonly why: string } | null;
       };
@@ -52,20 +52,20 @@ describe('the choice of Docker daemon', function () {
       machine().beginRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
     const [one, other] = [begin('/tmp/one'), begin('/tmp/other')];
     // one may be over before the other is as far
-    const seen = await Promise.all(
+    const containerNames = await Promise.all(
       [one, other].map(async (running) => {
-        await running.says(/lossy on/);
+        await running.waitForOutput(/lossy on/);
         return (await machine().look())['containers'] as readonly string[];
       }),
     );
     // before anything is asserted: a run that goes on would fail the next test too
     const ended = await Promise.all([one.ended, other.ended]);
-    const names = new Set(seen.flat());
+    const names = new Set(containerNames.flat());
     assert.equal(names.size, 4);
     for (const name of names)
       assert.match(name, /^\/clab-chaos-two-nodes-[0-9a-f]{8}-(left|right)$/);
-    assertHeld(await reportOf('/tmp/one'), ended[0]);
-    assertHeld(await reportOf('/tmp/other'), ended[1]);
+    assertRunPassed(await readReport('/tmp/one'), ended[0]);
+    assertRunPassed(await readReport('/tmp/other'), ended[1]);
     await machine().run('rm', '-r', '/tmp/one', '/tmp/other');
     assert.deepEqual(await machine().look(), before);
   });
@@ -73,7 +73,7 @@ describe('the choice of Docker daemon', function () {
   it('removes the deployed containers when a run is interrupted', async () => {
     const before = await machine().look();
     const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
-    await running.says(/starting 2 nodes/);
+    await running.waitForOutput(/starting 2 nodes/);
     // while containerlab is at work
     for (;;) {
       const { stdout } = await machine().run('docker', 'ps', '--all', '--quiet');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { machineForSuite, type MachineState } from './machine-with-docker.ts';
+import { useDockerMachine, type MachineState } from './machine-with-docker.ts';
 
 const ARGUMENTS = [
   ...['test/lab/machine/lossy.yml', '--seed', '1', '--out', '/tmp/out'],
@@ -12,28 +12,28 @@ interface LastRecord {
 }
 
 /** The watchdog is given what Docker takes to remove two containers on a busy machine, many times over. */
-const GONE_WITHIN_MS = 120_000;
+const CLEANUP_TIMEOUT_MS = 120_000;
 
 /** Nobody of a run is left to take away what it has in the machine's Docker: its watchdog does. */
 describe("kill -9 during a fault, with the machine's Docker", function () {
   this.timeout(600_000);
-  const machine = machineForSuite();
+  const machine = useDockerMachine();
 
-  async function pidOf(words: string): Promise<number> {
-    const { stdout } = await machine().run('pgrep', '--oldest', '--full', words);
+  async function findPid(pattern: string): Promise<number> {
+    const { stdout } = await machine().run('pgrep', '--oldest', '--full', pattern);
     return Number(stdout.trim());
   }
 
   /** The machine when it is as it was, or as it is after all that time. */
-  async function settled(before: MachineState): Promise<MachineState> {
-    const until = performance.now() + GONE_WITHIN_MS;
+  async function waitForState(before: MachineState): Promise<MachineState> {
+    const deadline = performance.now() + CLEANUP_TIMEOUT_MS;
     for (;;) {
       await machine().run('rm', '-rf', '/tmp/chaos-runs-0');
       const now = await machine().look();
       const { temporary: _, ...rest } = now;
-      const { temporary: __, ...wanted } = before;
-      if (JSON.stringify(rest) === JSON.stringify(wanted)) return now;
-      if (performance.now() > until) return now;
+      const { temporary: __, ...expected } = before;
+      if (JSON.stringify(rest) === JSON.stringify(expected)) return now;
+      if (performance.now() > deadline) return now;
     }
   }
 
@@ -42,24 +42,24 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     'the engine': ['node/node .*engine-main'],
     both: ['main.js run', 'node/node .*engine-main'],
   };
-  for (const [name, words] of Object.entries(victims)) {
+  for (const [name, patterns] of Object.entries(victims)) {
     // then the engine ends by itself, and the watchdog alone does the rest
-    const isAlone = name === 'the runner';
+    const isWatchdogOnly = name === 'the runner';
     it(`leaves nothing behind after killing ${name}`, async () => {
       const before = await machine().look();
       const run = machine().beginRun(...ARGUMENTS);
-      await run.says(/lossy on/);
+      await run.waitForOutput(/lossy on/);
       const { containers } = await machine().look();
       assert.equal(containers?.length, 2);
-      const pids = await Promise.all(words.map(pidOf));
+      const pids = await Promise.all(patterns.map(findPid));
       await Promise.all(pids.map((pid) => machine().signal({ pid }, 'SIGKILL')));
       await run.ended;
       // its name stands there until nothing is left of it
-      while (isAlone && (await machine().run('test', '-e', '/tmp/chaos-runs-0')).code === 0);
-      const after = await settled(before);
+      while (isWatchdogOnly && (await machine().run('test', '-e', '/tmp/chaos-runs-0')).code === 0);
+      const after = await waitForState(before);
       const log = await machine().run('cat', '/tmp/out/host.ndjson');
       const last = JSON.parse(log.stdout.trimEnd().split('\n').at(-1) ?? '') as LastRecord;
-      if (isAlone) assert.deepEqual([last.by, last.failures], ['watchdog', []], log.stdout);
+      if (isWatchdogOnly) assert.deepEqual([last.by, last.failures], ['watchdog', []], log.stdout);
       assert.match(log.stdout, /2 containers with label chaos-run=[0-9a-f]{8} removed/);
       await machine().run('rm', '-r', '/tmp/out');
       assert.deepEqual({ ...after, temporary: [] }, before);

@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
-import { machineForSuite, type Ended } from './machine-with-docker.ts';
+import { useDockerMachine, type MachineCommandResult } from './machine-with-docker.ts';
 
 const LAB = 'test/lab/machine/foreign.clab.yml';
-const OURS = 'labs/two-nodes/two-nodes.clab.yml';
+const BUILT_IN_LAB = 'labs/two-nodes/two-nodes.clab.yml';
 
 /** `chaos lab up|exec|list|down` with containers; the embedded kernel plays the machine. */
 describe('chaos lab commands with containers', function () {
   this.timeout(600_000);
-  const machine = machineForSuite();
+  const machine = useDockerMachine();
 
-  async function chaos(...argv: readonly string[]): Promise<Ended> {
+  async function chaos(...argv: readonly string[]): Promise<MachineCommandResult> {
     const ended = await machine().chaos(...argv);
     assert.equal(ended.code, 0, ended.output);
     return ended;
   }
 
-  const up = (lab: string, ...more: readonly string[]): readonly string[] => [
-    ...['lab', 'up', '-d', lab, '--driver', 'containerlab', ...more],
+  const up = (lab: string, ...options: readonly string[]): readonly string[] => [
+    ...['lab', 'up', '-d', lab, '--driver', 'containerlab', ...options],
   ];
 
   it("lists the images that the machine's Docker lacks, with a hint", async () => {
@@ -33,10 +33,10 @@ describe('chaos lab commands with containers', function () {
   });
 
   it('runs existing images unmodified', async () => {
-    const own = 'CMD ["sh", "-c", "echo own >/var/tmp/started; exec sleep infinity"]';
+    const commandChange = 'CMD ["sh", "-c", "echo own >/var/tmp/started; exec sleep infinity"]';
     for (const argv of [
       ['docker', 'create', '--name', 'from', 'chaos/linux'],
-      ['docker', 'commit', '--change', own, 'from', 'acme/appliance:7'],
+      ['docker', 'commit', '--change', commandChange, 'from', 'acme/appliance:7'],
       ['docker', 'rm', 'from'],
     ]) {
       assert.equal((await machine().run(...argv)).code, 0);
@@ -56,7 +56,7 @@ describe('chaos lab commands with containers', function () {
 
   it('starts a lab in a private Docker daemon', async () => {
     const before = await machine().look();
-    await chaos(...up(OURS, '--docker', 'own'));
+    await chaos(...up(BUILT_IN_LAB, '--docker', 'own'));
     assert.deepEqual((await machine().look())['containers'], before['containers']);
     await chaos('lab', 'exec', 'left', '--', 'ip', 'link', 'show', 'eth1');
     await chaos('lab', 'down');

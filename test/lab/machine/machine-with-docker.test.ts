@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { machineForSuite } from './machine-with-docker.ts';
+import { useDockerMachine } from './machine-with-docker.ts';
 
 /** What other tests of this folder stand on: they would pass for nothing if the machine did not show what is on it. */
 describe('the embedded kernel as a machine with Docker', function () {
   this.timeout(600_000);
-  const machine = machineForSuite();
+  const machine = useDockerMachine();
 
   it('shows the leftovers of a program', async () => {
     const before = await machine().look();
@@ -28,10 +28,17 @@ describe('the embedded kernel as a machine with Docker', function () {
     assert.deepEqual(after['namespaces'], ['left']);
     assert.match(String(after['hosts']), /10\.9\.9\.9/);
     const changed = Object.keys(before).filter(
-      (what) => JSON.stringify(before[what]) !== JSON.stringify(after[what]),
+      (aspect) => JSON.stringify(before[aspect]) !== JSON.stringify(after[aspect]),
     );
-    for (const what of ['links', 'bridges', 'mounts', 'processes', 'controlGroups', 'temporary']) {
-      assert.ok(changed.includes(what), `${what}: ${changed.join(', ')}`);
+    for (const aspect of [
+      'links',
+      'bridges',
+      'mounts',
+      'processes',
+      'controlGroups',
+      'temporary',
+    ]) {
+      assert.ok(changed.includes(aspect), `${aspect}: ${changed.join(', ')}`);
     }
   });
 });

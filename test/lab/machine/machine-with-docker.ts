@@ -3,10 +3,10 @@ import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ownStore } from '../../../src/image/store.ts';
+import { userStorePath } from '../../../src/image/store.ts';
 import type { Sandbox } from '../../../src/kernel/sandbox.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { guestDockerHere } from '../containerlab/guest-docker-here.ts';
+import { findTestGuestDocker } from '../containerlab/guest-docker-here.ts';
 
 const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 const program = fileURLToPath(new URL('programs/machine.mjs', import.meta.url));
@@ -15,7 +15,7 @@ const program = fileURLToPath(new URL('programs/machine.mjs', import.meta.url));
 const CHAOS = '/opt/chaos';
 const CACHE = '/opt/cache';
 
-export interface MachineOptions {
+export interface DockerMachineOptions {
   /** its daemon at /run/docker.sock; 'none': dockerd is installed and does not run */
   readonly docker: 'with our images' | 'empty' | 'none';
   /** which of them, where that is a set of its own: `chaos lab images build etcd linux` */
@@ -25,7 +25,7 @@ export interface MachineOptions {
 /** All that a run could leave on a machine, for comparing. */
 export type MachineState = Readonly<Record<string, string | readonly string[]>>;
 
-export interface Ended {
+export interface MachineCommandResult {
   readonly code: number | null;
   readonly signal: string | null;
   readonly stdout: string;
@@ -34,7 +34,7 @@ export interface Ended {
   readonly output: string;
 }
 
-interface Message {
+interface MachineMessage {
   readonly id: number;
   readonly stdout?: string;
   readonly stderr?: string;
@@ -53,12 +53,12 @@ interface Message {
 export class MachineWithDocker {
   readonly #directory: string;
   readonly #sandbox: Sandbox;
-  readonly #listeners = new Map<number, (message: Message) => void>();
+  readonly #listeners = new Map<number, (message: MachineMessage) => void>();
   #lastId = 0;
 
   /** @throws when there is no embedded kernel, containerlab or disk of images here (ask guestDockerHere first) */
-  static async start({ docker, images }: MachineOptions): Promise<MachineWithDocker> {
-    const guest = guestDockerHere(images);
+  static async start({ docker, images }: DockerMachineOptions): Promise<MachineWithDocker> {
+    const guest = findTestGuestDocker(images);
     assert.ok(guest !== undefined, 'a machine with Docker cannot be started here');
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
     const mounts = [
@@ -66,7 +66,7 @@ export class MachineWithDocker {
       // ${cache}/chaos/containerlab/<digest>/containerlab, ${cache}/chaos/images/<digest>/images.ext4
       { from: dirname(guest.programs), to: `${CACHE}/chaos/containerlab` },
       { from: dirname(dirname(guest.disk)), to: `${CACHE}/chaos/images` },
-      { from: ownStore(process.env), to: `${CACHE}/chaos/trees` },
+      { from: userStorePath(process.env), to: `${CACHE}/chaos/trees` },
     ];
     writeFileSync(join(directory, 'machine.json'), JSON.stringify({ mounts, docker }));
     copyFileSync(program, join(directory, 'machine.mjs'));
@@ -77,7 +77,9 @@ export class MachineWithDocker {
       layers: mounts.map(({ from }) => from),
     });
     const machine = new MachineWithDocker(directory, sandbox);
-    await machine.#hear(0, (message) => (message.pid === undefined ? message : undefined));
+    await machine.#waitForMessage(0, (message) =>
+      message.pid === undefined ? message : undefined,
+    );
     return machine;
   }
 
@@ -85,34 +87,34 @@ export class MachineWithDocker {
     this.#directory = directory;
     this.#sandbox = sandbox;
     sandbox.onLine((line) => {
-      const message = JSON.parse(line) as Message;
+      const message = JSON.parse(line) as MachineMessage;
       this.#listeners.get(message.id)?.(message);
     });
   }
 
   /** `chaos <args>` in a checkout, to its end. */
-  chaos(...args: readonly string[]): Promise<Ended> {
+  chaos(...args: readonly string[]): Promise<MachineCommandResult> {
     return this.begin('/node/node', `${CHAOS}/dist/cli/main.js`, ...args).ended;
   }
 
   /** `chaos run <args>`, which says each edge of a fault: `says` waits for one */
-  beginRun(...args: readonly string[]): Running {
+  beginRun(...args: readonly string[]): MachineProcess {
     return this.begin('/node/node', `${CHAOS}/dist/cli/main.js`, 'run', '--verbose', ...args);
   }
 
-  run(...argv: readonly string[]): Promise<Ended> {
+  run(...argv: readonly string[]): Promise<MachineCommandResult> {
     return this.begin(...argv).ended;
   }
 
-  begin(...argv: readonly string[]): Running {
+  begin(...argv: readonly string[]): MachineProcess {
     const env = { XDG_CACHE_HOME: CACHE };
-    const id = this.#ask({ type: 'start', argv, env, cwd: CHAOS });
-    return new Running(this, id, (listener) => this.#listeners.set(id, listener));
+    const id = this.#send({ type: 'start', argv, env, cwd: CHAOS });
+    return new MachineProcess(this, id, (listener) => this.#listeners.set(id, listener));
   }
 
   /** What is on it now. */
   async look(): Promise<MachineState> {
-    const { state } = await this.#answer({ type: 'look' });
+    const { state } = await this.#request({ type: 'look' });
     assert.ok(state !== undefined);
     return state;
   }
@@ -121,11 +123,11 @@ export class MachineWithDocker {
     target: { readonly child: number } | { readonly pid: number },
     signal: string,
   ): Promise<void> {
-    await this.#answer({ type: 'signal', ...target, signal });
+    await this.#request({ type: 'signal', ...target, signal });
   }
 
   async write(path: string, text: string): Promise<void> {
-    await this.#answer({ type: 'write', path, text });
+    await this.#request({ type: 'write', path, text });
   }
 
   /** The text of a file on it. */
@@ -136,16 +138,16 @@ export class MachineWithDocker {
   }
 
   async stop(): Promise<void> {
-    this.#ask({ type: 'end' });
+    this.#send({ type: 'end' });
     await this.#sandbox.exited;
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  async #answer(request: object): Promise<Message> {
-    return this.#hear(this.#ask(request), (message) => message);
+  async #request(request: object): Promise<MachineMessage> {
+    return this.#waitForMessage(this.#send(request), (message) => message);
   }
 
-  #ask(request: object): number {
+  #send(request: object): number {
     const id = ++this.#lastId;
     // whole or not there: it is looked for from inside
     const path = join(this.#directory, `request-${String(id)}`);
@@ -154,14 +156,17 @@ export class MachineWithDocker {
     return id;
   }
 
-  #hear(id: number, wanted: (message: Message) => Message | undefined): Promise<Message> {
+  #waitForMessage(
+    id: number,
+    filter: (message: MachineMessage) => MachineMessage | undefined,
+  ): Promise<MachineMessage> {
     return new Promise((resolve, reject) => {
       void this.#sandbox.exited.then(() => {
         reject(new Error(`the machine has ended: ${this.#sandbox.output()}`));
       });
       this.#listeners.set(id, (message) => {
         if (message.failed !== undefined) reject(new Error(message.failed));
-        else if (wanted(message) !== undefined) resolve(message);
+        else if (filter(message) !== undefined) resolve(message);
       });
     });
   }
@@ -171,10 +176,10 @@ export class MachineWithDocker {
  * In a suite: one machine, with our images, for all of its tests; they are skipped where none can be had. Gives it from
  * the hooks and tests that follow.
  */
-export function machineForSuite(images?: readonly string[]): () => MachineWithDocker {
+export function useDockerMachine(images?: readonly string[]): () => MachineWithDocker {
   let machine: MachineWithDocker | undefined;
   before(async function () {
-    if (guestDockerHere(images) === undefined) this.skip();
+    if (findTestGuestDocker(images) === undefined) this.skip();
     machine = await MachineWithDocker.start({
       docker: 'with our images',
       ...(images !== undefined && { images }),
@@ -188,50 +193,50 @@ export function machineForSuite(images?: readonly string[]): () => MachineWithDo
 }
 
 /** A program that runs on the machine. */
-export class Running {
-  readonly ended: Promise<Ended>;
+export class MachineProcess {
+  readonly ended: Promise<MachineCommandResult>;
   readonly #machine: MachineWithDocker;
   readonly #id: number;
   readonly #waiting = new Set<() => void>();
   #output = '';
-  #over = false;
+  #hasExited = false;
 
   constructor(
     machine: MachineWithDocker,
     id: number,
-    listen: (listener: (message: Message) => void) => void,
+    listen: (listener: (message: MachineMessage) => void) => void,
   ) {
     this.#machine = machine;
     this.#id = id;
-    const said = { stdout: '', stderr: '' };
+    const streams = { stdout: '', stderr: '' };
     this.ended = new Promise((resolve, reject) => {
       listen((message) => {
         if (message.failed !== undefined) reject(new Error(message.failed));
-        said.stdout += message.stdout ?? '';
-        said.stderr += message.stderr ?? '';
+        streams.stdout += message.stdout ?? '';
+        streams.stderr += message.stderr ?? '';
         this.#output += (message.stdout ?? '') + (message.stderr ?? '');
         if (message.code !== undefined) {
-          this.#over = true;
+          this.#hasExited = true;
           const { code, signal = null } = message;
-          resolve({ code, signal, ...said, output: this.#output });
+          resolve({ code, signal, ...streams, output: this.#output });
         }
-        for (const look of this.#waiting) look();
+        for (const check of this.#waiting) check();
       });
     });
   }
 
   /** Until it has said this; fails when it ends without. */
-  says(pattern: RegExp): Promise<void> {
+  waitForOutput(pattern: RegExp): Promise<void> {
     return new Promise((resolve, reject) => {
-      const look = (): void => {
+      const check = (): void => {
         if (pattern.test(this.#output)) resolve();
-        else if (this.#over)
+        else if (this.#hasExited)
           reject(new Error(`it ended without ${String(pattern)}: ${this.#output}`));
         else return;
-        this.#waiting.delete(look);
+        this.#waiting.delete(check);
       };
-      this.#waiting.add(look);
-      look();
+      this.#waiting.add(check);
+      check();
     });
   }
 

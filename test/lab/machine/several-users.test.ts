@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { abilities } from '../../../src/kernel/abilities.ts';
-import { hostLacks } from '../../../src/kernel/choose.ts';
+import { detectHostFeatures } from '../../../src/kernel/abilities.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { SHARED, SharedHost, type Ended, type User } from './shared-host.ts';
+import { SHARED, SharedHost, type HostCommandResult, type HostUser } from './shared-host.ts';
 
-const ann: User = { name: 'ann', id: 64321, hasRuntimeDirectory: true };
-const bob: User = { name: 'bob', id: 64322, hasRuntimeDirectory: false };
-const root: User = { name: 'root', id: 0, hasRuntimeDirectory: false };
+const ann: HostUser = { name: 'ann', id: 64321, hasRuntimeDirectory: true };
+const bob: HostUser = { name: 'bob', id: 64322, hasRuntimeDirectory: false };
+const root: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };
 const users = [ann, bob, root];
 
 /** In an env-file, a bound file of mode 600, and in what a command of the lab prints. */
@@ -32,40 +32,40 @@ describe('two ordinary users and root on one host', function () {
   this.timeout(1_200_000);
   let host: SharedHost;
 
-  const ok = (ended: Ended): Ended => {
+  const assertOk = (ended: HostCommandResult): HostCommandResult => {
     assert.equal(ended.code, 0, ended.out + ended.err);
     return ended;
   };
-  const chaos = async (user: User, ...args: readonly string[]): Promise<Ended> =>
-    ok(await host.chaos(user, ...args));
-  const together = <T>(act: (user: User) => Promise<T>): Promise<readonly T[]> =>
-    Promise.all(users.map(act));
-  const labsOf = async (user: User): Promise<readonly { readonly pid: number }[]> =>
+  const chaos = async (user: HostUser, ...args: readonly string[]): Promise<HostCommandResult> =>
+    assertOk(await host.chaos(user, ...args));
+  const forEachUser = <T>(action: (user: HostUser) => Promise<T>): Promise<readonly T[]> =>
+    Promise.all(users.map(action));
+  const listLabs = async (user: HostUser): Promise<readonly { readonly pid: number }[]> =>
     JSON.parse((await chaos(user, 'lab', 'list', '--json')).out) as { pid: number }[];
-  const pathOf = (user: User, name: string): string => `/srv/${user.name}/${name}`;
+  const homePath = (user: HostUser, name: string): string => `/srv/${user.name}/${name}`;
 
   /** Files of others, command lines and environments in which this user can read the secret. */
-  async function secretsSeenBy(user: User): Promise<string> {
-    const search = `-exec grep -lsF -f ${pathOf(user, 'secret')} {} +`;
-    const look = [
+  async function secretsSeenBy(user: HostUser): Promise<string> {
+    const search = `-exec grep -lsF -f ${homePath(user, 'secret')} {} +`;
+    const script = [
       `find /tmp /srv ! -user ${user.name} -type f ${search} 2>/dev/null`,
       `find /proc -maxdepth 2 ! -user ${user.name} '(' -name cmdline -o -name environ ')' ${search} 2>/dev/null`,
     ].join('; ');
-    return (await host.run(user, ['sh', '-c', look])).out;
+    return (await host.run(user, ['sh', '-c', script])).out;
   }
 
-  async function readableBy(user: User, directory: string): Promise<readonly string[]> {
+  async function readableBy(user: HostUser, directory: string): Promise<readonly string[]> {
     // what it may not enter it complains about
     const find = `find ${directory} -type f -readable -printf '%f\\n' 2>/dev/null | sort`;
     return (await host.run(user, ['sh', '-c', find])).out.trimEnd().split('\n');
   }
 
   before(async function () {
-    const able =
+    const canRun =
       process.getuid?.() === 0 &&
-      hostLacks({ netem: false }, abilities()).length === 0 &&
+      findMissingHostFeatures({ netem: false }, detectHostFeatures()).length === 0 &&
       (await findKernel())?.warp === true;
-    if (!able) {
+    if (!canRun) {
       assert(
         process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
         'this machine cannot run the test',
@@ -79,20 +79,20 @@ describe('two ordinary users and root on one host', function () {
     await Promise.all([ann, bob].map((user) => chaos(user, 'images', 'import', images)));
     const write = `umask 077; cd; echo ${SECRET} >secret; echo "PASSWORD=${SECRET}" >secret.env
       echo "$1" >duo.clab.yml; echo "$2" >duo.yml`;
-    await together(async (user) => {
-      ok(await host.run(user, ['sh', '-c', write, 'sh', LAB, SCENARIO]));
+    await forEachUser(async (user) => {
+      assertOk(await host.run(user, ['sh', '-c', write, 'sh', LAB, SCENARIO]));
     });
   });
 
   after(async () => {
-    await together((user) => host.chaos(user, 'lab', 'down'));
+    await forEachUser((user) => host.chaos(user, 'lab', 'down'));
     await host.remove();
   });
 
   it('lets each user see, enter and stop only their own lab, although the names are equal', async () => {
-    await together((user) => chaos(user, 'lab', 'up', '-d', pathOf(user, 'duo.clab.yml')));
-    const pids = await together(async (user) => {
-      const [lab, ...others] = await labsOf(user);
+    await forEachUser((user) => chaos(user, 'lab', 'up', '-d', homePath(user, 'duo.clab.yml')));
+    const pids = await forEachUser(async (user) => {
+      const [lab, ...others] = await listLabs(user);
       assert.deepEqual(others, []);
       await chaos(user, 'lab', 'exec', 'left', '--', 'touch', `/tmp/of-${user.name}`);
       return lab?.pid;
@@ -110,17 +110,17 @@ describe('two ordinary users and root on one host', function () {
     await chaos(root, 'lab', 'down');
     for (const user of [bob, root]) {
       assert.match((await chaos(user, 'cleanup')).out, /nothing to clean up/);
-      assert.deepEqual(await labsOf(user), []);
+      assert.deepEqual(await listLabs(user), []);
     }
     assert.deepEqual(
-      (await labsOf(ann)).map(({ pid }) => pid),
+      (await listLabs(ann)).map(({ pid }) => pid),
       [pids[0]],
     );
   });
 
   it('lets only the owner clean up a killed lab', async () => {
-    const [lab] = await labsOf(ann);
-    ok(await host.run(ann, ['kill', '-KILL', String(lab?.pid)]));
+    const [lab] = await listLabs(ann);
+    assertOk(await host.run(ann, ['kill', '-KILL', String(lab?.pid)]));
     for (const user of [bob, root]) {
       assert.match((await chaos(user, 'cleanup')).out, /nothing to clean up/);
     }
@@ -128,23 +128,25 @@ describe('two ordinary users and root on one host', function () {
   });
 
   it("leaves no root-owned files when root runs with a user's environment", async () => {
-    const kept = { XDG_RUNTIME_DIR: pathOf(ann, 'run'), HOME: pathOf(ann, '') };
-    const asAnn = async (...args: readonly string[]): Promise<Ended> =>
-      ok(await host.run(root, [process.execPath, '/mnt/dist/cli/main.js', ...args], kept));
-    await asAnn('lab', 'up', '-d', pathOf(root, 'duo.clab.yml'));
+    const annEnvironment = { XDG_RUNTIME_DIR: homePath(ann, 'run'), HOME: homePath(ann, '') };
+    const asAnn = async (...args: readonly string[]): Promise<HostCommandResult> =>
+      assertOk(
+        await host.run(root, [process.execPath, '/mnt/dist/cli/main.js', ...args], annEnvironment),
+      );
+    await asAnn('lab', 'up', '-d', homePath(root, 'duo.clab.yml'));
     await asAnn('lab', 'list');
     await asAnn('lab', 'down');
-    const foreign = ['find', pathOf(ann, ''), '!', '-user', 'ann', '!', '-path', '*/layers/*'];
-    assert.equal(ok(await host.run(root, foreign)).out, '');
-    assert.deepEqual(await labsOf(ann), []);
+    const foreign = ['find', homePath(ann, ''), '!', '-user', 'ann', '!', '-path', '*/layers/*'];
+    assert.equal(assertOk(await host.run(root, foreign)).out, '');
+    assert.deepEqual(await listLabs(ann), []);
   });
 
   it("lets all users run into one directory, and read only each other's reports", async () => {
-    ok(await host.run(root, ['mkdir', '-m', '1777', 'reports']));
-    await together((user) =>
-      chaos(user, 'run', pathOf(user, 'duo.yml'), '--kernel', 'embedded', '--quiet'),
+    assertOk(await host.run(root, ['mkdir', '-m', '1777', 'reports']));
+    await forEachUser((user) =>
+      chaos(user, 'run', homePath(user, 'duo.yml'), '--kernel', 'embedded', '--quiet'),
     );
-    const { out } = ok(
+    const { out } = assertOk(
       await host.run(root, ['find', 'reports', '-name', 'run.json', '-printf', '%u %h\n']),
     );
     const runs = new Map(

@@ -7,22 +7,22 @@ import { fileURLToPath } from 'node:url';
 
 const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 
-export interface User {
+export interface HostUser {
   readonly name: string;
   readonly id: number;
   /** a login gives one; cron, containers and `su -` none */
   readonly hasRuntimeDirectory: boolean;
 }
 
-export interface Ended {
+export interface HostCommandResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-export interface Begun {
+export interface HostProcess {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<HostCommandResult>;
   /** until it has; fails when it ends without */
   says(pattern: RegExp): Promise<void>;
 }
@@ -40,7 +40,10 @@ export class SharedHost {
   readonly #holder: ChildProcess;
 
   /** @param hasOwnNetwork nothing but a loopback, which is down */
-  static async start(users: readonly User[], { hasOwnNetwork = false } = {}): Promise<SharedHost> {
+  static async start(
+    users: readonly HostUser[],
+    { hasOwnNetwork = false } = {},
+  ): Promise<SharedHost> {
     const directory = mkdtempSync(join(tmpdir(), 'shared-host-'));
     mkdirSync(join(directory, 'shared'));
     for (const { name, id } of users) {
@@ -57,8 +60,8 @@ export class SharedHost {
       subgid: ordinary.map(({ name }, k) => `${name}:${300_000 + k * 65_536}:65536`),
     };
     for (const [name, added] of Object.entries(lines)) {
-      const known = readFileSync(`/etc/${name}`, 'utf8');
-      writeFileSync(join(directory, name), `${known}${added.join('\n')}\n`);
+      const existing = readFileSync(`/etc/${name}`, 'utf8');
+      writeFileSync(join(directory, name), `${existing}${added.join('\n')}\n`);
     }
     const script = [
       `mount --bind "$1" ${CHAOS}`,
@@ -95,15 +98,15 @@ export class SharedHost {
   }
 
   /** `chaos <args>` of a user, in the directory that all share. */
-  chaos(user: User, ...args: readonly string[]): Promise<Ended> {
+  chaos(user: HostUser, ...args: readonly string[]): Promise<HostCommandResult> {
     return this.run(user, [process.execPath, `${CHAOS}/dist/cli/main.js`, ...args]);
   }
 
   run(
-    user: User,
+    user: HostUser,
     argv: readonly string[],
     environment: Readonly<Record<string, string>> = {},
-  ): Promise<Ended> {
+  ): Promise<HostCommandResult> {
     return this.begin(user, argv, environment).ended;
   }
 
@@ -114,10 +117,10 @@ export class SharedHost {
 
   /** In a process group of its own, as from a shell. */
   begin(
-    user: User,
+    user: HostUser,
     argv: readonly string[],
     environment: Readonly<Record<string, string>> = {},
-  ): Begun {
+  ): HostProcess {
     const { name, id } = user;
     const home = `/srv/${name}`;
     const env = {
@@ -134,20 +137,20 @@ export class SharedHost {
     ];
     const drop = ['setpriv', `--reuid=${String(id)}`, `--regid=${String(id)}`, '--clear-groups'];
     const child = spawn('nsenter', [...enter, ...drop, '--', ...argv], { env, detached: true });
-    const said = { out: '', err: '' };
-    child.stdout.setEncoding('utf8').on('data', (text) => (said.out += text));
-    child.stderr.setEncoding('utf8').on('data', (text) => (said.err += text));
-    const ended = once(child, 'close').then(([code]) => ({ code: code ?? -1, ...said }));
-    const says = (pattern: RegExp) =>
+    const output = { out: '', err: '' };
+    child.stdout.setEncoding('utf8').on('data', (text) => (output.out += text));
+    child.stderr.setEncoding('utf8').on('data', (text) => (output.err += text));
+    const ended = once(child, 'close').then(([code]) => ({ code: code ?? -1, ...output }));
+    const waitForOutput = (pattern: RegExp) =>
       new Promise<void>((resolve, reject) => {
-        const look = () => pattern.test(said.out + said.err) && resolve();
-        for (const stream of [child.stdout, child.stderr]) stream.on('data', look);
-        look();
+        const check = () => pattern.test(output.out + output.err) && resolve();
+        for (const stream of [child.stdout, child.stderr]) stream.on('data', check);
+        check();
         void ended.then(() =>
-          reject(new Error(`ended without ${pattern}: ${said.out}${said.err}`)),
+          reject(new Error(`ended without ${pattern}: ${output.out}${output.err}`)),
         );
       });
-    return { child, ended, says };
+    return { child, ended, says: waitForOutput };
   }
 
   async remove(): Promise<void> {

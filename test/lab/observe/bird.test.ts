@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict';
 import { chaosRun } from '../run/chaos-run.ts';
-import { assertWitnessed, epochMs, eventsOf, stepsOf, valueAt } from './signal-steps.ts';
-import { witnessSeeds } from './witness-seeds.ts';
+import {
+  assertMatchesReference,
+  getEpochMs,
+  parseEventLog,
+  getSignalSteps,
+  valueAt,
+} from './signal-steps.ts';
+import { crossCheckSeeds } from './witness-seeds.ts';
 
 const UP = ['full', 'established', 'up'];
 /** A signal, the lines of BIRD's own log that witness it, and its resolution in ms. */
-const WITNESSED = [
+const REFERENCE_LOG_LINES = [
   ['four.state["b1","b2"]', 'four: Neighbor 10.255.0.2 .* to (\\S+)', 20],
   ['four.state["b1","f3"]', 'four: Neighbor 10.255.0.3 .* to (\\S+)', 20],
   ['six.state["b1","b2"]', 'six: Neighbor 10.255.0.2 .* to (\\S+)', 20],
@@ -15,7 +21,7 @@ const WITNESSED = [
   ['fast.state["b1","f3"]', 'bfd1: Session to 10.0.13.3 .*?(\\S+)', 1020],
 ];
 
-for (const seed of witnessSeeds) {
+for (const seed of crossCheckSeeds) {
   describe(`BIRD together with FRR, seed ${seed}`, function () {
     this.timeout(600_000);
     let run, events;
@@ -36,25 +42,25 @@ for (const seed of witnessSeeds) {
         String(seed),
       );
       assert.equal(run.code, 0, run.output);
-      events = eventsOf(run.logs[0]);
+      events = parseEventLog(run.logs[0]);
     });
 
     it("reports the same flaps as the daemon's log file", () => {
-      for (const [what, line, resolutionMs] of WITNESSED) {
+      for (const [what, line, resolutionMs] of REFERENCE_LOG_LINES) {
         const lines = run.serviceLogs['b1/bird.log'].matchAll(
           new RegExp(`^(\\S+) <TRACE> ${line}$`, 'gm'),
         );
-        const witnessed = [...lines]
+        const reference = [...lines]
           .filter(([, , word]) => word !== 'reconfigured')
           .map(([, stamp, state]) => ({
             value: UP.includes(state.toLowerCase()),
-            ms: stamp * 1000 - epochMs(events),
+            ms: stamp * 1000 - getEpochMs(events),
           }));
-        const observed = stepsOf(events, what).map(({ value, ms }) => ({
+        const observed = getSignalSteps(events, what).map(({ value, ms }) => ({
           value: value && UP.includes(value),
           ms,
         }));
-        assertWitnessed(observed, witnessed, { what, untilMs: 33_000, resolutionMs });
+        assertMatchesReference(observed, reference, { what, untilMs: 33_000, resolutionMs });
       }
     });
 
@@ -86,7 +92,8 @@ for (const seed of witnessSeeds) {
     });
 
     it('reports unknown for a frozen daemon, and no sessions for a dead daemon', () => {
-      const all = (value) => Object.fromEntries(WITNESSED.map(([signal]) => [signal, value]));
+      const all = (value) =>
+        Object.fromEntries(REFERENCE_LOG_LINES.map(([signal]) => [signal, value]));
       assertAt(36.1, all(null));
       assertAt(39.9, all(null));
       assertAt(46.1, all('none'));
@@ -97,28 +104,33 @@ for (const seed of witnessSeeds) {
       const lines = run.serviceLogs['b1/bird.log'].matchAll(
         /^(\S+) <TRACE> four: Starting routing table calculation$/gm,
       );
-      const witnessed = [...lines]
-        .map(([, stamp], value) => ({ value, ms: stamp * 1000 - epochMs(events) }))
+      const reference = [...lines]
+        .map(([, stamp], value) => ({ value, ms: stamp * 1000 - getEpochMs(events) }))
         .filter(({ ms }) => ms > 1000);
       const observed = events
         .filter(
           ({ node, protocol, stage, since }) =>
             node === 'b1' && protocol === 'ospf' && stage === 'computed' && since > 1e9,
         )
-        .map(({ since }, i) => ({ value: witnessed[i]?.value, ms: since / 1e6 }));
-      assertWitnessed(observed, witnessed, { what: 'SPF', untilMs: 33_000, resolutionMs: 20 });
+        .map(({ since }, i) => ({ value: reference[i]?.value, ms: since / 1e6 }));
+      assertMatchesReference(observed, reference, {
+        what: 'SPF',
+        untilMs: 33_000,
+        resolutionMs: 20,
+      });
     });
 
     it('logs steps and timers', () => {
-      const own = (type) => events.filter((event) => event.type === type && event.node === 'b1');
+      const eventsOfType = (type) =>
+        events.filter((event) => event.type === type && event.node === 'b1');
       const steps = new Set(
-        own('routing-step').map(({ protocol, stage }) => `${protocol} ${stage}`),
+        eventsOfType('routing-step').map(({ protocol, stage }) => `${protocol} ${stage}`),
       );
       const stages = ['ospf', 'ospf6', 'bgp'].flatMap((protocol) =>
         ['detected', 'flooded', 'computed'].map((stage) => `${protocol} ${stage}`),
       );
       assert.deepEqual(steps, new Set([...stages, 'bfd detected']));
-      const timers = own('routing-timers').flatMap(({ protocol, timers }) =>
+      const timers = eventsOfType('routing-timers').flatMap(({ protocol, timers }) =>
         timers.map(({ name, valueNs }) => `${protocol} ${name} ${valueNs / 1e9}`),
       );
       for (const timer of [

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { scratch } from '../../scratch.ts';
-import { assertNear, FrrRun, RESOLUTION } from './frr/frr-run.ts';
-import { assertOnWire } from './frr/wire-witness.ts';
-import { witnessSeeds } from './witness-seeds.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { assertNear, FrrScenarioRun, RESOLUTION } from './frr/frr-run.ts';
+import { assertMatchesFrames } from './frr/wire-witness.ts';
+import { crossCheckSeeds } from './witness-seeds.ts';
 
 const UP = { ospf: 'full', ospf6: 'full', isis: 'up', bgp: 'established', bfd: 'up' };
 
@@ -14,30 +14,30 @@ const NEW_STATE = {
   bgp: /%ADJCHANGE: .* vrf default (\w+)/,
 };
 
-const edges = (states, wasUp) =>
+const getTransitions = (states, wasUp) =>
   states.filter(({ isUp }, i) => isUp !== (states[i - 1]?.isUp ?? wasUp));
 
 /** On the wall clock. */
-function logged(run, node, protocol) {
+function readLoggedTransitions(run, node, protocol) {
   const states = run.lines(`logs/${node}/${protocol}d.log`).flatMap((line) => {
     const [, state] = NEW_STATE[protocol].exec(line) ?? [];
     if (state === undefined) return [];
-    const [, whole, fraction] = /^(\S+ [\d:]+)(\.\d+)/.exec(line);
+    const [, wholeSeconds, fraction] = /^(\S+ [\d:]+)(\.\d+)/.exec(line);
     return {
-      at: Date.parse(`${whole} UTC`) / 1000 + Number(fraction),
+      at: Date.parse(`${wholeSeconds} UTC`) / 1000 + Number(fraction),
       isUp: /Full|Up/.test(state),
     };
   });
-  return edges(states, false);
+  return getTransitions(states, false);
 }
 
 /** The state that a router puts into its own BFD packets. */
-function sent(frames, node) {
-  const own = frames.filter(
+function readSentBfdTransitions(frames, node) {
+  const outbound = frames.filter(
     (each) => each.protocol === 'bfd' && each.end === `${node}:eth1` && !each.isInbound,
   );
-  return edges(
-    own.map(({ at, isBfdUp }) => ({ at, isUp: isBfdUp })),
+  return getTransitions(
+    outbound.map(({ at, isBfdUp }) => ({ at, isUp: isBfdUp })),
     true,
   );
 }
@@ -48,7 +48,7 @@ function wallClockAtReady(run, frames) {
     ({ protocol, end, isInbound, listsNeighbor, at }) =>
       protocol === 'ospf6' && end === 'r1:eth1' && isInbound && listsNeighbor && at < 10,
   );
-  return logged(run, 'r1', 'ospf6').find(({ isUp }) => !isUp).at - (hello.at + 4);
+  return readLoggedTransitions(run, 'r1', 'ospf6').find(({ isUp }) => !isUp).at - (hello.at + 4);
 }
 
 /** Between two readings, bgpd's own counters grew by the number of observed edges. */
@@ -61,19 +61,19 @@ function assertCounted(observed, run, node) {
     return { count: Number(established) + Number(dropped), from: from / 1e9, to: to / 1e9 };
   });
   const counted = last.count - first.count;
-  const [least, most] = [last.from, last.to].map(
+  const [min, max] = [last.from, last.to].map(
     (until) => observed.filter(({ at }) => at < until).length,
   );
-  assert.ok(least <= counted && counted <= most, `bgpd of ${node} counted ${counted}, not ${most}`);
+  assert.ok(min <= counted && counted <= max, `bgpd of ${node} counted ${counted}, not ${max}`);
 }
 
 describe('observers of FRR 8.4 and 10.3, compared with log files, counters and decoded frames', function () {
   this.timeout(600_000);
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
-  for (const seed of witnessSeeds) {
+  for (const seed of crossCheckSeeds) {
     it(`report exactly the changes of a flapping link, each at the correct time (seed ${seed})`, () => {
-      const run = new FrrRun('flapping.yml', seed, path());
+      const run = new FrrScenarioRun('flapping.yml', seed, path());
       const frames = run.frames('ospf || isis.hello || tcp.port == 179 || bfd');
       const readyAt = wallClockAtReady(run, frames);
       // sessions end when the lab is taken down, less than a millisecond after that
@@ -85,32 +85,38 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
           ['r2', 'r1'],
         ]) {
           const what = `${protocol} of ${node}`;
-          const witnessed = (
+          const reference = (
             protocol === 'bfd'
-              ? sent(frames, node)
-              : logged(run, node, protocol).map((edge) => ({ ...edge, at: edge.at - readyAt }))
+              ? readSentBfdTransitions(frames, node)
+              : readLoggedTransitions(run, node, protocol).map((transition) => ({
+                  ...transition,
+                  at: transition.at - readyAt,
+                }))
           ).filter(isInRun);
           const history = run.history(`${protocol}.state["${node}","${peer}"]`).filter(isInRun);
           assert.ok(
             history.every(({ value }) => value !== null),
             `${what} was unknown`,
           );
-          const observed = edges(
+          const observed = getTransitions(
             history.map(({ at, value }) => ({ at, isUp: value === up })),
             true,
           );
-          assert.ok(witnessed.length >= 2, what);
-          for (const told of [observed, run.steps(node, protocol, 'detected').filter(isInRun)]) {
-            assert.equal(told.length, witnessed.length, what);
-            told.forEach(({ at }, i) => assertNear(at, witnessed[i].at, RESOLUTION, what));
+          assert.ok(reference.length >= 2, what);
+          for (const reported of [
+            observed,
+            run.steps(node, protocol, 'detected').filter(isInRun),
+          ]) {
+            assert.equal(reported.length, reference.length, what);
+            reported.forEach(({ at }, i) => assertNear(at, reference[i].at, RESOLUTION, what));
           }
           if (protocol !== 'bfd') {
-            assertOnWire(observed, frames, { protocol, end: `${node}:eth1`, isInRun });
+            assertMatchesFrames(observed, frames, { protocol, end: `${node}:eth1`, isInRun });
           }
           if (protocol === 'bgp') assertCounted(observed, run, node);
           if (protocol.startsWith('ospf')) continue;
           const flaps = run.valueAt(`${protocol}.flaps["${node}","${peer}"]`, endAt);
-          assert.equal(flaps, witnessed.length / 2, what);
+          assert.equal(flaps, reference.length / 2, what);
         }
       }
     });

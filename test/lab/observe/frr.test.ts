@@ -2,26 +2,27 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { zebra } from '../../../src/observe/ask/frr-zebra.ts';
+import { zebraDialect } from '../../../src/observe/ask/frr-zebra.ts';
 import { bfdd } from '../../../src/observe/bfd/frr-bfd.ts';
 import { bgpd } from '../../../src/observe/bgp/frr-bgp.ts';
 import { isisd } from '../../../src/observe/isis/frr-isis.ts';
 import { ospf6d, ospfd } from '../../../src/observe/ospf/frr-ospf.ts';
 import { SEED } from '../run/chaos-run.ts';
-import { assertNear, FrrRun, RESOLUTION } from './frr/frr-run.ts';
+import { assertNear, FrrScenarioRun, RESOLUTION } from './frr/frr-run.ts';
 
 describe('FRR observers', function () {
   this.timeout(600_000);
   let directory;
   before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-frr-'))));
   after(() => rmSync(directory, { recursive: true, force: true }));
-  const play = (scenario) => new FrrRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
+  const runScenario = (scenario) =>
+    new FrrScenarioRun(scenario, SEED, mkdtempSync(join(directory, 'run-')));
 
   describe('with known protocol timers', () => {
     const [REMOVAL, CUT, HOLE, HEALED] = [1, 10, 30, 211];
     let run, frames;
     before(() => {
-      run = play('physics.yml');
+      run = runScenario('physics.yml');
       frames = run.frames();
     });
 
@@ -35,9 +36,9 @@ describe('FRR observers', function () {
       ['r1', 'r2', '8.4'],
       ['r2', 'r1', '10.3'],
     ]) {
-      const ofPair = (name, seconds) => run.valueAt(`${name}["${node}","${peer}"]`, seconds);
+      const pairValueAt = (name, seconds) => run.valueAt(`${name}["${node}","${peer}"]`, seconds);
 
-      for (const [protocol, link, timer, seconds, words] of [
+      for (const [protocol, link, timer, seconds, reasonPattern] of [
         ['ospf', 'eth2', 'dead', 40, /dead interval/],
         ['ospf', 'eth1', 'dead', 4, /dead interval/],
         ['ospf6', 'eth1', 'dead', 4, /dead interval/],
@@ -58,7 +59,7 @@ describe('FRR observers', function () {
           const loss = lossAfter(HOLE, node, protocol, link);
           // poll(2) may sleep 0.1 % too long, and these daemons are woken every 10 s
           assertNear(loss.at - last.at, seconds, RESOLUTION + 0.01);
-          assert.match(loss.what, words);
+          assert.match(loss.what, reasonPattern);
           const { timers } = run.events.find(
             (each) => each.timers && each.node === node && each.protocol === protocol,
           );
@@ -78,23 +79,32 @@ describe('FRR observers', function () {
       });
 
       it(`${release}: signals report why a session ended`, () => {
-        const reasons = [0, CUT + 1, HOLE + 10].map((seconds) => ofPair('bgp.reason', seconds));
+        const reasons = [0, CUT + 1, HOLE + 10].map((seconds) =>
+          pairValueAt('bgp.reason', seconds),
+        );
         assert.deepEqual(reasons, ['none', 'unreachable', 'hold-timer']);
-        assert.equal(ofPair('bfd.diagnostic', HOLE + 1), 'time-expired');
-        assert.equal(ofPair('bfd.detection-time', 0), 900e6);
+        assert.equal(pairValueAt('bfd.diagnostic', HOLE + 1), 'time-expired');
+        assert.equal(pairValueAt('bfd.detection-time', 0), 900e6);
       });
 
       it(`${release}: every step pattern and every timer rule matches the daemon's output`, () => {
-        for (const { protocol, steps, timers } of [zebra, ospfd, ospf6d, isisd, bgpd, bfdd]) {
+        for (const { protocol, steps, timers } of [
+          zebraDialect,
+          ospfd,
+          ospf6d,
+          isisd,
+          bgpd,
+          bfdd,
+        ]) {
           for (const { stage } of steps)
             assert.ok(run.steps(node, protocol, stage).length > 0, `${protocol} ${stage}`);
-          const told = run.events.find(
+          const timersEvent = run.events.find(
             (each) => each.timers && each.node === node && each.protocol === protocol,
           );
           const missing = Object.values(timers)
             .flat()
             .map(({ name }) => name)
-            .filter((name) => !told.timers.some((timer) => timer.name === name));
+            .filter((name) => !timersEvent.timers.some((timer) => timer.name === name));
           // IS-IS has one only with spf-delay-ietf
           assert.deepEqual(missing, protocol === 'isis' ? ['SPF delay'] : []);
         }
@@ -105,10 +115,10 @@ describe('FRR observers', function () {
     }
 
     it('BGP withdraws a removed address after its queue delays, and keeps a black-holed one for the hold time', () => {
-      const gone = run
+      const withdrawal = run
         .steps('r2', 'bgp', 'computed')
         .find(({ what }) => what === 'no path to 10.9.1.1/32');
-      assertNear(gone.at - REMOVAL, 0.01 + 0.05 + 0.05, 0.02);
+      assertNear(withdrawal.at - REMOVAL, 0.01 + 0.05 + 0.05, 0.02);
       const at = (seconds) =>
         ['via', 'paths', 'as-path-length'].map((name) => run.valueAt(`bgp.${name}["r2"]`, seconds));
       assert.deepEqual(at(0), ['r1', 2, 1]);
@@ -127,7 +137,7 @@ describe('FRR observers', function () {
 
   describe('report a correct or unknown value', () => {
     let run;
-    before(() => (run = play('mishaps.yml')));
+    before(() => (run = runScenario('mishaps.yml')));
     const firstAfter = (seconds, path) => run.history(path).find(({ at }) => at >= seconds);
 
     it('for a frozen daemon', () => {
@@ -172,7 +182,7 @@ describe('FRR observers', function () {
   });
 
   it('shift a run by only milliseconds when there are five instead of one', () => {
-    const [one, five] = ['one-observer.yml', 'five-observers.yml'].map(play);
+    const [one, five] = ['one-observer.yml', 'five-observers.yml'].map(runScenario);
     for (const stage of ['detected', 'flooded', 'computed']) {
       const [few, many] = [one, five].map((run) =>
         run.steps('r1', 'ospf6', stage).filter(({ at }) => at < 6),

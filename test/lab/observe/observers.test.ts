@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
 
 const scenario = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -12,9 +12,9 @@ describe('observers with real daemons', function () {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     // the one whose backup hears nothing has two masters, and it alone
-    assert.ok(measure(report, 'two-of-inner') > 5);
-    assert.equal(measure(report, 'two-of-any'), measure(report, 'two-of-inner'));
-    assert.equal(measure(report, 'two-inside'), 0);
+    assert.ok(getMeasure(report, 'two-of-inner') > 5);
+    assert.equal(getMeasure(report, 'two-of-any'), getMeasure(report, 'two-of-inner'));
+    assert.equal(getMeasure(report, 'two-inside'), 0);
     assert.match(run.logs[0] ?? '', /6 VRRP groups use VRID 51/);
   });
 
@@ -22,7 +22,7 @@ describe('observers with real daemons', function () {
     const run = await chaosRun(scenario('ospf6/ospf6.yml'), '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(measure(report, 'outage') >= 4);
+    assert.ok(getMeasure(report, 'outage') >= 4);
   });
 
   it('reach databases that listen only on IPv6, as does a ledger', async () => {

@@ -71,22 +71,22 @@ const scenario = {
 
 describe('routes observer with the constructs of a real kernel', () => {
   let run;
-  const fateAt = (to, atS) => run.signalAt(`fib.fate["client","${to}"]`, atS);
+  const outcomeAt = (to, atS) => run.signalAt(`fib.fate["client","${to}"]`, atS);
 
   before(() => {
     run = new RunEvents(scenario);
-    run.endedWell();
+    run.assertCompleted();
   });
 
   it('delivers to an address inside a network on the loopback interface', () => {
-    assert.equal(fateAt(V4, 0.5), 'delivered');
+    assert.equal(outcomeAt(V4, 0.5), 'delivered');
     assert.ok(!run.events.some(({ type, t }) => type === 'notice' && t < 1e9));
   });
 
   for (const [i, [change, , to, expected]] of CHANGES.entries()) {
     const fate = typeof expected === 'string' ? expected : null;
     it(`reports ${fate ?? 'unknown'} after ${change}`, () => {
-      assert.deepEqual([fateAt(to, i + 1.49), fateAt(to, i + 1.99)], [fate, 'delivered']);
+      assert.deepEqual([outcomeAt(to, i + 1.49), outcomeAt(to, i + 1.99)], [fate, 'delivered']);
       if (fate !== null) return;
       const notices = run.events.filter(({ type, t }) => type === 'notice' && t < (i + 1.5) * 1e9);
       assert.match(notices.at(-1).message, expected);
@@ -96,13 +96,13 @@ describe('routes observer with the constructs of a real kernel', () => {
   it('stops using a route when its lifetime ends', () => {
     const { from, to } = run.events.find(({ type, step }) => type === 'act' && step === 'expire');
     assert.deepEqual(
-      [fateAt(V6, from / 1e9 + 1.98), fateAt(V6, to / 1e9 + 2.03)],
+      [outcomeAt(V6, from / 1e9 + 1.98), outcomeAt(V6, to / 1e9 + 2.03)],
       ['delivered', 'black-hole'],
     );
   });
 
   it('detects legacy iptables, for which the kernel sends no event', () => {
-    assert.equal(fateAt(V4, EXPIRY_S + 8.5), null);
+    assert.equal(outcomeAt(V4, EXPIRY_S + 8.5), null);
     assert.match(
       run.events.findLast(({ type }) => type === 'notice').message,
       /iptables-legacy table filter \(router\)/u,
@@ -111,14 +111,14 @@ describe('routes observer with the constructs of a real kernel', () => {
 
   it('finds a partition behind a switch', () => {
     assert.deepEqual(
-      [3.5, 4.4].map((s) => fateAt(V4, EXPIRY_S + s)),
+      [3.5, 4.4].map((s) => outcomeAt(V4, EXPIRY_S + s)),
       ['black-hole', 'delivered'],
     );
   });
 
   it('finds a black hole on the active member of a bond', () => {
     assert.deepEqual(
-      [4.9, 5.5, 6.5].map((s) => fateAt(V4, EXPIRY_S + s)),
+      [4.9, 5.5, 6.5].map((s) => outcomeAt(V4, EXPIRY_S + s)),
       ['delivered', 'black-hole', 'delivered'],
     );
   });

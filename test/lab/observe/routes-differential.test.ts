@@ -81,10 +81,10 @@ function runLabs(labs) {
 }
 
 /** One sample for each burst: the number of packets that arrived, and the fate if it was stable for long enough. */
-function samplesOf(run, lab) {
-  const actOf = (host) => run.events.find(({ type, step }) => type === 'act' && step === host);
+function getSamples(run, lab) {
+  const findAction = (host) => run.events.find(({ type, step }) => type === 'act' && step === host);
   return lab.hosts.flatMap((host, side) => {
-    const [sender, receiver] = [actOf(host), actOf(lab.hosts[1 - side])];
+    const [sender, receiver] = [findAction(host), findAction(lab.hosts[1 - side])];
     assert.equal(receiver?.rc, 0, receiver?.output ?? run.output);
     return JSON.parse(receiver.output).flatMap((counts, family) => {
       const signal = `fib.fate["${host}","${SERVICES[1 - side][family]}"]`;
@@ -129,26 +129,26 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
   const count = Math.min(LABS_PER_RUN, FIRST_SEED + SEEDS - first);
   describe(`routes compared with real packets in random labs, seeds ${first} to ${first + count - 1}`, () => {
     let samples;
-    const withFate = (...fates) => samples.filter(({ fate }) => fates.includes(fate));
+    const withOutcome = (...outcomes) => samples.filter(({ fate }) => outcomes.includes(fate));
 
     before(function () {
       this.timeout(600_000);
       const labs = Array.from({ length: count }, (_, i) => new RandomLab(first + i));
       const run = runLabs(labs);
       assert.equal(run.events.at(-1).reason, 'completed', run.output);
-      samples = labs.flatMap((lab) => samplesOf(run, lab));
+      samples = labs.flatMap((lab) => getSamples(run, lab));
     });
 
     it('reports delivered only when every flow arrives', () => {
-      assertNone(withFate('delivered').filter(({ arrived }) => arrived < FLOWS));
+      assertNone(withOutcome('delivered').filter(({ arrived }) => arrived < FLOWS));
     });
 
     it('reports black-hole or loop only when flows are lost', () => {
-      assertNone(withFate('black-hole', 'loop').filter(({ arrived }) => arrived === FLOWS));
+      assertNone(withOutcome('black-hole', 'loop').filter(({ arrived }) => arrived === FLOWS));
     });
 
     it('reports no-route only when nothing arrives', () => {
-      assertNone(withFate('no-route').filter(({ arrived }) => arrived > 0));
+      assertNone(withOutcome('no-route').filter(({ arrived }) => arrived > 0));
     });
 
     // One or two labs have too few samples for this.
@@ -158,9 +158,12 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
       const hasTunnel = ({ segments }) => segments.some(({ kind }) => kind.endsWith('+vxlan'));
       const plain = samples.filter(({ lab }) => !hasTunnel(lab));
       for (const isLost of [false, true]) {
-        const own = plain.filter(({ arrived }) => arrived < FLOWS === isLost);
-        const known = own.filter(({ fate }) => fate !== null);
-        assert.ok(known.length > own.length / 2, `${known.length} of ${own.length} are known`);
+        const selected = plain.filter(({ arrived }) => arrived < FLOWS === isLost);
+        const known = selected.filter(({ fate }) => fate !== null);
+        assert.ok(
+          known.length > selected.length / 2,
+          `${known.length} of ${selected.length} are known`,
+        );
       }
     });
   });

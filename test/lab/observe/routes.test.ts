@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { networkOf } from '../../../src/ip-prefix.ts';
+import { toNetworkPrefix } from '../../../src/ip-prefix.ts';
 import { RunEvents } from '../fault/run-events.ts';
-import { witnessSeeds } from './witness-seeds.ts';
+import { crossCheckSeeds } from './witness-seeds.ts';
 
 const RESOLUTION_NS = 1e6;
 /** A link, an address, the route of an address, a next-hop object: IPv4 routes go with them, unannounced. */
 const SILENT_CAUSE = /^(Deleted )?\d+: |^Deleted (id \d|.* proto kernel)/;
 const MARK = '192.0.2.0/24';
 const sh = (id, atS, line) => ({ id, at: `${atS}s`, act: { as: 'r1', argv: ['sh', '-c', line] } });
-const LOOKS_S = [4, 12, 19, 26, 33, 38, 43, 46];
+const SAMPLE_TIMES_S = [4, 12, 19, 26, 33, 38, 43, 46];
 
 const scenario = {
   name: 'routes',
@@ -22,7 +22,7 @@ const scenario = {
     { id: 'silent', at: '6s', for: '34s', flap: { on: 'uniform(3s, 5s)', off: 'uniform(3s, 6s)' }, 'black-hole': { link: 'two' } },
     sh('down', 42, 'ip link set eth1 down'),
     sh('unnumbered', 45, 'ip address del 10.0.2.1/24 dev eth2'),
-    ...LOOKS_S.map((atS) => sh(`look-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
+    ...SAMPLE_TIMES_S.map((atS) => sh(`look-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
     sh('mended', 47, 'ip link set eth1 up; ip address add 10.0.2.1/24 dev eth2'),
     { id: 'off', at: '50s', for: '3s', 'node-stop': { node: 'r2' } },
     sh('rule', 75, 'ip rule add from 10.5.0.0/16 table 7'),
@@ -34,25 +34,25 @@ const scenario = {
 }; // prettier-ignore
 
 /** [prefix, next hops] of a line of `ip route`; undefined for others than plain routes of the main table */
-function routeOf(line) {
+function parseRoute(line) {
   const to = /^(?:Deleted )?([\d.]{7,}\S*|fd\S+) /.exec(line)?.[1];
   if (to === undefined || line.includes(' table ')) return undefined;
   const hops = [...line.matchAll(/(?:via (\S+) )?dev (\S+)([^\\]*)/g)]
     .filter(([, , , rest]) => !rest.includes('dead'))
     .map(([, gateway = '', name]) => `${gateway} ${name}`.trim());
-  return [networkOf(to), line.startsWith('Deleted') ? null : hops.sort()];
+  return [toNetworkPrefix(to), line.startsWith('Deleted') ? null : hops.sort()];
 }
 
-for (const seed of witnessSeeds) {
+for (const seed of crossCheckSeeds) {
   describe(`routes observer compared with ip monitor and ip route, seed ${seed}`, () => {
-    let run, changes, heard;
+    let run, changes, monitorEvents;
     const act = (id) => run.events.find(({ type, step }) => type === 'act' && step === id);
     const isNear = (a, b) => Math.abs(a.t - b.t) <= RESOLUTION_NS;
     const tableAt = (ns) => new Map(changes.filter(({ t }) => t <= ns).map(({ route }) => route));
 
     before(() => {
       run = new RunEvents(scenario, '--seed', String(seed));
-      run.endedWell();
+      run.assertCompleted();
       assert.equal(run.events.at(-1).reason, 'completed', run.output);
       changes = run.events
         .filter(({ observer, node }) => observer === 'all' && node === 'r1')
@@ -69,23 +69,25 @@ for (const seed of witnessSeeds) {
       const markUs = lines.find(({ line }) => line.startsWith(MARK)).us;
       const markNs = changes.find(({ route }) => route[0] === MARK).t;
       assert.ok(act('mark').from <= markNs && markNs <= act('mark').to);
-      heard = lines
-        .map(({ us, line }) => ({ t: (us - markUs) * 1e3 + markNs, line, route: routeOf(line) }))
+      monitorEvents = lines
+        .map(({ us, line }) => ({ t: (us - markUs) * 1e3 + markNs, line, route: parseRoute(line) }))
         .filter(({ t }) => t > 0 && t < 75e9);
     });
 
     it('misses no route that the kernel announces', () => {
       // the loopbacks of r2 have one route each, so that each announcement is of the best one
-      const told = heard.filter(({ route }) => /^(10.0.0.2|fd00::2)\//.test(route?.[0]));
-      assert.ok(told.length >= 10, `only ${told.length}`);
-      for (const each of told) {
+      const announced = monitorEvents.filter(({ route }) =>
+        /^(10.0.0.2|fd00::2)\//.test(route?.[0]),
+      );
+      assert.ok(announced.length >= 10, `only ${announced.length}`);
+      for (const each of announced) {
         const [prefix, hops] = each.route;
         const near = changes.filter((change) => isNear(change, each) && change.route[0] === prefix);
-        const held = [
+        const observedHops = [
           tableAt(each.t - RESOLUTION_NS).get(prefix),
           ...near.map(({ route }) => route[1]),
         ];
-        assert.ok(held.map(String).includes(String(hops)), `${each.t}: ${each.line}`);
+        assert.ok(observedHops.map(String).includes(String(hops)), `${each.t}: ${each.line}`);
       }
     });
 
@@ -94,25 +96,28 @@ for (const seed of witnessSeeds) {
         .filter(({ t }) => t > 0 && t < 75e9)
         .filter(
           (change) =>
-            !heard.some((each) => isNear(each, change) && each.route?.[0] === change.route[0]),
+            !monitorEvents.some(
+              (each) => isNear(each, change) && each.route?.[0] === change.route[0],
+            ),
         );
       for (const change of silent) {
-        const isNews = (each) => isNear(each, change) && SILENT_CAUSE.test(each.line);
-        const around = heard.filter(({ t }) => Math.abs(t - change.t) < 50e6);
-        assert.ok(around.some(isNews), JSON.stringify([change, ...around], null, 1));
+        const isCause = (each) => isNear(each, change) && SILENT_CAUSE.test(each.line);
+        const around = monitorEvents.filter(({ t }) => Math.abs(t - change.t) < 50e6);
+        assert.ok(around.some(isCause), JSON.stringify([change, ...around], null, 1));
       }
-      const gone = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
-      for (const prefix of ['10.7.0.0/16', '10.9.0.0/16']) assert.ok(gone.includes(prefix), prefix);
+      const removed = silent.filter(({ route }) => route[1] === null).map(({ route }) => route[0]);
+      for (const prefix of ['10.7.0.0/16', '10.9.0.0/16'])
+        assert.ok(removed.includes(prefix), prefix);
     });
 
     it('has the same table as the node', () => {
-      const looks = LOOKS_S.map((atS) => act(`look-${atS}`)).filter(
+      const samples = SAMPLE_TIMES_S.map((atS) => act(`look-${atS}`)).filter(
         ({ from, to }) => !changes.some(({ t }) => t >= from && t <= to),
       );
-      assert.ok(looks.length >= 5);
-      for (const { output, to } of looks) {
+      assert.ok(samples.length >= 5);
+      for (const { output, to } of samples) {
         // of one prefix the best route comes first
-        const shown = output.split('\n').map(routeOf).filter(Boolean).reverse();
+        const shown = output.split('\n').map(parseRoute).filter(Boolean).reverse();
         assert.deepEqual(new Map([...tableAt(to)].filter(([, hops]) => hops)), new Map(shown));
       }
     });

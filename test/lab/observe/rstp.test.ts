@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
-import { assertWitnessed, epochMs, eventsOf, stepsOf, valueAt } from './signal-steps.ts';
-import { witnessSeeds } from './witness-seeds.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
+import {
+  assertMatchesReference,
+  getEpochMs,
+  parseEventLog,
+  getSignalSteps,
+  valueAt,
+} from './signal-steps.ts';
+import { crossCheckSeeds } from './witness-seeds.ts';
 
-const discardingAsOne = (state) =>
+const toRstpState = (state) =>
   ['learning', 'forwarding', null].includes(state) ? state : 'discarding';
 
 describe('Open vSwitch RSTP', function () {
@@ -13,11 +19,11 @@ describe('Open vSwitch RSTP', function () {
     const run = await chaosRun('scenarios/rstp-cut.yml', '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(measure(report, 'cut-blackout') < 1);
-    assert.ok(measure(report, 'silent-blackout') > 2.9);
+    assert.ok(getMeasure(report, 'cut-blackout') < 1);
+    assert.ok(getMeasure(report, 'silent-blackout') > 2.9);
   });
 
-  for (const seed of witnessSeeds) {
+  for (const seed of crossCheckSeeds) {
     describe(`under flapping, seed ${seed}`, () => {
       let run, events;
       before(async () => {
@@ -28,7 +34,7 @@ describe('Open vSwitch RSTP', function () {
           '--seed',
           String(seed),
         );
-        events = eventsOf(run.logs[0]);
+        events = parseEventLog(run.logs[0]);
       });
 
       it('reports the port states that the datapath has logged', () => {
@@ -38,15 +44,21 @@ describe('Open vSwitch RSTP', function () {
             `^(\\S+) port ${port}: RSTP state changed from \\w+ to (\\w+)`,
             'gm',
           );
-          const witnessed = [...log.matchAll(line)].map(([, stamp, state]) => ({
-            value: discardingAsOne(state.toLowerCase()),
-            ms: Date.parse(stamp) - epochMs(events),
+          const reference = [...log.matchAll(line)].map(([, stamp, state]) => ({
+            value: toRstpState(state.toLowerCase()),
+            ms: Date.parse(stamp) - getEpochMs(events),
           }));
-          const observed = stepsOf(events, `tree.state["sw3","${port}"]`).map(({ value, ms }) => ({
-            value: discardingAsOne(value),
-            ms,
-          }));
-          assertWitnessed(observed, witnessed, { what: port, untilMs: 33_000, resolutionMs: 40 });
+          const observed = getSignalSteps(events, `tree.state["sw3","${port}"]`).map(
+            ({ value, ms }) => ({
+              value: toRstpState(value),
+              ms,
+            }),
+          );
+          assertMatchesReference(observed, reference, {
+            what: port,
+            untilMs: 33_000,
+            resolutionMs: 40,
+          });
         }
       });
 

@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
 
 /** A value of a signal, and from when it holds, in ms of lab time. */
-interface Step {
+interface SignalStep {
   readonly value: unknown;
   readonly ms: number;
 }
 
-export function eventsOf(log: string): any[] {
+export function parseEventLog(log: string): any[] {
   return log
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line));
 }
 
-export function stepsOf(events: any[], signal: string): Step[] {
+export function getSignalSteps(events: any[], signal: string): SignalStep[] {
   return events
     .filter((event) => event.type === 'signal' && event.signal === signal)
     .map(({ value, since, t }) => ({ value, ms: (since ?? t) / 1e6 }));
 }
 
 export function valueAt(events: any[], signal: string, seconds: number): unknown {
-  return stepsOf(events, signal).findLast(({ ms }) => ms <= seconds * 1000)?.value;
+  return getSignalSteps(events, signal).findLast(({ ms }) => ms <= seconds * 1000)?.value;
 }
 
 /** What the nodes' clock showed at lab time 0, by a step `clock` that runs `date +%s%3N`. */
-export function epochMs(events: any[]): number {
+export function getEpochMs(events: any[]): number {
   const { output, to } = events.find(({ type, step }) => type === 'act' && step === 'clock');
   return Number(output) - to / 1e6;
 }
@@ -33,21 +33,21 @@ export function epochMs(events: any[]): number {
  * From lab time 0 on, no change is invented and none is missed, and each is on time. Only what lasted less than the resolution
  * may go unseen.
  */
-export function assertWitnessed(
-  observed: Step[],
-  witnessed: Step[],
+export function assertMatchesReference(
+  observed: SignalStep[],
+  reference: SignalStep[],
   { what, untilMs, resolutionMs },
 ): void {
-  const [ours, theirs] = [observed, witnessed].map((steps) =>
+  const [ours, theirs] = [observed, reference].map((steps) =>
     steps.filter(({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= 0 && ms < untilMs),
   );
   const both = JSON.stringify({ ours, theirs });
   assert.ok(theirs.length >= 2, `${what} did not flap: ${both}`);
   for (const { value, ms } of ours) {
-    const isWitnessed = theirs.some(
+    const isInReference = theirs.some(
       (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
     );
-    assert.ok(isWitnessed, `${what}: ${value} at ${ms} ms is not in the reference: ${both}`);
+    assert.ok(isInReference, `${what}: ${value} at ${ms} ms is not in the reference: ${both}`);
   }
   for (const [i, { value, ms }] of theirs.entries()) {
     if ((theirs[i + 1]?.ms ?? Infinity) - ms < resolutionMs) continue;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
-import { eventsOf, stepsOf, valueAt } from './signal-steps.ts';
-import { witnessSeeds } from './witness-seeds.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
+import { parseEventLog, getSignalSteps, valueAt } from './signal-steps.ts';
+import { crossCheckSeeds } from './witness-seeds.ts';
 
 const SCENARIO = fileURLToPath(new URL('tables/tables.yml', import.meta.url));
 const RESOLUTION_MS = 1;
@@ -14,14 +14,14 @@ const FW_A = '02:00:00:00:00:0a';
 const OWNERS = { [FW_A]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
 
 /** Of `ip -timestamp monitor` and `bridge -timestamp monitor`. */
-function monitorLines(log) {
+function parseMonitorLog(log) {
   return [...log.matchAll(/^Timestamp: (.+) (\d+) usec\n(Deleted )?(.*)/gm)].map(
     ([, date, us, deleted, text]) => ({ ms: Date.parse(`${date} UTC`) + us / 1000, deleted, text }),
   );
 }
 
 /** Of `conntrack -E -o timestamp`. */
-function conntrackLines(log) {
+function parseConntrackLog(log) {
   const line =
     /^\[([\d.]+)\]\s+\[(\w+)\] \w+ +(\d+) [\d ]*([A-Z_2]*) ?(src=.*?) (?:packets=|\[|src=)/gm;
   return [...log.matchAll(line)].map(([, s, event, protocol, state, tuple]) => ({
@@ -37,42 +37,49 @@ function replay(lines, read) {
   return lines.map((line) => ({ ms: line.ms, value: read(line) }));
 }
 
-function changes(steps) {
+function getChanges(steps) {
   return steps.filter(
     ({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= FROM_MS && ms < UNTIL_MS,
   );
 }
 
-for (const seed of witnessSeeds) {
+for (const seed of crossCheckSeeds) {
   describe(`kernel table observers, seed ${seed}`, function () {
     this.timeout(600_000);
     let run, events, epochMs;
-    const logOf = (node) => run.serviceLogs[`${node}/cmd.log`];
+    const getNodeLog = (node) => run.serviceLogs[`${node}/cmd.log`];
 
     before(async () => {
       run = await chaosRun(SCENARIO, '--kernel', 'embedded', '--seed', String(seed));
-      events = eventsOf(run.logs[0]);
-      const marked = monitorLines(logOf('client')).find(({ text }) => text.includes('192.0.2.1'));
-      epochMs = marked.ms - stepsOf(events, 'mark.holders').find(({ value }) => value === 1).ms;
+      events = parseEventLog(run.logs[0]);
+      const marked = parseMonitorLog(getNodeLog('client')).find(({ text }) =>
+        text.includes('192.0.2.1'),
+      );
+      epochMs =
+        marked.ms - getSignalSteps(events, 'mark.holders').find(({ value }) => value === 1).ms;
     });
 
     /** One for one, however brief: both hear every event of one kernel table, in one order. */
-    function assertSame(signal, witnessed) {
-      const ours = changes(stepsOf(events, signal));
-      const theirs = changes(witnessed.map(({ ms, value }) => ({ ms: ms - epochMs, value })));
-      assert.ok(theirs.length >= 4, `${signal} did not flap`);
+    function assertSame(signal, reference) {
+      const observedChanges = getChanges(getSignalSteps(events, signal));
+      const referenceChanges = getChanges(
+        reference.map(({ ms, value }) => ({ ms: ms - epochMs, value })),
+      );
+      assert.ok(referenceChanges.length >= 4, `${signal} did not flap`);
       assert.deepEqual(
-        ours.map(({ value }) => value),
-        theirs.map(({ value }) => value),
+        observedChanges.map(({ value }) => value),
+        referenceChanges.map(({ value }) => value),
         signal,
       );
-      const offMs = Math.max(...ours.map(({ ms }, i) => Math.abs(ms - theirs[i].ms)));
+      const offMs = Math.max(
+        ...observedChanges.map(({ ms }, i) => Math.abs(ms - referenceChanges[i].ms)),
+      );
       assert.ok(offMs <= RESOLUTION_MS, `${signal} is off by ${offMs} ms`);
     }
 
     it('arp agrees with ip monitor, for IPv4 and IPv6', () => {
       for (const [id, address] of Object.entries({ v4: '10.0.1.1', v6: 'fd01::1' })) {
-        const lines = monitorLines(logOf('client')).filter(({ text }) =>
+        const lines = parseMonitorLog(getNodeLog('client')).filter(({ text }) =>
           text.startsWith(`${address} `),
         );
         const macs = replay(
@@ -94,7 +101,7 @@ for (const seed of witnessSeeds) {
     });
 
     it('arp agrees with bridge monitor', () => {
-      const lines = monitorLines(logOf('outside')).filter(
+      const lines = parseMonitorLog(getNodeLog('outside')).filter(
         ({ text }) => !text.includes('permanent'),
       );
       const ports = new Map();
@@ -117,7 +124,7 @@ for (const seed of witnessSeeds) {
     it('conntrack agrees with conntrack -E', () => {
       for (const node of ['fw-a', 'fw-b']) {
         const states = new Map();
-        const tables = replay(conntrackLines(logOf(node)), ({ key, state, deleted }) => {
+        const tables = replay(parseConntrackLog(getNodeLog(node)), ({ key, state, deleted }) => {
           if (deleted) states.delete(key);
           else states.set(key, state || states.get(key));
           return [...states.values()];
@@ -134,7 +141,7 @@ for (const seed of witnessSeeds) {
     });
 
     it('measures the lag of conntrackd as the delay of its link', () => {
-      const lagMs = measure(onlyReport(run), 'lag');
+      const lagMs = getMeasure(onlyReport(run), 'lag');
       assert.ok(Math.abs(lagMs - 30) <= RESOLUTION_MS, `${lagMs} ms`);
     });
 
@@ -143,7 +150,7 @@ for (const seed of witnessSeeds) {
     });
 
     it('recovers a table after a flood, but keeps its move count unknown', () => {
-      const macs = stepsOf(events, 'v4.macs["outside"]').filter(({ ms }) => ms > 31_000);
+      const macs = getSignalSteps(events, 'v4.macs["outside"]').filter(({ ms }) => ms > 31_000);
       assert.ok(macs.some(({ value }) => value === null));
       assert.equal(macs.at(-1).value, valueAt(events, 'v4.macs["outside"]', 31) + 1);
       assert.equal(valueAt(events, 'v4.mac-moves["outside"]', Infinity), null);

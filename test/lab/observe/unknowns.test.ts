@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { chaosRun, onlyReport } from '../run/chaos-run.ts';
-import { eventsOf, stepsOf, valueAt } from './signal-steps.ts';
+import { parseEventLog, getSignalSteps, valueAt } from './signal-steps.ts';
 
-async function eventsOfRun(scenario: string) {
+async function runAndReadEvents(scenario: string) {
   const path = fileURLToPath(new URL(scenario, import.meta.url));
   const run = await chaosRun(path, '--kernel', 'embedded');
   assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
-  return eventsOf(run.logs[0]);
+  return parseEventLog(run.logs[0]);
 }
 
-const noticesOf = (events) =>
+const getNotices = (events) =>
   events.flatMap(({ type, message }) =>
     type === 'notice' && message.includes('are unknown') ? message : [],
   );
@@ -21,7 +21,7 @@ describe('routing observers with VRFs, dynamic neighbors and graceful restart', 
   const at = (signal, ...seconds) => seconds.map((each) => valueAt(events, signal, each));
 
   before(async () => {
-    events = await eventsOfRun('vrfs/vrfs.yml');
+    events = await runAndReadEvents('vrfs/vrfs.yml');
   });
 
   it('follow OSPFv2 and OSPFv3 in VRFs that use the same addresses on VLANs', () => {
@@ -60,7 +60,7 @@ describe('routing observers with VRFs, dynamic neighbors and graceful restart', 
       [...at('no-vrf.paths["pe1"]', 1), ...at('no-vrf.paths["ce1"]', 1)],
       [null, null],
     );
-    const notices = noticesOf(events).sort();
+    const notices = getNotices(events).sort();
     assert.equal(notices.length, 2, notices.join('\n'));
     assert.match(notices[0], /^no-vrf: .*ce1 has 10.12.0.0\/24 only in the table 't_green'/);
     assert.match(notices[1], /^no-vrf: .*pe1 has 10.12.0.0\/24 only in the VRF 'blue'/);
@@ -72,7 +72,7 @@ describe('observers with misleading or incomplete tables', function () {
   let events;
 
   before(async () => {
-    events = await eventsOfRun('unseen/unseen.yml');
+    events = await runAndReadEvents('unseen/unseen.yml');
   });
 
   it('count only the session whose replies leave the second firewall, behind NAT', () => {
@@ -82,14 +82,14 @@ describe('observers with misleading or incomplete tables', function () {
   });
 
   it('ignore the VLAN entries of a bridge that does not filter VLANs', () => {
-    const ports = stepsOf(events, 'l2.port["sw"]').map(({ value }) => value);
+    const ports = getSignalSteps(events, 'l2.port["sw"]').map(({ value }) => value);
     assert.deepEqual(ports.slice(-2), ['eth1', 'eth2']);
   });
 
   it('are unknown for an OSPF instance and for a router that is not observed, and name them', () => {
     assert.equal(valueAt(events, 'v2.neighbors', 1), null);
     assert.equal(valueAt(events, 'v3.neighbors', 1), null);
-    const notices = noticesOf(events).join('\n');
+    const notices = getNotices(events).join('\n');
     assert.match(notices, /^v2: .*numbered runs a numbered instance of ospfd \(ospfd-1.vty\)/m);
     assert.match(notices, /^v3: .*hidden runs ospf6d \(.*\) but is not observed/m);
   });

@@ -1,7 +1,10 @@
-import type { ChaosRun } from '../run/chaos-run.ts';
+import type { ChaosRunResult } from '../run/chaos-run.ts';
 
 /** The values that a signal took in the first run, each with the second from which it held. */
-export function changesOf(run: ChaosRun, signal: string): { value: unknown; fromS: number }[] {
+export function readSignalChanges(
+  run: ChaosRunResult,
+  signal: string,
+): { value: unknown; fromS: number }[] {
   return run.logs[0]
     .split('\n')
     .filter((line) => line.includes(`"type":"signal","signal":${JSON.stringify(signal)}`))
@@ -9,6 +12,6 @@ export function changesOf(run: ChaosRun, signal: string): { value: unknown; from
     .map(({ value, t, since = t }) => ({ value, fromS: since / 1e9 }));
 }
 
-export function valuesOf(run: ChaosRun, signal: string): unknown[] {
-  return changesOf(run, signal).map(({ value }) => value);
+export function readSignalValues(run: ChaosRunResult, signal: string): unknown[] {
+  return readSignalChanges(run, signal).map(({ value }) => value);
 }

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratch } from '../../scratch.ts';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
 
 describe('DNS failover with gdnsd', function () {
   this.timeout(600_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('moves clients gradually over their cache time, and never moves clients that resolve only once', async () => {
     // a run writes the versions of its packages beside the lab
@@ -25,20 +25,20 @@ describe('DNS failover with gdnsd', function () {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     // the third failed check, 5 s apart, times out after 2 s; gdnsd takes up to 1 s more, and clients ask every second
-    const detectedS = measure(report, 'detected');
+    const detectedS = getMeasure(report, 'detected');
     assert.ok(detectedS >= 12 && detectedS <= 19.1, String(detectedS));
     for (const [clients, keptS] of [
       ['honouring', 10],
       ['pinning', 40],
     ] as const) {
       for (const percent of [50, 90, 99, 100]) {
-        const tailS = measure(report, `${clients}-${percent}`) - detectedS;
+        const tailS = getMeasure(report, `${clients}-${percent}`) - detectedS;
         assert.ok(
           Math.abs(tailS - (keptS * percent) / 100) <= 1.5,
           `${clients}-${percent}: ${tailS}`,
         );
       }
     }
-    assert.equal(measure(report, 'once-moved'), 0);
+    assert.equal(getMeasure(report, 'once-moved'), 0);
   });
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('stores/local-client.yml', import.meta.url));
 
 describe('local and read-only ledger clients with the warp clock', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   let requests;
 
   before(async () => {
@@ -20,8 +20,8 @@ describe('local and read-only ledger clients with the warp clock', function () {
   it("keeps serving the client on the member's node while the link is cut", () => {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.equal(measure(report, 'local'), 0);
-    const remoteMs = measure(report, 'remote');
+    assert.equal(getMeasure(report, 'local'), 0);
+    const remoteMs = getMeasure(report, 'remote');
     assert.ok(remoteMs >= 2000 && remoteMs < 3000, String(remoteMs));
   });
 
@@ -32,9 +32,9 @@ describe('local and read-only ledger clients with the warp clock', function () {
   });
 
   it('sends only reads from a read-only client, to every register', () => {
-    const own = requests.filter(({ client }) => client === 'reader');
-    const asked = new Set(own.map(({ does, register }) => `${does} ${register}`));
-    assert.deepEqual([...asked].sort(), ['read r0', 'read r1']);
+    const readerRequests = requests.filter(({ client }) => client === 'reader');
+    const operations = new Set(readerRequests.map(({ does, register }) => `${does} ${register}`));
+    assert.deepEqual([...operations].sort(), ['read r0', 'read r1']);
   });
 
   it('logs the revision of the write with each read of its value', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('requests/requests.yml', import.meta.url));
 
 describe('request probes with the warp clock', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
@@ -18,20 +18,20 @@ describe('request probes with the warp clock', function () {
   it('fail while the link is cut, and open new connections right after it recovers', () => {
     const report = onlyReport(run);
     // to the request before and the one after
-    assert.ok(Math.abs(measure(report, 'web-outage') - 5) <= 0.2);
-    assert.ok(measure(report, 'redis-failed') >= 24);
+    assert.ok(Math.abs(getMeasure(report, 'web-outage') - 5) <= 0.2);
+    assert.ok(getMeasure(report, 'redis-failed') >= 24);
   });
 
   it('keep a session through a stall, which ends when TCP retransmits', () => {
     const report = onlyReport(run);
-    assert.equal(measure(report, 'ssh-lost-by-stall'), 0);
-    assert.ok(measure(report, 'ssh-outage') > 5);
+    assert.equal(getMeasure(report, 'ssh-lost-by-stall'), 0);
+    assert.ok(getMeasure(report, 'ssh-outage') > 5);
   });
 
   it('detect a reset of a TCP or HTTP session and reconnect', () => {
     const report = onlyReport(run);
-    assert.equal(measure(report, 'ssh-lost'), 1);
-    assert.equal(measure(report, 'web6-lost'), 1);
+    assert.equal(getMeasure(report, 'ssh-lost'), 1);
+    assert.equal(getMeasure(report, 'web6-lost'), 1);
     assert.match(run.logs[0] ?? '', /"signal":"ssh.session","value":"(reset|closed)"/);
   });
 
@@ -46,7 +46,7 @@ describe('a TCP session to the built-in echo server', () => {
     const run = await chaosRun(fileURLToPath(new URL('requests/power-loss.yml', import.meta.url)));
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    const lost = ['before', 'after-server', 'after-client'].map((name) => measure(report, name));
+    const lost = ['before', 'after-server', 'after-client'].map((name) => getMeasure(report, name));
     assert.deepEqual(lost, [0, 1, 2]);
   });
 });

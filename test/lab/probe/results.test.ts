@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
-function runScenario(name: string): Promise<ChaosRun> {
+function runScenario(name: string): Promise<ChaosRunResult> {
   return chaosRun(
     fileURLToPath(new URL(`results/${name}.yml`, import.meta.url)),
     '--kernel',
@@ -12,7 +12,7 @@ function runScenario(name: string): Promise<ChaosRun> {
 
 describe('probe results', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   before(async () => {
     run = await runScenario('results');
   });
@@ -27,7 +27,7 @@ describe('probe results', function () {
     ['hangs', 'fail', /timeout; last output: "waiting"/],
   ] as const) {
     it(`makes the check "${name}" ${outcome}, with the reason`, () => {
-      const check = onlyReport(run).checks.find((each) => each.name === name);
+      const check = onlyReport(run).checks.find((candidate) => candidate.name === name);
       assert.equal(check?.outcome, outcome, run.output);
       assert.match(check.notes[0], note);
     });
@@ -39,14 +39,17 @@ describe('probe results', function () {
 
   it('shows latency spikes in the p99 and not in the median', () => {
     const report = onlyReport(run);
-    assert.ok(measure(report, 'ping-p50') < 1);
+    assert.ok(getMeasure(report, 'ping-p50') < 1);
     for (const name of ['ping-p99', 'echo-p99']) {
-      assert.ok(Math.abs(measure(report, name) - 60) < 2, `${name}: ${measure(report, name)} ms`);
+      assert.ok(
+        Math.abs(getMeasure(report, name) - 60) < 2,
+        `${name}: ${getMeasure(report, name)} ms`,
+      );
     }
   });
 
   it('measures a 2 s outage as 2 s', () => {
-    assert.ok(Math.abs(measure(onlyReport(run), 'outage') - 2) <= 0.051);
+    assert.ok(Math.abs(getMeasure(onlyReport(run), 'outage') - 2) <= 0.051);
   });
 
   it('shows the exit code and the output when the lab never becomes ready', async () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratch } from '../../scratch.ts';
-import { chaosRun, measure, onlyReport } from '../run/chaos-run.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
 
 const host = (address: string) => ({
   kind: 'linux',
@@ -13,7 +13,7 @@ const flow = (rate: string) => ({ udp: { from: 'left', to: 'right', rate } });
 
 describe('200 probes at 100/s and one at 10,000/s', function () {
   this.timeout(600_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('lose exactly the packets that are sent during a cut', async () => {
     const nodes = { left: host('10.0.0.1'), right: host('10.0.0.2') };
@@ -42,7 +42,7 @@ describe('200 probes at 100/s and one at 10,000/s', function () {
       JSON.stringify({ name: 'scale', topology: { nodes, links } }),
     );
     const report = onlyReport(await chaosRun(file, '--kernel', 'embedded'));
-    assert.ok(Math.abs(measure(report, 'fast-lost') - 0.5) <= 0.001);
-    for (const id of ids) assert.ok(Math.abs(measure(report, `${id}-lost`) - 0.5) <= 0.011, id);
+    assert.ok(Math.abs(getMeasure(report, 'fast-lost') - 0.5) <= 0.001);
+    for (const id of ids) assert.ok(Math.abs(getMeasure(report, `${id}-lost`) - 0.5) <= 0.011, id);
   });
 });

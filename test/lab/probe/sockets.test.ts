@@ -5,19 +5,19 @@ import { libc } from '../../../src/host/libc.ts';
 import {
   closeNamespaces,
   inNetns,
-  makeNamespaces,
+  createNamespaces,
   type NamespaceFds,
 } from '../../../src/host/namespaces.ts';
 import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
-import { pathOf, targetAddress } from '../../../src/probe/ends-run.ts';
-import { socketAddress } from '../../../src/host/socket-address.ts';
+import { resolveSocketPath, resolveTargetAddress } from '../../../src/probe/ends-run.ts';
+import { toSocketAddress } from '../../../src/host/socket-address.ts';
 import {
-  connectTo,
+  connectDatagramSocket,
   openPingSocket,
   openUdpReceiver,
   openUdpSender,
 } from '../../../src/host/datagram-socket.ts';
-import type { ProbeEnds } from '../../../src/probe/ends.ts';
+import type { ProbeEndpoints } from '../../../src/probe/ends.ts';
 import { lab as topology } from '../../unit/observe/two-site-lab.ts';
 
 const IP = '/sbin/ip';
@@ -32,14 +32,14 @@ class TwoRouters {
     for (const name of NODES) {
       this.#fds.set(
         name,
-        makeNamespaces({ files: false, pid: false }, () => undefined),
+        createNamespaces({ files: false, pid: false }, () => undefined),
       );
     }
     this.ip('r1', 'link', 'set', 'lo', 'up');
     this.ip('r2', 'link', 'set', 'lo', 'up');
     for (const [index, port] of ['eth2', 'eth3'].entries()) {
-      const far = `/proc/${process.pid}/fd/${this.#fds.get('r2')!.net}`;
-      this.ip('r1', 'link', 'add', port, 'type', 'veth', 'peer', 'name', port, 'netns', far);
+      const peerNetns = `/proc/${process.pid}/fd/${this.#fds.get('r2')!.net}`;
+      this.ip('r1', 'link', 'add', port, 'type', 'veth', 'peer', 'name', port, 'netns', peerNetns);
       for (const [side, name] of NODES.entries()) {
         this.ip(name, 'address', 'add', `10.0.1${index + 2}.${side + 1}/24`, 'dev', port);
       }
@@ -66,19 +66,19 @@ class TwoRouters {
 }
 
 /** To an address, from whichever the route gives. */
-const to = (address: string, port = 0) => ({ target: socketAddress(address), port });
+const pathTo = (address: string, port = 0) => ({ target: toSocketAddress(address), port });
 
 const receiver = new DatagramReceiver({ batch: 8, dataBytes: 256, nameBytes: 0 });
 
 /** Everything that the socket has after a while; veth and loop-free paths need microseconds. */
-async function received(fd: number): Promise<readonly { bytes: Buffer; stamped: boolean }[]> {
+async function receiveAll(fd: number): Promise<readonly { bytes: Buffer; stamped: boolean }[]> {
   await new Promise((resolve) => setTimeout(resolve, 100));
   const count = receiver.receive(fd);
   return Array.from({ length: Math.max(0, count) }, (_, k) => {
     const at = receiver.dataOffset(k);
     return {
       bytes: Buffer.from(receiver.data.subarray(at, at + receiver.length(k))),
-      stamped: receiver.stampOffset(k) >= 0,
+      stamped: receiver.timestampOffset(k) >= 0,
     };
   });
 }
@@ -94,20 +94,26 @@ describe('probe sockets in network namespaces', () => {
     routers.close();
   });
 
-  const probe = (more: Partial<ProbeEnds> = {}) =>
-    ({ from: 'r1', to: 'r2', rate: 100, size: 84, timeout: 1e9, ...more }) as const;
+  const probe = (rest: Partial<ProbeEndpoints> = {}) =>
+    ({ from: 'r1', to: 'r2', rate: 100, size: 84, timeout: 1e9, ...rest }) as const;
 
   it("uses the node's address on the first link of the lab file, not 127.0.0.1", () => {
-    assert.equal(targetAddress(routers.lab, probe()).address, '10.0.12.2');
-    assert.equal(targetAddress(routers.lab, probe({ address: '10.0.13.2' })).address, '10.0.13.2');
-    assert.equal(targetAddress(routers.lab, probe({ to: '192.0.2.1' })).address, '192.0.2.1');
+    assert.equal(resolveTargetAddress(routers.lab, probe()).address, '10.0.12.2');
+    assert.equal(
+      resolveTargetAddress(routers.lab, probe({ address: '10.0.13.2' })).address,
+      '10.0.13.2',
+    );
+    assert.equal(
+      resolveTargetAddress(routers.lab, probe({ to: '192.0.2.1' })).address,
+      '192.0.2.1',
+    );
   });
 
   it('prefers an address in a network of the sender', () => {
     routers.ip('r2', 'address', 'add', '172.16.0.2/24', 'dev', 'eth2');
     routers.ip('r2', 'address', 'del', '10.0.12.2/24', 'dev', 'eth2');
     try {
-      assert.equal(targetAddress(routers.lab, probe()).address, '10.0.13.2');
+      assert.equal(resolveTargetAddress(routers.lab, probe()).address, '10.0.13.2');
     } finally {
       routers.ip('r2', 'address', 'del', '172.16.0.2/24', 'dev', 'eth2');
       routers.ip('r2', 'address', 'add', '10.0.12.2/24', 'dev', 'eth2');
@@ -118,7 +124,10 @@ describe('probe sockets in network namespaces', () => {
     routers.ip('r2', 'address', 'flush', 'dev', 'eth2');
     routers.ip('r2', 'address', 'flush', 'dev', 'eth3');
     try {
-      assert.throws(() => targetAddress(routers.lab, probe()), /node 'r2' has no IP address/);
+      assert.throws(
+        () => resolveTargetAddress(routers.lab, probe()),
+        /node 'r2' has no IP address/,
+      );
     } finally {
       routers.ip('r2', 'address', 'add', '10.0.12.2/24', 'dev', 'eth2');
       routers.ip('r2', 'address', 'add', '10.0.13.2/24', 'dev', 'eth3');
@@ -128,15 +137,15 @@ describe('probe sockets in network namespaces', () => {
   it('receives echo replies with the sequence number in place and a timestamp', async () => {
     const socket = openPingSocket(routers.lab.node('r1'));
     const { fd } = socket;
-    assert.equal(connectTo(fd, to('10.0.12.2')), true);
+    assert.equal(connectDatagramSocket(fd, pathTo('10.0.12.2')), true);
     const packet = Buffer.alloc(64);
     packet[0] = 8;
     packet.writeUInt32BE(0xdeadbeef, 8);
     libc.send(fd, packet, packet.length, 0);
-    const [reply, ...more] = await received(fd);
+    const [reply, ...rest] = await receiveAll(fd);
     socket.close();
     assert.ok(reply !== undefined);
-    assert.equal(more.length, 0);
+    assert.equal(rest.length, 0);
     assert.equal(reply.bytes.length, 64);
     assert.equal(reply.bytes[0], 0, 'echo reply');
     assert.equal(reply.bytes.readUInt32BE(8), 0xdeadbeef);
@@ -148,25 +157,25 @@ describe('probe sockets in network namespaces', () => {
       routers.ip(name, 'address', 'add', `2001:db8::${index + 1}/64`, 'dev', 'eth3', 'nodad');
       routers.ip(name, 'address', 'add', `fe80::${index + 1}/64`, 'dev', 'eth3', 'nodad');
     }
-    assert.equal(targetAddress(routers.lab, probe()).address, '10.0.12.2');
+    assert.equal(resolveTargetAddress(routers.lab, probe()).address, '10.0.12.2');
     assert.deepEqual(
-      targetAddress(routers.lab, probe({ family: 'ipv6' })),
-      socketAddress('2001:db8::2'),
+      resolveTargetAddress(routers.lab, probe({ family: 'ipv6' })),
+      toSocketAddress('2001:db8::2'),
     );
-    const local = targetAddress(routers.lab, probe({ address: 'fe80::2%eth3' }));
+    const local = resolveTargetAddress(routers.lab, probe({ address: 'fe80::2%eth3' }));
     assert.ok(local.scope > 0);
     assert.throws(
-      () => targetAddress(routers.lab, probe({ address: 'fe80::2%eth9' })),
+      () => resolveTargetAddress(routers.lab, probe({ address: 'fe80::2%eth9' })),
       /no interface 'eth9'/,
     );
-    for (const target of [socketAddress('2001:db8::2'), local]) {
+    for (const target of [toSocketAddress('2001:db8::2'), local]) {
       const socket = openPingSocket(routers.lab.node('r1'), 'ipv6');
-      assert.equal(connectTo(socket.fd, { target, port: 0 }), true);
+      assert.equal(connectDatagramSocket(socket.fd, { target, port: 0 }), true);
       const packet = Buffer.alloc(44);
       packet[0] = 128;
       packet.writeUInt32BE(0xdeadbeef, 8);
       libc.send(socket.fd, packet, packet.length, 0);
-      const [reply] = await received(socket.fd);
+      const [reply] = await receiveAll(socket.fd);
       socket.close();
       assert.equal(reply?.bytes[0], 129, 'echo reply');
       assert.equal(reply.bytes.readUInt32BE(8), 0xdeadbeef);
@@ -174,35 +183,39 @@ describe('probe sockets in network namespaces', () => {
   });
 
   it('sends from the configured source address once it exists', () => {
-    const path = pathOf(routers.lab, probe({ address: '10.0.12.2', source: '192.0.2.1' }), 0);
+    const path = resolveSocketPath(
+      routers.lab,
+      probe({ address: '10.0.12.2', source: '192.0.2.1' }),
+      0,
+    );
     for (const open of [openPingSocket, openUdpSender]) {
       const socket = open(routers.lab.node('r1'));
-      assert.equal(connectTo(socket.fd, path), false);
+      assert.equal(connectDatagramSocket(socket.fd, path), false);
       routers.ip('r1', 'address', 'add', '192.0.2.1/32', 'dev', 'lo');
-      assert.equal(connectTo(socket.fd, path), true);
-      assert.equal(sourceOf(socket.fd), '192.0.2.1');
+      assert.equal(connectDatagramSocket(socket.fd, path), true);
+      assert.equal(getSourceAddress(socket.fd), '192.0.2.1');
       routers.ip('r1', 'address', 'del', '192.0.2.1/32', 'dev', 'lo');
       socket.close();
     }
   });
 
   it('follows a node into another network namespace and keeps the file descriptor', () => {
-    let place = 'r2';
+    let currentNode = 'r2';
     const listeners: (() => void)[] = [];
     const node = {
-      inNet: (body: () => unknown) => routers.inNet(place, body),
+      inNet: (body: () => unknown) => routers.inNet(currentNode, body),
       onNetnsReplaced(listener: () => void) {
         listeners.push(listener);
         return () => listeners.splice(listeners.indexOf(listener), 1);
       },
     } as unknown as StartedNode;
     const socket = openPingSocket(node);
-    assert.equal(connectTo(socket.fd, to('10.0.12.1')), true);
-    place = 'r1';
+    assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.1')), true);
+    currentNode = 'r1';
     for (const listener of listeners) listener();
     // r2 would answer itself
-    assert.equal(connectTo(socket.fd, to('10.0.12.2')), true);
-    assert.equal(sourceOf(socket.fd), '10.0.12.1');
+    assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.2')), true);
+    assert.equal(getSourceAddress(socket.fd), '10.0.12.1');
     socket.close();
     assert.deepEqual(listeners, []);
   });
@@ -210,9 +223,9 @@ describe('probe sockets in network namespaces', () => {
   it('does not connect before there is a route', () => {
     const socket = openUdpSender(routers.lab.node('r1'));
     const { fd } = socket;
-    assert.equal(connectTo(fd, to('198.51.100.1', 23456)), false);
+    assert.equal(connectDatagramSocket(fd, pathTo('198.51.100.1', 23456)), false);
     routers.ip('r1', 'route', 'add', '198.51.100.0/24', 'via', '10.0.12.2');
-    assert.equal(connectTo(fd, to('198.51.100.1', 23456)), true);
+    assert.equal(connectDatagramSocket(fd, pathTo('198.51.100.1', 23456)), true);
     routers.ip('r1', 'route', 'del', '198.51.100.0/24');
     socket.close();
   });
@@ -220,14 +233,20 @@ describe('probe sockets in network namespaces', () => {
   it('sends one-way datagrams, with several probes sharing a source port', async () => {
     const into = openUdpReceiver(routers.lab.node('r2'), 23456);
     const [out, other] = [1, 2].map(() => openUdpSender(routers.lab.node('r1')));
-    assert.equal(connectTo(other.fd, { ...to('10.0.12.2', 23457), sourcePort: 40000 }), true);
-    assert.equal(connectTo(out.fd, { ...to('10.0.12.2', 23456), sourcePort: 40000 }), true);
+    assert.equal(
+      connectDatagramSocket(other.fd, { ...pathTo('10.0.12.2', 23457), sourcePort: 40000 }),
+      true,
+    );
+    assert.equal(
+      connectDatagramSocket(out.fd, { ...pathTo('10.0.12.2', 23456), sourcePort: 40000 }),
+      true,
+    );
     for (const sequence of [1, 2, 3]) {
       const packet = Buffer.alloc(56);
       packet.writeUInt32BE(sequence);
       libc.send(out.fd, packet, packet.length, 0);
     }
-    const got = await received(into.fd);
+    const got = await receiveAll(into.fd);
     into.close();
     for (const socket of [out, other]) socket.close();
     assert.deepEqual(got.map(({ bytes }) => bytes.readUInt32BE()), [1, 2, 3]); // prettier-ignore
@@ -236,7 +255,7 @@ describe('probe sockets in network namespaces', () => {
 });
 
 /** getsockname(2): struct sockaddr_in */
-function sourceOf(fd: number): string {
+function getSourceAddress(fd: number): string {
   const address = Buffer.alloc(16);
   const length = Buffer.alloc(4);
   length.writeUInt32LE(16);

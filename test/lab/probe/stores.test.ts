@@ -1,48 +1,48 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import type { RequestEvent } from '../../../src/ledger/ledger-log.ts';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import type { LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('stores/stores.yml', import.meta.url));
 
 describe('ledger databases with the warp clock', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
-  let requests: readonly RequestEvent[];
+  let run: ChaosRunResult;
+  let requests: readonly LedgerRequestEvent[];
 
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
     requests = (run.logs[0] ?? '')
       .split('\n')
       .filter((line) => line.includes('"type":"store-request"'))
-      .map((line) => JSON.parse(line) as RequestEvent);
+      .map((line) => JSON.parse(line) as LedgerRequestEvent);
   });
 
   /** What the client was told of writes from one second to another, each answer once. */
-  const answers = (ledger: string, fromS: number, toS: number): readonly string[] => {
-    const then = requests.filter(({ ledger: of, does, since }) => of === ledger && does !== 'read' && since >= fromS * 1e9 && since < toS * 1e9); // prettier-ignore
-    return [...new Set(then.map(({ told, problem }) => `${told} ${problem ?? ''}`.trim()))];
+  const writeOutcomes = (ledger: string, fromS: number, toS: number): readonly string[] => {
+    const writes = requests.filter(({ ledger: requestLedger, does, since }) => requestLedger === ledger && does !== 'read' && since >= fromS * 1e9 && since < toS * 1e9); // prettier-ignore
+    return [...new Set(writes.map(({ told, problem }) => `${told} ${problem ?? ''}`.trim()))];
   };
 
   const ackedBeforeKill = (ledger: string): number =>
-    requests.filter(({ ledger: of, does, told, t }) => of === ledger && does === 'append' && told === 'acked' && t < 5e9).length; // prettier-ignore
+    requests.filter(({ ledger: requestLedger, does, told, t }) => requestLedger === ledger && does === 'append' && told === 'acked' && t < 5e9).length; // prettier-ignore
 
   it('reports writes that the server definitely rejected as failed', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
-    assert.deepEqual(answers('rows', 1.5, 2.9), ['failed SQLSTATE 25006']);
-    assert.deepEqual(answers('items', 1.5, 2.9), ['failed NOREPLICAS']);
-    assert.deepEqual(answers('rows', 4, 4.9), ['acked']);
-    assert.deepEqual(answers('items', 4, 4.9), ['acked']);
+    assert.deepEqual(writeOutcomes('rows', 1.5, 2.9), ['failed SQLSTATE 25006']);
+    assert.deepEqual(writeOutcomes('items', 1.5, 2.9), ['failed NOREPLICAS']);
+    assert.deepEqual(writeOutcomes('rows', 4, 4.9), ['acked']);
+    assert.deepEqual(writeOutcomes('items', 4, 4.9), ['acked']);
   });
 
   it('loses no PostgreSQL rows after a kill, but all Redis items since the last snapshot', () => {
-    assert.equal(measure(onlyReport(run), 'rows-lost'), 0);
-    assert.equal(measure(onlyReport(run), 'items-lost'), ackedBeforeKill('items'));
+    assert.equal(getMeasure(onlyReport(run), 'rows-lost'), 0);
+    assert.equal(getMeasure(onlyReport(run), 'items-lost'), ackedBeforeKill('items'));
   });
 
   it('reads a member on its own port, not on the proxy port', () => {
     assert.ok(ackedBeforeKill('orders') > 0);
-    assert.equal(measure(onlyReport(run), 'orders-lost'), ackedBeforeKill('orders'));
+    assert.equal(getMeasure(onlyReport(run), 'orders-lost'), ackedBeforeKill('orders'));
   });
 
   it('reads the last written value of each register', () => {

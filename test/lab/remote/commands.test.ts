@@ -1,46 +1,59 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { passed, PASSWORD, refused, until, withRack, type Rack } from './rack.ts';
+import {
+  assertPassed,
+  PASSWORD,
+  assertFailed,
+  retryUntilPassing,
+  withSshTestbed,
+  type SshTestbed,
+} from './rack.ts';
 
-const THERE = '/srv/lab/reports';
+const REMOTE_REPORTS = '/srv/lab/reports';
 
 describe('commands with --on', () => {
-  let rack: Rack;
-  withRack((one) => (rack = one));
+  let testbed: SshTestbed;
+  withSshTestbed((created) => (testbed = created));
 
-  const edit = (file, from, to) => rack.write(file, rack.read(file).replace(from, to));
-  const bind = (what) => edit('two-nodes.clab.yml', 'exec:', `binds: [${what}]\n      exec:`);
-  const runsThere = () => rack.list(THERE).filter((name) => /^\d/.test(name));
-  const outcomeOf = (directory) => rack.json(`${directory}/report.json`).verdict.outcome;
+  const edit = (file, from, to) => testbed.write(file, testbed.read(file).replace(from, to));
+  const bind = (entry) => edit('two-nodes.clab.yml', 'exec:', `binds: [${entry}]\n      exec:`);
+  const remoteRuns = () => testbed.list(REMOTE_REPORTS).filter((name) => /^\d/.test(name));
+  const readOutcome = (directory) => testbed.json(`${directory}/report.json`).verdict.outcome;
   const kill = (user, pattern) =>
-    process.kill(rack.processes(user).find(({ line }) => pattern.test(line)).pid, 'SIGKILL');
+    process.kill(testbed.processes(user).find(({ line }) => pattern.test(line)).pid, 'SIGKILL');
 
   /** A run that is ended long before its time, with a file that travels. */
-  function endless(clock = 'warp') {
+  function prepareEndlessRun(clock = 'warp') {
     edit('two-nodes.yml', 'for: 2s', 'for: 24h');
     edit('two-nodes.yml', 'hold: 1s', 'hold: 0s');
     bind('two-nodes.yml:/scenario');
     return `run two-nodes.yml --kernel embedded --clock ${clock} --on labhost`;
   }
 
-  async function ready(begun) {
-    await begun.says(/ready after/);
-    return begun;
+  async function waitUntilReady(command) {
+    await command.says(/ready after/);
+    return command;
   }
 
   it('pause a run on the lab host, enter its lab and continue with Enter', async () => {
-    const run = rack.inTerminal('run two-nodes.yml --pause-at lossy --out out --on labhost');
+    const run = testbed.inTerminal('run two-nodes.yml --pause-at lossy --out out --on labhost');
     await run.says(/chaos lab shell NODE --lab two-nodes --on labhost/);
-    assert.match(passed(await rack.chaos('lab exec left --on labhost -- hostname')).out, /left/);
+    assert.match(
+      assertPassed(await testbed.chaos('lab exec left --on labhost -- hostname')).out,
+      /left/,
+    );
     run.child.stdin.write('\n');
     const { code, out } = await run.ended;
     assert.equal(code, 2, out);
-    assert.match(rack.json('out/report.json').verdict.judgement, /^the lab was changed manually/);
-    await rack.nothingIsLeft();
+    assert.match(
+      testbed.json('out/report.json').verdict.judgement,
+      /^the lab was changed manually/,
+    );
+    await testbed.waitUntilClean();
   });
 
   it('produce the same output, files and checksum as a local run, and upload only bound files', async () => {
-    await rack.sh(
+    await testbed.sh(
       'laptop',
       `mkdir -p 'étc x/closed' && cd 'étc x'
       printf 'a\\r\\n' >a.conf; : >empty; install /dev/null script; mkfifo pipe; mkdir -m 1777 tmp
@@ -48,56 +61,56 @@ describe('commands with --on', () => {
       echo not-to-be-sent >../beside
       cd .. && git init -q && git -c user.name=x -c user.email=x@x commit -q --allow-empty -m x`,
     );
-    await rack.onHost(
+    await testbed.onHost(
       'labhost',
       'mkdir /srv/only-there; mount -t tmpfs none /srv/only-there; echo of-the-host >/srv/only-there/file',
     );
     bind('étc x:/opt/x');
-    const home = passed(await rack.chaos('run two-nodes.yml --out out --frames'));
-    await rack.sh('laptop', 'cp -a out home');
-    const there = passed(
-      await rack.chaos('run two-nodes.yml --out out --frames --on behind', {
+    const home = assertPassed(await testbed.chaos('run two-nodes.yml --out out --frames'));
+    await testbed.sh('laptop', 'cp -a out home');
+    const remote = assertPassed(
+      await testbed.chaos('run two-nodes.yml --out out --frames --on behind', {
         TOKEN: 'not-to-be-sent',
       }),
     );
-    assert.equal(there.out, home.out.replace('replay out', 'replay out --on behind'));
-    const timeless = ({ err }) => err.replace(/ready after .*/, '');
-    assert.equal(timeless(there), timeless(home));
+    assert.equal(remote.out, home.out.replace('replay out', 'replay out --on behind'));
+    const withoutTiming = ({ err }) => err.replace(/ready after .*/, '');
+    assert.equal(withoutTiming(remote), withoutTiming(home));
     const files = (directory) =>
-      rack.sh(
+      testbed.sh(
         'root',
         `cd ${directory}; find . -printf '%p %M %l\\n' | sort; cat events.ndjson engine.json frames* | cksum`,
       );
-    const expected = await files(`${rack.directory}/home`);
-    assert.equal(await files(`${rack.directory}/out`), expected);
-    assert.equal(await files(`${THERE}/${runsThere()[0]}`), expected);
+    const expected = await files(`${testbed.directory}/home`);
+    assert.equal(await files(`${testbed.directory}/out`), expected);
+    assert.equal(await files(`${REMOTE_REPORTS}/${remoteRuns()[0]}`), expected);
     for (const key of ['sources', 'git', 'build', 'plan']) {
-      assert.deepEqual(rack.json('out/run.json')[key], rack.json('home/run.json')[key]);
+      assert.deepEqual(testbed.json('out/run.json')[key], testbed.json('home/run.json')[key]);
     }
-    assert.equal(await rack.sh('root', 'grep -rl not-to-be-sent /srv/lab || :'), '');
-    assert.ok(rack.list(THERE).includes('index.html'));
+    assert.equal(await testbed.sh('root', 'grep -rl not-to-be-sent /srv/lab || :'), '');
+    assert.ok(testbed.list(REMOTE_REPORTS).includes('index.html'));
     assert.match(
-      passed(await rack.chaos('replay home --on labhost --remote-reports none')).out,
+      assertPassed(await testbed.chaos('replay home --on labhost --remote-reports none')).out,
       /^identical/,
     );
-    assert.equal(runsThere().length, 1);
-    assert.deepEqual(rack.leftBehind(), []);
+    assert.equal(remoteRuns().length, 1);
+    assert.deepEqual(testbed.listLeftovers(), []);
   });
 
   it('plan and reject scenarios like local commands', async () => {
     assert.deepEqual(
-      await rack.chaos('plan two-nodes.yml --on labhost'),
-      passed(await rack.chaos('plan two-nodes.yml')),
+      await testbed.chaos('plan two-nodes.yml --on labhost'),
+      assertPassed(await testbed.chaos('plan two-nodes.yml')),
     );
-    refused(
-      await rack.chaos('run two-nodes.yml --on labhost --out .'),
+    assertFailed(
+      await testbed.chaos('run two-nodes.yml --on labhost --out .'),
       64,
       /\. is not empty and is not a run directory/,
     );
-    assert.deepEqual(runsThere(), []);
+    assert.deepEqual(remoteRuns(), []);
     edit('two-nodes.yml', 'link: wire', 'link: wier');
-    refused(
-      await rack.chaos('validate two-nodes.yml --on labhost'),
+    assertFailed(
+      await testbed.chaos('validate two-nodes.yml --on labhost'),
       64,
       /^two-nodes.yml:11:\d+: /,
       /did you mean: wire/,
@@ -105,71 +118,79 @@ describe('commands with --on', () => {
   });
 
   it('start a lab, run commands in it, and stop it', async () => {
-    rack.write('motd', 'from the laptop\n');
+    testbed.write('motd', 'from the laptop\n');
     bind('motd:/etc/motd');
-    const { err } = passed(
-      await rack.chaos('lab up -d two-nodes.clab.yml --kernel embedded --on labhost'),
+    const { err } = assertPassed(
+      await testbed.chaos('lab up -d two-nodes.clab.yml --kernel embedded --on labhost'),
     );
     assert.match(err, /chaos lab down two-nodes --on labhost/);
-    assert.match(passed(await rack.chaos('lab list --on labhost')).out, /left .*10\.0\.0\.1/);
-    const exec = await rack.chaos(
+    assert.match(
+      assertPassed(await testbed.chaos('lab list --on labhost')).out,
+      /left .*10\.0\.0\.1/,
+    );
+    const exec = await testbed.chaos(
       `lab exec left --on labhost -- sh -c 'cat /etc/motd; echo "$0" >&2; exit 7' '$(x) --on'`,
     );
     assert.deepEqual(exec, { code: 7, out: 'from the laptop\n', err: '$(x) --on\n' });
-    await rack.sh('laptop', 'head -c 100000 /dev/urandom >bytes');
-    passed(await rack.chaos('lab exec left --on labhost cat <bytes | cmp - bytes'));
-    const shell = rack.inTerminal('lab shell right --on labhost');
+    await testbed.sh('laptop', 'head -c 100000 /dev/urandom >bytes');
+    assertPassed(await testbed.chaos('lab exec left --on labhost cat <bytes | cmp - bytes'));
+    const shell = testbed.inTerminal('lab shell right --on labhost');
     await shell.says(/# /);
     shell.child.stdin.write('echo $((6 * 7)) $(tty); exit 3\n');
     assert.equal((await shell.ended).code, 3);
     assert.match((await shell.ended).out, /42 \/dev\/pts/);
-    passed(await rack.chaos('lab down --on labhost'));
-    refused(
-      await rack.chaos('lab down --on labhost'),
+    assertPassed(await testbed.chaos('lab down --on labhost'));
+    assertFailed(
+      await testbed.chaos('lab down --on labhost'),
       64,
       /labhost: no lab is running\n {2}hint: run with --on labhost: chaos lab up/,
     );
-    await rack.nothingIsLeft();
+    await testbed.waitUntilClean();
   });
 
   describe('when terminated', () => {
     async function interrupt(terminal) {
-      (await ready(terminal)).child.stdin.write('\x03');
+      (await waitUntilReady(terminal)).child.stdin.write('\x03');
       const { code, out } = await terminal.ended;
       assert.equal(code, 130, out);
       assert.match(out, /interrupted: clearing faults and stopping the lab/);
-      assert.equal(outcomeOf('out'), 'inconclusive');
-      await rack.nothingIsLeft();
+      assert.equal(readOutcome('out'), 'inconclusive');
+      await testbed.waitUntilClean();
     }
 
-    it('write a report after Ctrl-C', () => interrupt(rack.inTerminal(`${endless()} --out out`)));
+    it('write a report after Ctrl-C', () =>
+      interrupt(testbed.inTerminal(`${prepareEndlessRun()} --out out`)));
 
     it("write a report after Ctrl-C when the system's ssh has prompted on the same terminal", async () => {
-      rack.write('config', 'PubkeyAuthentication no\nInclude ~/.ssh/config\n');
-      const terminal = rack.inTerminal(`${endless()} --out out --ssh-config config`);
+      testbed.write('config', 'PubkeyAuthentication no\nInclude ~/.ssh/config\n');
+      const terminal = testbed.inTerminal(`${prepareEndlessRun()} --out out --ssh-config config`);
       await terminal.says(/password:/);
       terminal.child.stdin.write(`${PASSWORD}\n`);
       await interrupt(terminal);
     });
 
     it('clean up runs and labs when a firewall cuts the connection, but tolerate a suspended command', async () => {
-      const run = await ready(
-        rack.begin(`${endless('real')} --heartbeat 3s --junit junit.xml --allow-inconclusive`),
+      const run = await waitUntilReady(
+        testbed.begin(
+          `${prepareEndlessRun('real')} --heartbeat 3s --junit junit.xml --allow-inconclusive`,
+        ),
       );
       run.child.kill('SIGSTOP');
-      const lab = rack.begin('lab up two-nodes.yml --kernel embedded --on behind --heartbeat 3s');
+      const lab = testbed.begin(
+        'lab up two-nodes.yml --kernel embedded --on behind --heartbeat 3s',
+      );
       await Promise.all([lab.says(/ready\. /), sleep(4000)]);
       run.child.kill('SIGCONT');
-      const directory = `${THERE}/${runsThere()[0]}`;
-      assert.doesNotMatch(rack.read(`${directory}/host.ndjson`), /"interrupt"/);
-      await rack.cut();
-      refused(await run.ended, 69, /lost the connection to labhost: no heartbeat for 3 s/);
-      refused(await lab.ended, 69, /lost the connection to behind/);
-      await rack.nothingIsLeft();
-      assert.match(rack.read('junit.xml'), /<error .*lost the connection/);
-      assert.deepEqual(rack.list('reports'), []);
-      assert.equal(outcomeOf(directory), 'inconclusive');
-      assert.equal(rack.json(`${directory}/report.json`).clean.outcome, 'clean');
+      const directory = `${REMOTE_REPORTS}/${remoteRuns()[0]}`;
+      assert.doesNotMatch(testbed.read(`${directory}/host.ndjson`), /"interrupt"/);
+      await testbed.cut();
+      assertFailed(await run.ended, 69, /lost the connection to labhost: no heartbeat for 3 s/);
+      assertFailed(await lab.ended, 69, /lost the connection to behind/);
+      await testbed.waitUntilClean();
+      assert.match(testbed.read('junit.xml'), /<error .*lost the connection/);
+      assert.deepEqual(testbed.list('reports'), []);
+      assert.equal(readOutcome(directory), 'inconclusive');
+      assert.equal(testbed.json(`${directory}/report.json`).clean.outcome, 'clean');
     });
 
     for (const [what, user, pattern] of [
@@ -179,146 +200,158 @@ describe('commands with --on', () => {
       ['the agent', 'lab', /agent-main/],
     ]) {
       it(`leave nothing behind after kill -9 of ${what}`, async () => {
-        rack.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
-        const run = await ready(
-          rack.begin(`${endless()} --remote-reports none --ssh-config config --heartbeat 1h`),
+        testbed.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
+        const run = await waitUntilReady(
+          testbed.begin(
+            `${prepareEndlessRun()} --remote-reports none --ssh-config config --heartbeat 1h`,
+          ),
         );
         kill(user, pattern);
-        if (what !== 'the command') refused(await run.ended, 69, /lost the connection to labhost/);
-        await rack.nothingIsLeft();
-        assert.deepEqual(runsThere(), []);
+        if (what !== 'the command')
+          assertFailed(await run.ended, 69, /lost the connection to labhost/);
+        await testbed.waitUntilClean();
+        assert.deepEqual(remoteRuns(), []);
       });
     }
 
     it('resume a batch where it stopped', async () => {
-      const words = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
-      const loop = rack.begin(words);
+      const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
+      const loop = testbed.begin(commandLine);
       await loop.says(/pass {2}two-nodes seed 1/);
       kill('laptop', /carrier-main/);
-      refused(await loop.ended, 69, /lost the connection/);
+      assertFailed(await loop.ended, 69, /lost the connection/);
       assert.match((await loop.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
-      refused(await rack.chaos(`${words}:9`), 69, /cannot reach /);
-      assert.match(passed(await rack.chaos(words)).err, /1 of 2 runs already finished/);
+      assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
+      assert.match(
+        assertPassed(await testbed.chaos(commandLine)).err,
+        /1 of 2 runs already finished/,
+      );
       // nothing of a whole loop is taken for the result of the next
-      refused(await rack.chaos(`${words}:9`), 69, /cannot reach /);
-      assert.equal(await rack.sh('laptop', 'find loop -name junit.xml'), '');
+      assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
+      assert.equal(await testbed.sh('laptop', 'find loop -name junit.xml'), '');
     });
   });
 
   describe('with a full disk', () => {
     it('name the lab host when its disk is full', async () => {
-      await rack.onHost('labhost', 'mount -t tmpfs -o size=32k none /srv/lab');
+      await testbed.onHost('labhost', 'mount -t tmpfs -o size=32k none /srv/lab');
       try {
-        refused(
-          await rack.chaos('run two-nodes.yml --on labhost'),
+        assertFailed(
+          await testbed.chaos('run two-nodes.yml --on labhost'),
           69,
           /^chaos: labhost: no space left: \/srv\/lab\/reports\//,
         );
-        await rack.sh('laptop', 'head -c 9000000 /dev/urandom >large');
+        await testbed.sh('laptop', 'head -c 9000000 /dev/urandom >large');
         bind('large:/large');
-        refused(
-          await rack.chaos('run two-nodes.yml --on labhost'),
+        assertFailed(
+          await testbed.chaos('run two-nodes.yml --on labhost'),
           69,
           /^chaos: labhost: no space left: \S+\/large$/m,
         );
-        assert.equal(await rack.onHost('labhost', 'find /srv/lab -type f'), '');
+        assert.equal(await testbed.onHost('labhost', 'find /srv/lab -type f'), '');
       } finally {
-        await rack.onHost('labhost', 'umount -l /srv/lab');
+        await testbed.onHost('labhost', 'umount -l /srv/lab');
       }
     });
 
     it('keep no partial run when the local disk is full, and print its remote path', async () => {
-      await rack.sh('root', 'mkdir /tmp/small; mount -t tmpfs -o size=128k none /tmp/small');
-      refused(
-        await rack.chaos('run two-nodes.yml --frames --on labhost --out /tmp/small'),
+      await testbed.sh('root', 'mkdir /tmp/small; mount -t tmpfs -o size=128k none /tmp/small');
+      assertFailed(
+        await testbed.chaos('run two-nodes.yml --frames --on labhost --out /tmp/small'),
         69,
         /^chaos: no space left: \/tmp\/small\//m,
         /the run was not downloaded; it is in labhost:\/srv\/lab\/reports\/\d/,
       );
-      assert.deepEqual(rack.list('/tmp/small'), []);
+      assert.deepEqual(testbed.list('/tmp/small'), []);
     });
   });
 
   describe('with --detach', () => {
     it('continue without a connection, and give chaos attach the same result as chaos run', async () => {
       bind('two-nodes.yml:/scenario');
-      rack.write(
+      testbed.write(
         'fails.yml',
-        `${rack.read('two-nodes.yml').replace('two-nodes', 'fails')}  - always: ping.ok\n`,
+        `${testbed.read('two-nodes.yml').replace('two-nodes', 'fails')}  - always: ping.ok\n`,
       );
-      const id = passed(
-        await rack.chaos('run two-nodes.yml fails.yml --jobs 1 --on labhost --detach'),
+      const id = assertPassed(
+        await testbed.chaos('run two-nodes.yml fails.yml --jobs 1 --on labhost --detach'),
       ).out.trim();
-      await rack.sh('laptop', 'rm *.yml');
-      await until(() => assert.deepEqual(rack.processes('lab'), []));
-      refused(
-        await rack.chaos(`attach ${id}x --on labhost`),
+      await testbed.sh('laptop', 'rm *.yml');
+      await retryUntilPassing(() => assert.deepEqual(testbed.processes('lab'), []));
+      assertFailed(
+        await testbed.chaos(`attach ${id}x --on labhost`),
         64,
         new RegExp(`\\(ended\\)[^]*did you mean ${id}`),
       );
 
-      const events = `${THERE}/${runsThere()[0]}/events.ndjson`;
-      await rack.sh('lab', `cp ${events} ~/events; sed -i 5d ${events}`);
-      const damaged = await rack.chaos('attach --on labhost');
+      const events = `${REMOTE_REPORTS}/${remoteRuns()[0]}/events.ndjson`;
+      await testbed.sh('lab', `cp ${events} ~/events; sed -i 5d ${events}`);
+      const damaged = await testbed.chaos('attach --on labhost');
       assert.match(
         damaged.err,
         /does not match the run: its checksum is[^]*some results were not downloaded/,
       );
-      assert.deepEqual(rack.list(`reports/${id}/two-nodes-1`), []);
-      await rack.sh('lab', `mv ~/events ${events}`);
+      assert.deepEqual(testbed.list(`reports/${id}/two-nodes-1`), []);
+      await testbed.sh('lab', `mv ~/events ${events}`);
 
-      const { code, out } = await rack.chaos(`attach ${id} --on labhost --junit junit.xml`);
+      const { code, out } = await testbed.chaos(`attach ${id} --on labhost --junit junit.xml`);
       assert.equal(code, 1);
       assert.match(out, /^FAIL {2}fails seed 1[^]*1 of 2 runs passed/);
-      assert.deepEqual(rack.list(`reports/${id}`), ['fails-1', 'two-nodes-1']);
-      assert.match(rack.read('junit.xml'), /<failure/);
-      assert.deepEqual(rack.leftBehind(), []);
+      assert.deepEqual(testbed.list(`reports/${id}`), ['fails-1', 'two-nodes-1']);
+      assert.match(testbed.read('junit.xml'), /<failure/);
+      assert.deepEqual(testbed.listLeftovers(), []);
 
-      const results = () => rack.sh('laptop', 'find reports -name junit.xml');
+      const results = () => testbed.sh('laptop', 'find reports -name junit.xml');
       assert.notEqual(await results(), '');
-      refused(await rack.chaos(`attach --on labhost:9 --out reports/${id}`), 69, /cannot reach /);
+      assertFailed(
+        await testbed.chaos(`attach --on labhost:9 --out reports/${id}`),
+        69,
+        /cannot reach /,
+      );
       assert.equal(await results(), '');
     });
 
     it('outlive an attached client, unless the user presses Ctrl-C', async () => {
-      passed(await rack.chaos(`${endless('real')} --detach --remote-reports none`));
-      const left = await ready(rack.begin('attach --on labhost'));
+      assertPassed(
+        await testbed.chaos(`${prepareEndlessRun('real')} --detach --remote-reports none`),
+      );
+      const left = await waitUntilReady(testbed.begin('attach --on labhost'));
       process.kill(-left.child.pid, 'SIGQUIT');
-      refused(
+      assertFailed(
         await left.ended,
         130,
         /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/,
       );
-      const lost = await ready(rack.begin('attach --on labhost'));
+      const lost = await waitUntilReady(testbed.begin('attach --on labhost'));
       kill('lab', /^sshd/);
-      refused(await lost.ended, 69, /lost the connection/, /the job is still on the lab host/);
-      const last = await ready(rack.begin('attach --on labhost --out out'));
+      assertFailed(await lost.ended, 69, /lost the connection/, /the job is still on the lab host/);
+      const last = await waitUntilReady(testbed.begin('attach --on labhost --out out'));
       process.kill(-last.child.pid, 'SIGINT');
-      refused(await last.ended, 130, /interrupted: clearing faults/);
-      assert.equal(outcomeOf('out'), 'inconclusive');
-      await rack.nothingIsLeft();
+      assertFailed(await last.ended, 130, /interrupted: clearing faults/);
+      assert.equal(readOutcome('out'), 'inconclusive');
+      await testbed.waitUntilClean();
     });
 
     it('are rejected immediately when the lab host cannot run them', async () => {
-      refused(
-        await rack.chaos(
+      assertFailed(
+        await testbed.chaos(
           'run two-nodes.yml --driver containerlab --docker host --on labhost --detach',
         ),
         69,
         /labhost: .*cannot connect to the Docker daemon/,
       );
-      assert.deepEqual(rack.leftBehind(), []);
+      assert.deepEqual(testbed.listLeftovers(), []);
     });
 
     it('have no result when the job was killed', async () => {
-      passed(await rack.chaos(`${endless()} --detach`));
+      assertPassed(await testbed.chaos(`${prepareEndlessRun()} --detach`));
       kill('lab', /job-main/);
-      refused(
-        await rack.chaos('attach --on labhost --allow-inconclusive'),
+      assertFailed(
+        await testbed.chaos('attach --on labhost --allow-inconclusive'),
         69,
         /ended before this run finished/,
       );
-      await rack.nothingIsLeft();
+      await testbed.waitUntilClean();
     });
   });
 });

@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hopsTo } from '../../../src/remote/ssh/hops.ts';
-import { scratch } from '../../scratch.ts';
+import { resolveHops } from '../../../src/remote/ssh/hops.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 // Needs the OpenSSH client, which only `./setup --tests` installs.
 // `ssh -G` only evaluates the configuration. It connects to nothing.
 describe('SSH destinations', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   function hops(name, config = '') {
     const configFile = join(directory.path(), 'config');
     writeFileSync(configFile, `${config}\nHost *\n  User nobody\n`);
-    return hopsTo({ name, configFile }).map(({ user, host, port }) => `${user} ${host} ${port}`);
+    return resolveHops({ name, configFile }).map(
+      ({ user, host, port }) => `${user} ${host} ${port}`,
+    );
   }
 
   it('accepts IPv6 addresses with and without a user, a port and a scheme', () => {

@@ -2,11 +2,16 @@ import assert from 'node:assert/strict';
 import { chownSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { argvOf, listProcesses } from '../../../src/host/processes.ts';
-import { builtKernels } from '../../../src/kernel/find-kernel.ts';
-import { SharedHost, type Begun, type Ended, type User } from '../machine/shared-host.ts';
+import { readArgv, listProcesses } from '../../../src/host/processes.ts';
+import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import {
+  SharedHost,
+  type HostProcess,
+  type HostCommandResult,
+  type HostUser,
+} from '../machine/shared-host.ts';
 
-const ROOT: User = { name: 'root', id: 0, hasRuntimeDirectory: false };
+const ROOT: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };
 const MAIN = '/mnt/dist/cli/main.js';
 export const PASSWORD = 'correct horse';
 
@@ -30,14 +35,14 @@ Host *
  * A laptop's user, and real sshds on the loopback of a network that has nothing else. Their users `lab` and `new` can read
  * nothing of the laptop's.
  */
-export class Rack {
+export class SshTestbed {
   readonly #host: SharedHost;
-  readonly #users: Record<string, User>;
-  readonly #daemons: Record<string, Begun> = {};
+  readonly #users: Record<string, HostUser>;
+  readonly #daemons: Record<string, HostProcess> = {};
   /** where commands of the laptop are run */
   directory = '/srv/laptop';
 
-  static async start(): Promise<Rack> {
+  static async start(): Promise<SshTestbed> {
     // far above the users of a machine and their sub-ids, and of no other rack
     const firstId = 2_100_000_000 + 3 * process.pid;
     const users = ['laptop', 'lab', 'new'].map((name, at) => ({
@@ -45,12 +50,12 @@ export class Rack {
       id: firstId + at,
       hasRuntimeDirectory: false,
     }));
-    const rack = new Rack(await SharedHost.start(users, { hasOwnNetwork: true }), users);
-    await rack.#setUp();
-    return rack;
+    const testbed = new SshTestbed(await SharedHost.start(users, { hasOwnNetwork: true }), users);
+    await testbed.#setUp();
+    return testbed;
   }
 
-  private constructor(host: SharedHost, users: readonly User[]) {
+  private constructor(host: SharedHost, users: readonly HostUser[]) {
     this.#host = host;
     this.#users = Object.fromEntries([ROOT, ...users].map((user) => [user.name, user]));
   }
@@ -107,8 +112,9 @@ export class Rack {
   /** A script of a user, which has to succeed; gives its output. That of the laptop runs where its commands do. */
   async sh(user: string, script: string): Promise<string> {
     const at = user === 'laptop' ? this.directory : '/';
-    return passed(await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${at}\n${script}`]))
-      .out;
+    return assertPassed(
+      await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${at}\n${script}`]),
+    ).out;
   }
 
   /** A script of root among the mounts of one sshd. */
@@ -120,25 +126,27 @@ export class Rack {
   }
 
   /** `chaos WORDS` on the laptop, as a shell reads them. */
-  begin(words: string, environment = {}): Begun {
-    return this.beginProgram(`${process.execPath} ${MAIN} ${words}`, environment);
+  begin(commandLine: string, environment = {}): HostProcess {
+    return this.beginProgram(`${process.execPath} ${MAIN} ${commandLine}`, environment);
   }
 
   /** The same in a terminal: keys go to its standard input. */
-  inTerminal(words: string): Begun {
-    return this.beginProgram(`script -qec 'exec ${process.execPath} ${MAIN} ${words}' /dev/null`);
+  inTerminal(commandLine: string): HostProcess {
+    return this.beginProgram(
+      `script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`,
+    );
   }
 
-  beginProgram(words: string, environment = {}): Begun {
+  beginProgram(commandLine: string, environment = {}): HostProcess {
     return this.#host.begin(
       this.#users.laptop,
-      ['sh', '-c', `cd ${this.directory} && exec ${words}`],
+      ['sh', '-c', `cd ${this.directory} && exec ${commandLine}`],
       environment,
     );
   }
 
-  chaos(words: string, environment = {}): Promise<Ended> {
-    return this.begin(words, environment).ended;
+  chaos(commandLine: string, environment = {}): Promise<HostCommandResult> {
+    return this.begin(commandLine, environment).ended;
   }
 
   path(path: string): string {
@@ -169,12 +177,12 @@ export class Rack {
         ({ pid }) =>
           statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === this.#users[user].id,
       )
-      .map(({ pid }) => ({ pid, line: argvOf(pid).join(' ') }))
+      .map(({ pid }) => ({ pid, line: readArgv(pid).join(' ') }))
       .filter(({ line }) => line !== '');
   }
 
   /** Of either side. sshd's own process stays as long as TCP believes in a connection. */
-  leftBehind(user = 'lab'): string[] {
+  listLeftovers(user = 'lab'): string[] {
     return [
       ...[user, 'laptop']
         .flatMap((name) => this.processes(name))
@@ -185,8 +193,8 @@ export class Rack {
     ];
   }
 
-  async nothingIsLeft(user = 'lab') {
-    await until(() => assert.deepEqual(this.leftBehind(user), []));
+  async waitUntilClean(user = 'lab') {
+    await retryUntilPassing(() => assert.deepEqual(this.listLeftovers(user), []));
   }
 
   /** Every packet is dropped, and nobody is told. */
@@ -229,45 +237,49 @@ export class Rack {
   }
 }
 
-export function whyNoRack(): string | undefined {
-  const isAble =
-    process.getuid?.() === 0 && existsSync('/usr/sbin/sshd') && builtKernels().length > 0;
-  return isAble
+export function findTestbedProblem(): string | undefined {
+  const isAvailable =
+    process.getuid?.() === 0 && existsSync('/usr/sbin/sshd') && listBuiltKernels().length > 0;
+  return isAvailable
     ? undefined
     : 'a lab host needs root, sshd and the embedded kernel: ./setup --tests';
 }
 
 /** In a suite: one rack, reset for each test, which are skipped where none can be had. */
-export function withRack(give: (rack: Rack) => void) {
-  let rack: Rack;
+export function withSshTestbed(onReady: (testbed: SshTestbed) => void) {
+  let testbed: SshTestbed;
   before(async function () {
-    if (whyNoRack() !== undefined) {
-      console.log(whyNoRack());
+    if (findTestbedProblem() !== undefined) {
+      console.log(findTestbedProblem());
       this.skip();
     }
-    give((rack = await Rack.start()));
+    onReady((testbed = await SshTestbed.start()));
   });
-  beforeEach(() => rack.reset());
-  after(() => rack?.remove());
+  beforeEach(() => testbed.reset());
+  after(() => testbed?.remove());
 }
 
-export function passed(ended: Ended): Ended {
+export function assertPassed(ended: HostCommandResult): HostCommandResult {
   assert.equal(ended.code, 0, ended.out + ended.err);
   return ended;
 }
 
-export function refused({ code, out, err }: Ended, expected: number, ...patterns: RegExp[]) {
+export function assertFailed(
+  { code, out, err }: HostCommandResult,
+  expected: number,
+  ...patterns: RegExp[]
+) {
   assert.equal(code, expected, out + err);
   for (const pattern of patterns) assert.match(err, pattern);
 }
 
 /** Until an assertion holds. The limit is for what hangs. */
-export async function until(assertion: () => unknown) {
-  for (let left = 1200; ; left--) {
+export async function retryUntilPassing(assertion: () => unknown) {
+  for (let remaining = 1200; ; remaining--) {
     try {
       return await assertion();
     } catch (error) {
-      if (left === 0) throw error;
+      if (remaining === 0) throw error;
       await sleep(50);
     }
   }

@@ -1,80 +1,88 @@
 import assert from 'node:assert/strict';
-import { passed, PASSWORD, PORTS, refused, until, withRack, type Rack } from './rack.ts';
+import {
+  assertPassed,
+  PASSWORD,
+  PORTS,
+  assertFailed,
+  retryUntilPassing,
+  withSshTestbed,
+  type SshTestbed,
+} from './rack.ts';
 
 describe('SSH connection to a lab host', () => {
-  let rack: Rack;
-  withRack((one) => (rack = one));
+  let testbed: SshTestbed;
+  withSshTestbed((created) => (testbed = created));
 
   /** The user's configuration below these lines. */
   const configure = (...lines) =>
-    rack.write('config', `${lines.join('\n')}\nMatch all\nInclude ~/.ssh/config\n`);
-  const WORDS = 'validate two-nodes.yml --ssh-config config --on';
-  const validate = (host, environment = {}) => rack.chaos(`${WORDS} ${host}`, environment);
+    testbed.write('config', `${lines.join('\n')}\nMatch all\nInclude ~/.ssh/config\n`);
+  const COMMAND = 'validate two-nodes.yml --ssh-config config --on';
+  const validate = (host, environment = {}) => testbed.chaos(`${COMMAND} ${host}`, environment);
 
   /** With an `ssh` that says its configuration, and connects to nobody. */
-  async function bySsh2(host, environment = {}) {
-    rack.write(
+  async function validateWithSsh2(host, environment = {}) {
+    testbed.write(
       'ssh',
       '#!/bin/sh\n[ "$1" = -G ] && exec /usr/bin/ssh "$@"\necho not by ssh2 >&2\nexit 255\n',
       0o755,
     );
-    return validate(host, { PATH: `${rack.directory}:${process.env.PATH}`, ...environment });
+    return validate(host, { PATH: `${testbed.directory}:${process.env.PATH}`, ...environment });
   }
 
-  function typing(secret) {
-    rack.write('askpass', `#!/bin/sh\necho asked >>asked\necho '${secret}'\n`, 0o755);
+  function askpassEnvironment(secret) {
+    testbed.write('askpass', `#!/bin/sh\necho asked >>asked\necho '${secret}'\n`, 0o755);
     return { SSH_ASKPASS: './askpass', SSH_ASKPASS_REQUIRE: 'force' };
   }
 
   /** The keys that are known for the lab host and the jump host. */
-  function know(ofLabHost, ofJump, ...more) {
+  function writeKnownHosts(labHostKey, jumpKey, ...more) {
     const line = (name, key) =>
-      key === undefined ? '' : `${name} ${rack.read(`/srv/${key}-ed25519.pub`)}`;
-    rack.write(
+      key === undefined ? '' : `${name} ${testbed.read(`/srv/${key}-ed25519.pub`)}`;
+    testbed.write(
       'known',
-      line('127.0.0.1', ofLabHost) + line(`[127.0.0.1]:${PORTS.jump}`, ofJump) + more.join(''),
+      line('127.0.0.1', labHostKey) + line(`[127.0.0.1]:${PORTS.jump}`, jumpKey) + more.join(''),
     );
-    configure(`UserKnownHostsFile ${rack.directory}/known`, 'StrictHostKeyChecking no');
+    configure(`UserKnownHostsFile ${testbed.directory}/known`, 'StrictHostKeyChecking no');
   }
 
   it('resolves ports, aliases, jump hosts and hashed names with ssh2 as OpenSSH would', async () => {
     configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,%r@%h:2203');
     for (const host of [`lab@127.0.0.1:${PORTS.jump}`, 'far']) {
-      assert.equal(passed(await bySsh2(host)).out, 'two-nodes.yml: valid\n');
+      assert.equal(assertPassed(await validateWithSsh2(host)).out, 'two-nodes.yml: valid\n');
     }
-    assert.deepEqual(rack.leftBehind(), []);
+    assert.deepEqual(testbed.listLeftovers(), []);
   });
 
   it('uses agent keys, and only the configured ones with IdentitiesOnly', async () => {
-    const agent = rack.beginProgram('ssh-agent -D -a agent.sock');
+    const agent = testbed.beginProgram('ssh-agent -D -a agent.sock');
     await agent.says(/SSH_AUTH_SOCK/);
-    await rack.sh(
+    await testbed.sh(
       'laptop',
       'SSH_AUTH_SOCK=agent.sock ssh-add -q; cp ~/.ssh/id_ed25519.pub lab.pub',
     );
     const environment = { SSH_AUTH_SOCK: 'agent.sock' };
     configure('IdentitiesOnly yes', 'IdentityFile ~/work/%r');
-    passed(await bySsh2('labhost', environment));
+    assertPassed(await validateWithSsh2('labhost', environment));
     configure('IdentitiesOnly yes', 'IdentityFile ~/work/other');
-    refused(await validate('labhost', environment), 69, /cannot log in to labhost as lab/);
+    assertFailed(await validate('labhost', environment), 69, /cannot log in to labhost as lab/);
   });
 
   it("falls back to the system's ssh for a ProxyCommand or a key with a passphrase", async () => {
     configure('Host labhost', 'ProxyCommand ssh -W %h:%p jump');
-    refused(await bySsh2('labhost'), 69, /not by ssh2/);
-    passed(await validate('labhost'));
-    await rack.sh('laptop', `cp ~/.ssh/id_ed25519 key; ssh-keygen -q -p -a 1 -N sesame -f key`);
+    assertFailed(await validateWithSsh2('labhost'), 69, /not by ssh2/);
+    assertPassed(await validate('labhost'));
+    await testbed.sh('laptop', `cp ~/.ssh/id_ed25519 key; ssh-keygen -q -p -a 1 -N sesame -f key`);
     configure('IdentityFile ~/work/key');
-    passed(await validate('behind', typing('sesame')));
-    await rack.nothingIsLeft();
+    assertPassed(await validate('behind', askpassEnvironment('sesame')));
+    await testbed.waitUntilClean();
   });
 
   it('prompts for a password once, and reports a wrong one', async () => {
     configure('PubkeyAuthentication no');
-    passed(await validate('labhost', typing(PASSWORD)));
-    assert.equal(rack.read('asked'), 'asked\n');
-    refused(
-      await validate('labhost', typing('wrong')),
+    assertPassed(await validate('labhost', askpassEnvironment(PASSWORD)));
+    assert.equal(testbed.read('asked'), 'asked\n');
+    assertFailed(
+      await validate('labhost', askpassEnvironment('wrong')),
       69,
       /^chaos: cannot log in to labhost as lab: .*the password was wrong/m,
       /ssh-copy-id/,
@@ -83,151 +91,153 @@ describe('SSH connection to a lab host', () => {
 
   it('exits on Ctrl-C at the password prompt', async () => {
     configure('PubkeyAuthentication no');
-    const terminal = rack.inTerminal(`${WORDS} labhost`);
+    const terminal = testbed.inTerminal(`${COMMAND} labhost`);
     await terminal.says(/password:/);
     terminal.child.stdin.write('\x03');
     assert.equal((await terminal.ended).code, 130);
-    await rack.nothingIsLeft();
+    await testbed.waitUntilClean();
   });
 
   it('rejects an unknown host key regardless of the configuration, and does not record it', async () => {
-    know(undefined, 'jump');
-    refused(
+    writeKnownHosts(undefined, 'jump');
+    assertFailed(
       await validate('labhost'),
       69,
       /the host key of labhost is unknown/,
       /hint: log in once.*: ssh -F config labhost$/m,
     );
-    know('labhost', undefined);
-    const known = rack.read('known');
-    refused(await validate('behind'), 69, /the host key of jump is unknown/);
-    assert.equal(rack.read('known'), known);
+    writeKnownHosts('labhost', undefined);
+    const known = testbed.read('known');
+    assertFailed(await validate('behind'), 69, /the host key of jump is unknown/);
+    assert.equal(testbed.read('known'), known);
   });
 
   it('rejects a changed key of the lab host or a jump host before prompting for a password', async () => {
-    know('jump', 'jump');
-    const ended = await validate('behind', typing(PASSWORD));
-    refused(
+    writeKnownHosts('jump', 'jump');
+    const ended = await validate('behind', askpassEnvironment(PASSWORD));
+    assertFailed(
       ended,
       69,
       /the host key of behind has changed: .* does not match \S+\/known:1\. /,
       /ssh-keygen -R 127.0.0.1 -f/,
     );
     const [fingerprint] = /SHA256:\S+/.exec(
-      await rack.sh('root', 'ssh-keygen -lf /srv/labhost-ed25519.pub'),
+      await testbed.sh('root', 'ssh-keygen -lf /srv/labhost-ed25519.pub'),
     );
     assert.ok(ended.err.includes(fingerprint));
-    assert.ok(!rack.list('.').includes('asked'));
-    know('labhost', 'labhost');
-    refused(await validate('behind'), 69, /the host key of jump has changed: .*known:2\. /);
+    assert.ok(!testbed.list('.').includes('asked'));
+    writeKnownHosts('labhost', 'labhost');
+    assertFailed(await validate('behind'), 69, /the host key of jump has changed: .*known:2\. /);
   });
 
   it('rejects a known key that is revoked', async () => {
-    know('labhost', 'jump', `@revoked * ${rack.read('/srv/labhost-ed25519.pub')}`);
-    refused(await validate('labhost'), 69, /the host key of labhost is revoked/);
+    writeKnownHosts('labhost', 'jump', `@revoked * ${testbed.read('/srv/labhost-ed25519.pub')}`);
+    assertFailed(await validate('labhost'), 69, /the host key of labhost is revoked/);
   });
 
   it('names an unreachable host, and overwrites the result of an earlier command', async () => {
-    rack.write('junit.xml', 'of last night');
-    refused(
-      await rack.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml --json'),
+    testbed.write('junit.xml', 'of last night');
+    assertFailed(
+      await testbed.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml --json'),
       69,
       /cannot reach 127.0.0.1:9: .*refused/,
     );
-    assert.match(rack.read('junit.xml'), /<error .*cannot reach /);
+    assert.match(testbed.read('junit.xml'), /<error .*cannot reach /);
     configure('PubkeyAuthentication no', 'Host jump', 'Port 9');
-    refused(await validate('behind'), 69, /cannot reach jump: .*refused/);
+    assertFailed(await validate('behind'), 69, /cannot reach jump: .*refused/);
     configure('ConnectTimeout 1');
-    await rack.cut();
-    refused(await validate('labhost'), 69, /cannot reach labhost: no answer within 1 s/);
+    await testbed.cut();
+    assertFailed(await validate('labhost'), 69, /cannot reach labhost: no answer within 1 s/);
   });
 
   it('shows the output of a login that is waiting', async () => {
     configure(`ProxyCommand sh -c 'echo open this address >&2; exec cat 3>&1 >/dev/null'`);
-    const waiting = rack.begin(`${WORDS} labhost`);
+    const waiting = testbed.begin(`${COMMAND} labhost`);
     await waiting.says(/^open this address/);
     waiting.child.kill('SIGTERM');
-    await rack.nothingIsLeft();
+    await testbed.waitUntilClean();
   });
 
   it("waits longer for an agent's confirmation than for a host", async () => {
-    rack.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
-    const asking = { SSH_ASKPASS: `${rack.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
-    await rack.beginProgram('ssh-agent -D -a agent.sock', asking).says(/SSH_AUTH_SOCK/);
-    await rack.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -c');
+    testbed.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
+    const asking = { SSH_ASKPASS: `${testbed.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
+    await testbed.beginProgram('ssh-agent -D -a agent.sock', asking).says(/SSH_AUTH_SOCK/);
+    await testbed.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -c');
     configure('ConnectTimeout 3');
-    passed(await bySsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
+    assertPassed(await validateWithSsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
   });
 
   it('tolerates output from login scripts', async () => {
-    await rack.sh(
+    await testbed.sh(
       'lab',
       `mkdir -p ~/.ssh; echo 'printf "no line feed"; echo noise >&2' >~/.ssh/rc`,
     );
     configure();
     try {
-      assert.equal(passed(await validate('labhost')).out, 'two-nodes.yml: valid\n');
+      assert.equal(assertPassed(await validate('labhost')).out, 'two-nodes.yml: valid\n');
     } finally {
-      await rack.sh('lab', 'rm ~/.ssh/rc');
+      await testbed.sh('lab', 'rm ~/.ssh/rc');
     }
   });
 
   describe('when the host lacks this build', () => {
     it('distinguishes a missing installation from an old version, and installs nothing without --install', async () => {
-      refused(
-        await rack.chaos('doctor --on bare'),
+      assertFailed(
+        await testbed.chaos('doctor --on bare'),
         69,
         /bare: chaos is not installed; Node is not installed/,
         /--install/,
       );
-      refused(
-        await rack.chaos('run two-nodes.yml --on old'),
+      assertFailed(
+        await testbed.chaos('run two-nodes.yml --on old'),
         69,
         /old: found chaos 0\.0\.9 .* in \/srv\/old, but this machine has \d/,
         /--install/,
       );
-      assert.deepEqual(rack.list('/srv/new'), ['run']);
-      assert.deepEqual(rack.list('/srv/lab/.local'), []);
+      assert.deepEqual(testbed.list('/srv/new'), ['run']);
+      assert.deepEqual(testbed.list('/srv/lab/.local'), []);
     });
 
     it('installs everything with --install, without a network, and produces the same run', async () => {
-      const { err } = passed(await rack.chaos('run two-nodes.yml --on bare --install --out there'));
+      const { err } = assertPassed(
+        await testbed.chaos('run two-nodes.yml --on bare --install --out there'),
+      );
       assert.match(
         err,
         /installing chaos .* and Node[^]*embedded kernel[^]*images base@bookworm, engine@bookworm, linux@bookworm\n/,
       );
-      assert.match(passed(await rack.chaos('replay there')).out, /^identical/);
-      const again = passed(await rack.chaos('doctor two-nodes.yml --on bare --install'));
+      assert.match(assertPassed(await testbed.chaos('replay there')).out, /^identical/);
+      const again = assertPassed(await testbed.chaos('doctor two-nodes.yml --on bare --install'));
       assert.equal(again.err, '');
       assert.match(again.out, /^ok +embedded kernel .*boots$/m);
       assert.match(
         again.out,
         /^ok +lab host +new@127.0.0.1:2202, using ssh2; chaos is installed in \/srv\/new\//m,
       );
-      assert.deepEqual(rack.leftBehind('new'), []);
+      assert.deepEqual(testbed.listLeftovers('new'), []);
     });
 
     it('leaves no partial installation on a full disk', async () => {
-      await rack.onHost('bare', 'mount -t tmpfs -o size=1m none /srv/new');
+      await testbed.onHost('bare', 'mount -t tmpfs -o size=1m none /srv/new');
       try {
-        refused(
-          await rack.chaos('doctor --on bare --install'),
+        assertFailed(
+          await testbed.chaos('doctor --on bare --install'),
           69,
           /bare: cannot install chaos in \S+: no space left/,
         );
-        assert.equal(await rack.onHost('bare', 'ls -A /srv/new/.local/share'), '');
+        assert.equal(await testbed.onHost('bare', 'ls -A /srv/new/.local/share'), '');
       } finally {
-        await rack.onHost('bare', 'umount -l /srv/new');
+        await testbed.onHost('bare', 'umount -l /srv/new');
       }
     });
 
     it('leaves no partial installation when the connection is cut', async () => {
-      const installing = rack.begin('doctor --on bare --install --heartbeat 3s');
+      const installing = testbed.begin('doctor --on bare --install --heartbeat 3s');
       await installing.says(/installing chaos/);
-      await rack.cut();
+      await testbed.cut();
       installing.child.kill('SIGKILL');
-      await until(() => assert.deepEqual(rack.list('/srv/new/.local/share'), []));
-      await rack.nothingIsLeft('new');
+      await retryUntilPassing(() => assert.deepEqual(testbed.list('/srv/new/.local/share'), []));
+      await testbed.waitUntilClean('new');
     });
   });
 });

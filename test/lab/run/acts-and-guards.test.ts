@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { RunEvent } from '../../../src/record/events.ts';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const SCENARIO = 'test/lab/run/scenarios/acts-and-guards.yml';
 
@@ -16,18 +16,21 @@ describe('actions and guards on a VRRP pair', function () {
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  function edge(step: string, which: 'start' | 'end'): Extract<RunEvent, { type: 'edge' }> {
+  function findBoundary(step: string, which: 'start' | 'end'): Extract<RunEvent, { type: 'edge' }> {
     const found = events.find((e) => e.type === 'edge' && e.step === step && e.edge === which);
     assert.ok(found?.type === 'edge', `no ${which} of ${step}`);
     return found;
   }
 
   it('runs an action for its duration, and starts the next step after it ends', () => {
-    const acts = events.filter((e) => e.type === 'act').map(({ step, rc }) => `${step} ${rc}`);
-    assert.deepEqual(acts, ['alone 1', 'shut 0', 'wait 0', 'open 0']);
-    const tookNs = edge('wait', 'end').to - edge('wait', 'start').from;
+    const actions = events.filter((e) => e.type === 'act').map(({ step, rc }) => `${step} ${rc}`);
+    assert.deepEqual(actions, ['alone 1', 'shut 0', 'wait 0', 'open 0']);
+    const tookNs = findBoundary('wait', 'end').to - findBoundary('wait', 'start').from;
     assert.ok(tookNs >= 6e9 && tookNs < 6.5e9, `${tookNs}`);
-    assert.equal(edge('open', 'start').scheduled, edge('wait', 'end').scheduled + 100e6);
+    assert.equal(
+      findBoundary('open', 'start').scheduled,
+      findBoundary('wait', 'end').scheduled + 100e6,
+    );
   });
 
   it('shows a command only the processes of its node', () => {
@@ -38,14 +41,14 @@ describe('actions and guards on a VRRP pair', function () {
   it('ends a step exactly when its guard condition has been true long enough', () => {
     const tripped = events.find((e) => e.type === 'guard' && e.guard === 'both');
     assert.ok(tripped?.type === 'guard');
-    assert.equal(edge('cut', 'end').scheduled, tripped.since + 2e9);
+    assert.equal(findBoundary('cut', 'end').scheduled, tripped.since + 2e9);
     // two masters for the two seconds, and until the next advert of either is heard: they are a second apart
-    const seconds = measure(report, 'dual-master[cut]');
+    const seconds = getMeasure(report, 'dual-master[cut]');
     assert.ok(seconds >= 2 && seconds < 3.1, `${seconds}`);
   });
 
   it('stops the timeline on a guard: active steps end and later steps are skipped', () => {
-    assert.equal(edge('side', 'end').scheduled, edge('again', 'end').scheduled);
+    assert.equal(findBoundary('side', 'end').scheduled, findBoundary('again', 'end').scheduled);
     assert.ok(
       events.some((e) => e.type === 'skipped' && e.step === 'later' && e.guard === 'enough'),
     );

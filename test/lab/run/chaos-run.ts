@@ -9,7 +9,7 @@ import { globSync } from 'tinyglobby';
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
 /** The part of report.json that these tests read (see src/report/report.schema.ts). */
-export interface Report {
+export interface TestReport {
   readonly run: { readonly id: string; readonly seed: number; readonly durationMs: number };
   readonly verdict: { readonly outcome: string; readonly reason: string };
   readonly digest: string;
@@ -18,11 +18,11 @@ export interface Report {
   readonly measures: readonly { readonly name: string; readonly value: number | null }[];
 }
 
-export interface ChaosRun {
+export interface ChaosRunResult {
   readonly code: number;
   readonly output: string;
   /** one per run, in order of their directories */
-  readonly reports: readonly Report[];
+  readonly reports: readonly TestReport[];
   /** events.ndjson of each, in the same order */
   readonly logs: readonly string[];
   /** of a single run: what its daemons wrote, by 'node/service.log' */
@@ -33,7 +33,7 @@ export interface ChaosRun {
 export const SEED = process.env['CHAOS_TEST_SEED'] ?? '1';
 
 /** The built CLI, as a user calls it; its run directories are read and removed. */
-export async function chaosRun(...args: readonly string[]): Promise<ChaosRun> {
+export async function chaosRun(...args: readonly string[]): Promise<ChaosRunResult> {
   const out = mkdtempSync(join(tmpdir(), 'chaos-test-'));
   try {
     const seed = args.some((arg) => /^--seeds?$/u.test(arg)) ? [] : ['--seed', SEED];
@@ -61,12 +61,12 @@ function execute(argv: readonly string[]): Promise<{ code: number; output: strin
   });
 }
 
-function readReports(directory: string): readonly Report[] {
-  return filesOf(directory, 'report.json').map((text) => JSON.parse(text) as Report);
+function readReports(directory: string): readonly TestReport[] {
+  return readRunFiles(directory, 'report.json').map((text) => JSON.parse(text) as TestReport);
 }
 
 function readLogs(directory: string): readonly string[] {
-  return filesOf(directory, 'events.ndjson');
+  return readRunFiles(directory, 'events.ndjson');
 }
 
 function readServiceLogs(directory: string): Record<string, string> {
@@ -76,7 +76,7 @@ function readServiceLogs(directory: string): Record<string, string> {
   );
 }
 
-function filesOf(directory: string, name: string): readonly string[] {
+function readRunFiles(directory: string, name: string): readonly string[] {
   const files = readdirSync(directory).includes('report.json')
     ? [join(directory, name)]
     : // beside the run directories of several runs lies their table, as files
@@ -89,7 +89,7 @@ function filesOf(directory: string, name: string): readonly string[] {
 }
 
 /** The value of a measure; fails when the run has no such measure or no value for it. */
-export function measure(report: Report, name: string): number {
+export function getMeasure(report: TestReport, name: string): number {
   const value = report.measures.find((m) => m.name === name)?.value;
   assert.ok(
     value !== undefined && value !== null,
@@ -98,7 +98,7 @@ export function measure(report: Report, name: string): number {
   return value;
 }
 
-export function onlyReport(run: ChaosRun): Report {
+export function onlyReport(run: ChaosRunResult): TestReport {
   assert.equal(run.reports.length, 1, run.output);
-  return run.reports[0] as Report;
+  return run.reports[0] as TestReport;
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 describe('scenarios/ospf-convergence.yml', () => {
   let report, silent, healed, unplugged;
@@ -20,7 +20,7 @@ describe('scenarios/ospf-convergence.yml', () => {
     assert.ok(phases[0].afterMs >= 2990 && phases[0].afterMs <= 4010, JSON.stringify(phases));
     assert.ok(fullMs - phases[0].afterMs < 300);
     assert.ok(Math.abs(loss.totalMs - fullMs) <= 20);
-    assert.ok(Math.abs(measure(report, 'silent-cut') * 1e3 - fullMs) < 1e-3);
+    assert.ok(Math.abs(getMeasure(report, 'silent-cut') * 1e3 - fullMs) < 1e-3);
     assert.equal(report.convergence.timers.find(({ name }) => name === 'dead').valueMs, 4000);
   });
 

@@ -52,8 +52,8 @@ describe('chaos debug', function () {
       ['events.ndjson', 'host.ndjson'].map((name) => readFileSync(join(work, 'fw', name)));
     const before = stored();
     const command = 'stty rows 50 cols 200; exec "$NODE" "$MAIN" debug fw fw-b --at deaf';
-    const shown = start('script', ['-qefc', command, '/dev/null']);
-    const screen = await shown(/Opening a shell in fw-b/);
+    const waitForOutput = start('script', ['-qefc', command, '/dev/null']);
+    const screen = await waitForOutput(/Opening a shell in fw-b/);
     assert.match(screen, /Events match the stored run/);
     assert.match(screen, /Active fault "deaf"/);
 
@@ -61,7 +61,7 @@ describe('chaos debug', function () {
     child.stdin.write(
       'stty size; tcpdump -nc 2 -i eth1 vrrp; ip -br address; vtysh -c "show ip route"; echo end$?\n',
     );
-    const output = await shown(/end\d/);
+    const output = await waitForOutput(/end\d/);
     assert.match(output, /50 200/);
     assert.match(output, /2 packets captured/);
     assert.match(output, VIRTUAL_ADDRESS);
@@ -79,7 +79,7 @@ describe('chaos debug', function () {
   it('prevents nodes from switching the clock, and cleans up after kill -9', async () => {
     await chaos('run', 'two-nodes.yml', '--quiet', '--out', 'two');
     const script = 'echo N >/sys/module/um_time/parameters/real_time; echo tried; sleep 1000';
-    const shown = start(process.execPath, [
+    const waitForOutput = start(process.execPath, [
       main,
       'debug',
       'two',
@@ -91,7 +91,7 @@ describe('chaos debug', function () {
       '-c',
       script,
     ]);
-    await shown(/tried/);
+    await waitForOutput(/tried/);
     const setting = await chaos(
       'lab',
       'exec',

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chaos } from '../../cli/chaos.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -21,15 +21,15 @@ function codeBlocks(page: string) {
 function assertOutputMatches(output: string, sample: string) {
   const oneLine = (text: string) => text.replaceAll(/\s+/gu, ' ').trim();
   let rest = oneLine(output);
-  for (const piece of sample.split('…').map(oneLine)) {
-    const index = rest.indexOf(piece);
-    assert.ok(index >= 0, `"${piece}" is missing or out of order in:\n${output}`);
-    rest = rest.slice(index + piece.length);
+  for (const fragment of sample.split('…').map(oneLine)) {
+    const index = rest.indexOf(fragment);
+    assert.ok(index >= 0, `"${fragment}" is missing or out of order in:\n${output}`);
+    rest = rest.slice(index + fragment.length);
   }
 }
 
 describe('examples in the documentation', () => {
-  const home = scratch();
+  const home = useTempDirectory();
 
   it('gives the documented output when the tutorial is pasted into a shell', () => {
     const blocks = codeBlocks('docs/tutorial.md');

@@ -100,10 +100,10 @@ describe('chaos export', function () {
   });
 
   it('explains an --out that is a directory or is in a missing directory', () => {
-    const stderrOf = (out) =>
+    const exportError = (out) =>
       chaos(['export', 'original', '--out', out], directory, { env }).stderr;
-    assert.match(stderrOf('original'), /original is a directory/);
-    assert.match(stderrOf('absent/x.tar.gz'), /the directory \S*absent does not exist/);
+    assert.match(exportError('original'), /original is a directory/);
+    assert.match(exportError('absent/x.tar.gz'), /the directory \S*absent does not exist/);
   });
 
   it('stops a debug command whose output has no reader', () => {

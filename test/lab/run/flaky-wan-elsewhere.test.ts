@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { ensureTrees } from '../../../src/image/ensure.ts';
-import { engineNode } from '../../../src/runner/images/lab-images.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
+import { findEngineNodeDirectory } from '../../../src/runner/images/lab-images.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
-const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 it('flaky-wan has the same checksum on a Debian 13 without daemons, from another checkout', async function () {
   if (process.getuid?.() !== 0) this.skip();
-  await ensureTrees(['base@trixie'], {
+  await ensureBuiltInImages(['base@trixie'], {
     environment: process.env,
     progress: (line) => console.error(line),
   });
   const warp = ['--kernel', 'embedded', '--clock', 'warp'];
   const here = onlyReport(await chaosRun('scenarios/flaky-wan.yml', '--seed', '1', ...warp));
-  const program = fileOf('programs/on-debian-13.sh');
-  const argv = ['--mount', '--propagation', 'private', 'sh', program, fileOf('../../..')];
+  const program = resolvePath('programs/on-debian-13.sh');
+  const argv = ['--mount', '--propagation', 'private', 'sh', program, resolvePath('../../..')];
   // A distribution's Node would need its shared libraries.
-  const node = `${engineNode(process.env)}/node`;
+  const node = `${findEngineNodeDirectory(process.env)}/node`;
   const output = execFileSync('unshare', [...argv, node], { encoding: 'utf8' });
   assert.match(output, /^13\./m);
   assert.equal(/^checksum\s+(\w+)$/m.exec(output)?.[1], here.digest, output);

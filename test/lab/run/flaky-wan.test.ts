@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 describe('flaky-wan on real daemons', function () {
   this.timeout(600_000);
@@ -15,6 +15,6 @@ describe('flaky-wan on real daemons', function () {
     assert.match(report.verdict.outcome, /^(pass|fail)$/, run.output);
     assert.equal(run.code, report.verdict.outcome === 'pass' ? 0 : 1);
     // site b is deaf for 45 s, and its firewall waits for less than four; in bursts it is a matter of luck
-    assert.ok(measure(report, 'dual-master[deaf]') > 41);
+    assert.ok(getMeasure(report, 'dual-master[deaf]') > 41);
   });
 });

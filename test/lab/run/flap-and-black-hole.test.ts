@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 it('flap and black hole pass on the host kernel, without netem', async function () {
   this.timeout(600_000);
@@ -8,5 +8,5 @@ it('flap and black hole pass on the host kernel, without netem', async function 
   const report = onlyReport(run);
   assert.equal(report.verdict.outcome, 'pass', run.output);
   assert.equal(run.code, 0);
-  assert.ok(measure(report, 'dual-master[dead]') > 5, 'the dead link must cause two masters');
+  assert.ok(getMeasure(report, 'dual-master[dead]') > 5, 'the dead link must cause two masters');
 });

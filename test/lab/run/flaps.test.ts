@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { RunEvent } from '../../../src/record/events.ts';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
-type Edge = Extract<RunEvent, { type: 'edge' }>;
+type BoundaryEvent = Extract<RunEvent, { type: 'edge' }>;
 
 describe('random flaps, multi-fault steps and repetitions', function () {
   this.timeout(600_000);
@@ -18,15 +18,18 @@ describe('random flaps, multi-fault steps and repetitions', function () {
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  function edges(step: string, ...kinds: readonly Edge['edge'][]): readonly Edge[] {
+  function findBoundaries(
+    step: string,
+    ...kinds: readonly BoundaryEvent['edge'][]
+  ): readonly BoundaryEvent[] {
     return events.filter(
-      (e): e is Edge & { t: number } =>
+      (e): e is BoundaryEvent & { t: number } =>
         e.type === 'edge' && e.step === step && kinds.includes(e.edge),
     );
   }
 
   it("toggle at random times and end in the off state", () => {
-    const changes = edges('noisy', 'on', 'off');
+    const changes = findBoundaries('noisy', 'on', 'off');
     assert.ok(changes.length > 10);
     assert.deepEqual(
       changes.map(({ edge }) => edge),
@@ -44,31 +47,33 @@ describe('random flaps, multi-fault steps and repetitions', function () {
   }); // prettier-ignore
 
   it('apply several faults in one transaction', () => {
-    const on = edges('noisy', 'on')[1];
+    const on = findBoundaries('noisy', 'on')[1];
     assert.ok(on);
-    const read = events.flatMap((e) =>
+    const readBacks = events.flatMap((e) =>
       e.type === 'in-force' && e.step === 'noisy' && e.t === on.to ? [e.readBack] : [],
     );
-    assert.equal(read.length, 2, 'both directions');
-    for (const text of read) assert.match(text, /5ms|5 ms|delay/);
+    assert.equal(readBacks.length, 2, 'both directions');
+    for (const text of readBacks) assert.match(text, /5ms|5 ms|delay/);
   });
 
   it('lose packets for exactly as long as the fault is active', () => {
-    const [on, off] = [edges('noisy', 'on'), edges('noisy', 'off')];
-    const inForceS = on.reduce((sum, { from }, i) => sum + ((off[i]?.to ?? 0) - from) / 1e9, 0);
-    const lostS = measure(report, 'lost[noisy]');
+    const [on, off] = [findBoundaries('noisy', 'on'), findBoundaries('noisy', 'off')];
+    const activeS = on.reduce((sum, { from }, i) => sum + ((off[i]?.to ?? 0) - from) / 1e9, 0);
+    const lostS = getMeasure(report, 'lost[noisy]');
     // every packet for itself, a hundred a second: one interval a flap at each end
-    assert.ok(Math.abs(lostS - inForceS) <= on.length * 0.02, `${lostS} s of ${inForceS} s`);
+    assert.ok(Math.abs(lostS - activeS) <= on.length * 0.02, `${lostS} s of ${activeS} s`);
   });
 
   it('repeat at exact intervals, each with a separate window', () => {
-    const starts = [1, 2, 3, 4, 5].map((n) => edges(`cut[${n}]`, 'start')[0]?.scheduled ?? NaN);
+    const starts = [1, 2, 3, 4, 5].map(
+      (n) => findBoundaries(`cut[${n}]`, 'start')[0]?.scheduled ?? NaN,
+    );
     assert.deepEqual(
       starts,
       [24, 26, 28, 30, 32].map((s) => s * 1e9),
     );
     for (const n of [1, 2, 3, 4, 5]) {
-      assert.ok(Math.abs(measure(report, `lost[cut[${n}]]`) - 0.5) < 0.03);
+      assert.ok(Math.abs(getMeasure(report, `lost[cut[${n}]]`) - 0.5) < 0.03);
     }
   });
 });

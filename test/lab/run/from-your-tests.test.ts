@@ -4,14 +4,14 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chaos } from '../../cli/chaos.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const page = readFileSync(join(root, 'docs/guides/from-your-tests.md'), 'utf8');
 
 describe('the tests of docs/guides/from-your-tests.md', function () {
   this.timeout(600_000);
-  const project = scratch();
+  const project = useTempDirectory();
 
   beforeEach(() => {
     for (const name of ['node_modules', 'node_modules/.bin', 'tests'])
@@ -54,8 +54,8 @@ describe('the tests of docs/guides/from-your-tests.md', function () {
     const { status, stdout } = runExample('node:test');
     assert.equal(status, 1, stdout);
     // figures are those of a build
-    const words = (text: string) => text.replaceAll(/\d[\d.-]*/g, '#').replaceAll(/^ +/gm, '');
-    const shown = /^```\n(FAIL[^]*?)```/m.exec(page)?.[1] ?? 'nothing';
-    assert(words(stdout).includes(words(shown)), stdout);
+    const normalize = (text: string) => text.replaceAll(/\d[\d.-]*/g, '#').replaceAll(/^ +/gm, '');
+    const documented = /^```\n(FAIL[^]*?)```/m.exec(page)?.[1] ?? 'nothing';
+    assert(normalize(stdout).includes(normalize(documented)), stdout);
   });
 });

@@ -14,7 +14,7 @@ function wasHostSlow({ verdict, host }): boolean {
  * and nothing is left. The embedded kernel stops as a whole while it waits for the host's disk, sometimes for a second. The
  * right verdict is then "inconclusive". The suite fails if every such run ends that way (test/slow-host.ts).
  */
-export function assertHeld(report, { code, output }): void {
+export function assertRunPassed(report, { code, output }): void {
   const { verdict, dose, clean } = report;
   const wasLate = wasHostSlow(report);
   // A late edge makes its step shorter or longer.

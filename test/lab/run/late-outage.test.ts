@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 it('detects an outage at the end of a run, before any probe has timed out', async function () {
   this.timeout(600_000);
@@ -10,7 +10,7 @@ it('detects an outage at the end of a run, before any probe has timed out', asyn
     ['fail', 'fail', 'pass'],
     run.output,
   );
-  assert.ok(Math.abs(measure(report, 'no-ping') - 0.8) <= 0.02, run.output);
+  assert.ok(Math.abs(getMeasure(report, 'no-ping') - 0.8) <= 0.02, run.output);
   assert.ok(report.run.durationMs < 2900, String(report.run.durationMs));
 });
 
@@ -18,5 +18,5 @@ it('does not end the recovery before a probe has reported an outage that the las
   const run = await chaosRun('test/lab/run/scenarios/slow-detection.yml', '--kernel', 'embedded');
   const report = onlyReport(run);
   assert.equal(report.verdict.outcome, 'pass', run.output);
-  assert.ok(measure(report, 'outage') > 3, run.output);
+  assert.ok(getMeasure(report, 'outage') > 3, run.output);
 });

@@ -17,7 +17,7 @@ describe('targets that are resolved during the run', function () {
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  function named(step: string): string {
+  function describeTarget(step: string): string {
     const found = events.find((event) => event.type === 'target' && event.step === step);
     assert.ok(found?.type === 'target', `${step} has no target event`);
     const links = new Set(found.directions.map(({ link }) => link));
@@ -25,8 +25,8 @@ describe('targets that are resolved during the run', function () {
   }
 
   it("use the signal's value at the time of injection", () => {
-    assert.equal(named('master'), 'end: now gw.master is r1: to-r1');
-    assert.equal(named('next'), 'end: now gw.master is r2: to-r2');
+    assert.equal(describeTarget('master'), 'end: now gw.master is r1: to-r1');
+    assert.equal(describeTarget('next'), 'end: now gw.master is r2: to-r2');
   });
 
   it("receive the fault, so the master steps down shortly after", () => {
@@ -36,16 +36,16 @@ describe('targets that are resolved during the run', function () {
       (e) => e.type === 'signal' && e.signal === 'gw.master' && e.value === 'none' && e.t > start.t,
     );
     assert.ok(lost !== undefined && lost.t - start.t < 100e6);
-    const inForce = events.filter((e) => e.type === 'in-force' && e.step === 'next');
-    assert.deepEqual([...new Set(inForce.map((e) => (e.type === 'in-force' ? e.link : '')))], ['to-r2']);
+    const activeEvents = events.filter((e) => e.type === 'in-force' && e.step === 'next');
+    assert.deepEqual([...new Set(activeEvents.map((e) => (e.type === 'in-force' ? e.link : '')))], ['to-r2']);
   }); // prettier-ignore
 
   it('are skipped when they match nothing, which makes the run inconclusive with a reason', () => {
     assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'nobody'));
     assert.equal(report.verdict.outcome, 'inconclusive');
-    const why =
+    const reason =
       /'nobody' was not injected: gw.master was none, which does not name a target in the lab/;
-    assert.match(report.verdict.reason, why);
+    assert.match(report.verdict.reason, reason);
   });
 
   it('appear in the report with their resolved names', () => {
@@ -53,6 +53,6 @@ describe('targets that are resolved during the run', function () {
       report.faults.find((fault) => fault.step === step)?.target;
     assert.match(target('master') ?? '', /to-r1/);
     assert.match(target('next') ?? '', /to-r2/);
-    assert.match(named('any[1]'), /^link: pick 1 of 2 is (to-r[12]): \1$/);
+    assert.match(describeTarget('any[1]'), /^link: pick 1 of 2 is (to-r[12]): \1$/);
   });
 });

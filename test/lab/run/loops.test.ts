@@ -5,31 +5,33 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const main = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 const NIGHTLY = 'run two-nodes --seeds 1..2 --jobs 1 --quiet --out nightly --junit all.xml';
 
 describe('a batch with a fixed --out directory', function () {
   this.timeout(300_000);
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const argv = [main, ...NIGHTLY.split(' ')];
   const within = (...names: readonly string[]): string => join(path(), 'nightly', ...names);
-  const runOf = (seed: number) => {
+  const readRun = (seed: number) => {
     const file = within(`two-nodes-${seed}`, 'run.json');
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   };
-  const startsOf = () => [1, 2].map((seed) => runOf(seed)?.startedAt);
+  const startTimes = () => [1, 2].map((seed) => readRun(seed)?.startedAt);
 
   /** The same command to its end. Gives which seeds have run anew, and JUnit. */
-  const night = () => {
-    const before = startsOf();
+  const runBatch = () => {
+    const before = startTimes();
     const { status, stdout, stderr } = spawnSync(process.execPath, argv, {
       cwd: path(),
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);
-    const anew = startsOf().flatMap((start, index) => (start === before[index] ? [] : [index + 1]));
+    const anew = startTimes().flatMap((start, index) =>
+      start === before[index] ? [] : [index + 1],
+    );
     const pages = /^(?:table-.*|index\.html|history\.ndjson|metrics\.prom)$/;
     assert.deepEqual(
       readdirSync(within()).filter((name) => !pages.test(name)),
@@ -40,18 +42,18 @@ describe('a batch with a fixed --out directory', function () {
   };
 
   it('reruns everything each time, but resumes a killed batch and reports that', async () => {
-    const first = night();
+    const first = runBatch();
     assert.doesNotMatch(first.junit, /kept/);
     assert.match(
       first.stdout,
       /^two-nodes: 2 runs, 2 passed\n\nmeasure .*\n\nBoth runs passed\.\n/s,
     );
-    for (const [one] of first.junit.matchAll(/<testcase.*?<\/testcase>/gs)) {
-      assert.match(one, /report: nightly\/two-nodes-[12]\/report\.html</);
+    for (const [testCase] of first.junit.matchAll(/<testcase.*?<\/testcase>/gs)) {
+      assert.match(testCase, /report: nightly\/two-nodes-[12]\/report\.html</);
     }
 
-    const itself = ['replay', 'nightly/two-nodes-1', '--out', 'nightly/two-nodes-1'];
-    const replay = spawnSync(process.execPath, [main, ...itself], {
+    const replayOntoItself = ['replay', 'nightly/two-nodes-1', '--out', 'nightly/two-nodes-1'];
+    const replay = spawnSync(process.execPath, [main, ...replayOntoItself], {
       cwd: path(),
       encoding: 'utf8',
     });
@@ -79,7 +81,7 @@ describe('a batch with a fixed --out directory', function () {
       'a run that has no replacement yet must be kept',
     );
 
-    const rest = night();
+    const rest = runBatch();
     assert.deepEqual(rest.anew, [2]);
     const kept =
       /name="seed" value="1".*name="kept" value="kept from an interrupted batch \(started 20.*name="seed" value="2"/s;
@@ -87,17 +89,17 @@ describe('a batch with a fixed --out directory', function () {
     assert.equal(rest.junit.match(/name="kept"/g)?.length, 1);
     assert.match(rest.stdout, /^two-nodes seed 1 {2}kept from an interrupted batch/m);
 
-    const next = night();
+    const next = runBatch();
     assert.deepEqual(next.anew, [1, 2]);
     assert.doesNotMatch(next.junit + next.stdout, /kept/);
   });
 
   it('does not reuse runs from another build', () => {
-    night();
+    runBatch();
     for (const seed of [1, 2]) writeFileSync(within(`two-nodes-${seed}`, 'unfinished-loop'), '');
-    const run = runOf(2);
+    const run = readRun(2);
     const other = { ...run, build: { ...run.build, engine: '0123456789abcdef' } };
     writeFileSync(within('two-nodes-2/run.json'), JSON.stringify(other));
-    assert.deepEqual(night().anew, [2]);
+    assert.deepEqual(runBatch().anew, [2]);
   });
 });

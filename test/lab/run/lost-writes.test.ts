@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport, type Report } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type TestReport } from './chaos-run.ts';
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
@@ -7,17 +7,17 @@ const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 describe('durability of acknowledged writes', function () {
   this.timeout(900_000);
 
-  const run = async (scenario: string, ...set: readonly string[]): Promise<Report> =>
+  const run = async (scenario: string, ...set: readonly string[]): Promise<TestReport> =>
     onlyReport(await chaosRun(`scenarios/${scenario}.yml`, ...WARP, ...set));
 
-  const failed = ({ checks }: Report): readonly string[] =>
+  const failed = ({ checks }: TestReport): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
   it('loses the same PostgreSQL writes in each run with local commits', async () => {
     const report = await run('postgres-two-primaries', '--set', 'commit=local');
     assert.deepEqual(failed(report), ['no acknowledged write is lost'], report.verdict.reason);
     // the old primary took five a second for as long as it was cut off, and until it was rewound
-    assert.ok(measure(report, 'lost') >= 100);
+    assert.ok(getMeasure(report, 'lost') >= 100);
     const again = await run('postgres-two-primaries', '--set', 'commit=local');
     assert.equal(again.digest, report.digest);
   });
@@ -25,8 +25,8 @@ describe('durability of acknowledged writes', function () {
   it('loses no PostgreSQL writes with synchronous commits, but makes clients wait', async () => {
     const report = await run('postgres-two-primaries');
     assert.deepEqual(failed(report), [], report.verdict.reason);
-    assert.equal(measure(report, 'lost'), 0);
-    assert.ok(measure(report, 'outage-a') > 15_000);
+    assert.equal(getMeasure(report, 'lost'), 0);
+    assert.ok(getMeasure(report, 'outage-a') > 15_000);
   });
 
   it('loses the Redis writes of the whole cut', async () => {
@@ -36,13 +36,13 @@ describe('durability of acknowledged writes', function () {
       ['lost writes span at most max-lag plus 2 s'],
       report.verdict.reason,
     );
-    assert.ok(measure(report, 'lost-span') > 30_000);
+    assert.ok(getMeasure(report, 'lost-span') > 30_000);
   });
 
   it('loses the same few seconds of Redis writes in each run with min-replicas-to-write', async () => {
     const report = await run('redis-two-masters');
     assert.deepEqual(failed(report), [], report.verdict.reason);
-    assert.ok(measure(report, 'lost') > 0);
+    assert.ok(getMeasure(report, 'lost') > 0);
     const again = await run('redis-two-masters');
     assert.equal(again.digest, report.digest);
   });

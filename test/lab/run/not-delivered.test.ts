@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { chaosRun, onlyReport, type ChaosRun, type Report } from './chaos-run.ts';
+import { chaosRun, onlyReport, type ChaosRunResult, type TestReport } from './chaos-run.ts';
 
 const SCENARIO = 'test/lab/run/scenarios/not-delivered.yml';
 
-interface DosedReport extends Report {
+interface ReportWithVerification extends TestReport {
   readonly dose: { readonly outcome: string; readonly problems: readonly string[] };
-  readonly faults: readonly (Report['faults'][number] & {
+  readonly faults: readonly (TestReport['faults'][number] & {
     readonly doses: readonly { readonly seen: number; readonly judged: string }[];
   })[];
 }
 
 describe('a run whose faults do not have the configured effect', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
 
   before(async () => {
     run = await chaosRun(SCENARIO, '--kernel', 'embedded', '--clock', 'warp');
@@ -20,12 +20,12 @@ describe('a run whose faults do not have the configured effect', function () {
 
   it('is inconclusive although every check passes, and names the fault and the reason', () => {
     assert.equal(run.code, 2, run.output);
-    const report = onlyReport(run) as DosedReport;
+    const report = onlyReport(run) as ReportWithVerification;
     assert.deepEqual([...new Set(report.checks.map(({ outcome }) => outcome))], ['pass']);
     assert.equal(report.verdict.outcome, 'inconclusive');
     assert.equal(report.dose.outcome, 'not-delivered');
-    const why = /refused: left: ip link set eth9 up: exit code 1: Cannot find device "eth9"/;
-    assert.match(report.dose.problems.join('\n'), why);
+    const reason = /refused: left: ip link set eth9 up: exit code 1: Cannot find device "eth9"/;
+    assert.match(report.dose.problems.join('\n'), reason);
     assert.match(
       run.output,
       /The fault did not have the configured effect: refused: left: ip link set eth9 up/,
@@ -33,7 +33,7 @@ describe('a run whose faults do not have the configured effect', function () {
   });
 
   it('reports that no packet hit an idle fault', () => {
-    const { faults } = onlyReport(run) as DosedReport;
+    const { faults } = onlyReport(run) as ReportWithVerification;
     const silent = faults.find(({ step }) => step === 'silent');
     assert.deepEqual(
       silent?.doses.map(({ seen, judged }) => `${seen} ${judged}`),

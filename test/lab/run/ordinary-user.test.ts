@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { guestDockerHere } from '../containerlab/guest-docker-here.ts';
+import { findTestGuestDocker } from '../containerlab/guest-docker-here.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
@@ -45,9 +45,9 @@ describe('an ordinary user', function () {
     base = mkdtempSync(join(tmpdir(), 'ordinary-'));
     // mkdtemp makes it ours alone
     spawnSync('chmod', ['755', base]);
-    const able =
+    const canRun =
       process.getuid?.() === 0 && chaos(USERS[0], 'kernel', 'info').stdout.includes('warp');
-    if (able) return;
+    if (canRun) return;
     assert(
       process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined,
       'this machine cannot run the test',
@@ -89,8 +89,8 @@ describe('an ordinary user', function () {
     mkdirSync(home);
     chownSync(home, user, user);
     const archive = join(home, 'images.tar');
-    const ofRoot = ['images', 'export', archive, 'base', 'linux', 'engine'];
-    const exported = spawnSync(process.execPath, [main, ...ofRoot], { encoding: 'utf8' });
+    const exportArguments = ['images', 'export', archive, 'base', 'linux', 'engine'];
+    const exported = spawnSync(process.execPath, [main, ...exportArguments], { encoding: 'utf8' });
     assert.equal(exported.status, 0, exported.stderr);
     // in a mount namespace of this command's own
     const script = `
@@ -109,7 +109,7 @@ describe('an ordinary user', function () {
   });
 
   it('runs containers with a private containerlab and the images that root has built', function () {
-    const docker = guestDockerHere();
+    const docker = findTestGuestDocker();
     if (docker === undefined) this.skip();
     const [user] = USERS;
     const home = join(base, 'containers');

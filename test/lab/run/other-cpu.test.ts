@@ -16,18 +16,18 @@ const THIS_CPU = OTHER_CPU.replaceAll(/-./g, '-Q');
 
 describe('a keepalived pair and an FRR router', function () {
   this.timeout(600_000);
-  const made: string[] = [];
+  const directories: string[] = [];
   after(() => {
-    for (const path of made) rmSync(path, { recursive: true, force: true });
+    for (const path of directories) rmSync(path, { recursive: true, force: true });
   });
 
   /** The shipped scenario; of its routers' C library it is said what CPU it is to see. */
-  async function log(tunables: string): Promise<string> {
-    const place = mkdtempSync(join(tmpdir(), 'other-cpu-'));
-    made.push(place);
-    cpSync('labs/vrrp-pair', join(place, 'labs/vrrp-pair'), { recursive: true });
-    cpSync('scenarios/vrrp-loss.yml', join(place, 'scenarios/vrrp-loss.yml'));
-    const lab = join(place, 'labs/vrrp-pair/vrrp-pair.clab.yml');
+  async function runWithTunables(tunables: string): Promise<string> {
+    const directory = mkdtempSync(join(tmpdir(), 'other-cpu-'));
+    directories.push(directory);
+    cpSync('labs/vrrp-pair', join(directory, 'labs/vrrp-pair'), { recursive: true });
+    cpSync('scenarios/vrrp-loss.yml', join(directory, 'scenarios/vrrp-loss.yml'));
+    const lab = join(directory, 'labs/vrrp-pair/vrrp-pair.clab.yml');
     const text = readFileSync(lab, 'utf8');
     const router = `    frr:
       kind: linux
@@ -41,22 +41,22 @@ describe('a keepalived pair and an FRR router', function () {
       ['  nodes:\n', `$&${router}`],
       ['  links:\n', `$&    - endpoints: [frr:eth1, sw:eth3]\n`],
     ] as const;
-    const seeing = changes.reduce((before, [place, more]) => {
-      const after = before.replace(place, more);
+    const modified = changes.reduce((before, [directory, replacement]) => {
+      const after = before.replace(directory, replacement);
       assert.notEqual(after, before);
       return after;
     }, text);
-    writeFileSync(lab, seeing);
+    writeFileSync(lab, modified);
     for (const [name, config] of Object.entries(ROUTER)) {
       writeFileSync(join(dirname(lab), 'config', name), config);
     }
-    const scenario = join(place, 'scenarios/vrrp-loss.yml');
+    const scenario = join(directory, 'scenarios/vrrp-loss.yml');
     const run = await chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     return run.logs[0] ?? '';
   }
 
   it('produces the same run when libraries select functions for another CPU', async () => {
-    assert.equal(await log(OTHER_CPU), await log(THIS_CPU));
+    assert.equal(await runWithTunables(OTHER_CPU), await runWithTunables(THIS_CPU));
   });
 });

@@ -50,7 +50,7 @@ describe('frame captures for Wireshark', function () {
   }
 
   /** By the kernel's counters. */
-  function hitBy(step, run = 'run') {
+  function countHits(step, run = 'run') {
     const hit = readFileSync(at(`${run}/events.ndjson`), 'utf8')
       .trim()
       .split('\n')
@@ -68,7 +68,7 @@ describe('frame captures for Wireshark', function () {
       run,
     );
     // sent, not received
-    assert.deepEqual(found.map(Number), Array(hitBy(step, run)).fill(2));
+    assert.deepEqual(found.map(Number), Array(countHits(step, run)).fill(2));
   }
 
   it('are identical whether they are captured during the run or by a replay', () => {
@@ -98,24 +98,24 @@ describe('frame captures for Wireshark', function () {
     for (const step of ['lossy', 'dead', 'far']) assertDropped(step);
     assert.equal(
       tshark('frame.comment == "duplicated by twice"', 'frame.number').length,
-      hitBy('twice'),
+      countHits('twice'),
     );
   });
 
   it('mark frames with a bad checksum as corrupted, not as dropped', () => {
-    const said = tshark('icmp.checksum.status == "Bad"', 'frame.comment');
-    assert.deepEqual(new Set(said), new Set(['corrupted by noisy']));
+    const comments = tshark('icmp.checksum.status == "Bad"', 'frame.comment');
+    assert.deepEqual(new Set(comments), new Set(['corrupted by noisy']));
     assert.ok(tshark('udp && frame.comment == "corrupted by noisy"', 'frame.number').length > 0);
     assert.deepEqual(tshark('frame.comment contains "dropped by noisy"', 'frame.number'), []);
   });
 
   it('show the delay of each frame', () => {
-    const said = tshark(
+    const comments = tshark(
       'frame.comment contains "delayed by far" && frame.time_epoch < 16',
       'frame.comment',
     );
-    assert.ok(said.length > 400);
-    for (const comment of said) assert.match(comment, /^delayed by far: 25(\.\d+)? ms$/u);
+    assert.ok(comments.length > 400);
+    for (const comment of comments) assert.match(comment, /^delayed by far: 25(\.\d+)? ms$/u);
   });
 
   it('show other frames at both ends of their link, with their VLAN tag and report times', () => {
@@ -168,8 +168,8 @@ describe('frame captures for Wireshark', function () {
   });
 
   it('are stored for real-time runs, which cannot be replayed', () => {
-    const place = ['--kernel', 'host', '--allow-inconclusive'];
-    chaos(0, 'run', 'two-nodes', ...place, '--frames', '--out', 'live');
+    const options = ['--kernel', 'host', '--allow-inconclusive'];
+    chaos(0, 'run', 'two-nodes', ...options, '--frames', '--out', 'live');
     assert.doesNotMatch(chaos(0, 'pcap', 'live'), /missing/u);
     assertDropped('lossy', 'live');
     rmSync(at('live/frames.bin'));

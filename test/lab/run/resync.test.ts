@@ -1,31 +1,31 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport, type Report } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type TestReport } from './chaos-run.ts';
 
-const GOES_ON = 'outage at site B during the resync is at most 5 s';
+const OUTAGE_CHECK = 'outage at site B during the resync is at most 5 s';
 
 /** A member is sent what it missed as far as the write-set cache reaches back, and else a copy of everything. */
 describe('a Galera member that was cut off', function () {
   this.timeout(900_000);
 
-  const run = async (...set: readonly string[]): Promise<Report> => {
-    const options = set.flatMap((one) => ['--set', one]);
+  const run = async (...set: readonly string[]): Promise<TestReport> => {
+    const options = set.flatMap((setting) => ['--set', setting]);
     return onlyReport(
       await chaosRun('scenarios/resync-after-a-split.yml', '--kernel', 'embedded', ...options),
     );
   };
-  const failed = ({ checks }: Report): readonly string[] =>
+  const failed = ({ checks }: TestReport): readonly string[] =>
     checks.filter(({ outcome }) => outcome !== 'pass').map(({ name }) => name);
 
   it('receives the missed writes without an outage', async () => {
     const report = await run();
     assert.deepEqual(failed(report), [], report.verdict.reason);
-    assert.equal(measure(report, 'copying'), 0);
+    assert.equal(getMeasure(report, 'copying'), 0);
   });
 
   it('receives a full copy when the cache is too small, which causes an outage', async () => {
     const report = await run('cache=1MiB');
-    assert.deepEqual(failed(report), [GOES_ON], report.verdict.reason);
-    assert.ok(measure(report, 'copying') > 10);
-    assert.ok(measure(report, 'no-service-b') > 10);
+    assert.deepEqual(failed(report), [OUTAGE_CHECK], report.verdict.reason);
+    assert.ok(getMeasure(report, 'copying') > 10);
+    assert.ok(getMeasure(report, 'no-service-b') > 10);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { scratch } from '../../scratch.ts';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 import { writeRing } from './rings.ts';
 
 const RINGS = Number(process.env['CHAOS_TEST_RINGS'] ?? 3);
@@ -10,19 +10,22 @@ const FIRST = Number(process.env['CHAOS_TEST_FIRST_RING'] ?? 14);
 /** CHAOS_TEST_FIRST_RING=1 CHAOS_TEST_RINGS=100 tries a hundred. */
 describe('rings of switches whose links are cut and restored', function () {
   this.timeout(RINGS * 300_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it(`form a loop in some of ${RINGS} rings, and never stall lab time`, async () => {
-    const most: number[] = [];
+    const peakRates: number[] = [];
     for (let seed = FIRST; seed < FIRST + RINGS; seed++) {
       const scenario = writeRing(directory.path(), seed);
       const run = await chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
       const report = onlyReport(run);
       assert.equal(report.verdict.outcome, 'pass', `ring ${seed}\n${run.output}`);
-      most.push(measure(report, 'frames'));
+      peakRates.push(getMeasure(report, 'frames'));
     }
     // spanning tree's own hellos and the probe are a hundred a second
-    assert.ok(Math.max(...most) > 20_000, `no ring formed a loop: ${most.join(' ')} frames/s`);
+    assert.ok(
+      Math.max(...peakRates) > 20_000,
+      `no ring formed a loop: ${peakRates.join(' ')} frames/s`,
+    );
   });
 
   it('end a loop even when its frames saturate slow links', async () => {
@@ -30,6 +33,6 @@ describe('rings of switches whose links are cut and restored', function () {
     const run = await chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(measure(report, 'frames') > 20_000, 'the ring never formed a loop');
+    assert.ok(getMeasure(report, 'frames') > 20_000, 'the ring never formed a loop');
   });
 });

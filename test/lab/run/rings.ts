@@ -12,14 +12,14 @@ export function writeRing(directory: string, seed: number, rate = '100mbit'): st
   const generator = xoroshiro128plus(seed);
   // neighbouring seeds begin alike
   for (let n = 0; n < 20; n++) generator.next();
-  const below = (n: number): number => Math.floor(uniformFloat64(generator) * n);
-  const size = 2 + below(5);
+  const randomBelow = (n: number): number => Math.floor(uniformFloat64(generator) * n);
+  const size = 2 + randomBelow(5);
   // hundredths of a second: as Linux has them, or the quickest that 802.1D allows
   const [hello, maxAge, delay] =
-    below(2) === 0 ? ([200, 2000, 1500] as const) : ([100, 600, 400] as const);
+    randomBelow(2) === 0 ? ([200, 2000, 1500] as const) : ([100, 600, 400] as const);
   const switches = Array.from({ length: size }, (_, i) => `sw${i + 1}`);
   const bridge = `bridge stp_state 1 hello_time ${hello} max_age ${maxAge} forward_delay ${delay}`;
-  const host = [0, 1 + below(size - 1)];
+  const host = [0, 1 + randomBelow(size - 1)];
   const nodes = switches.map((name, i) => {
     const ports = ['eth1', 'eth2', ...(host.includes(i) ? ['eth3'] : [])];
     const exec = [
@@ -42,14 +42,15 @@ export function writeRing(directory: string, seed: number, rate = '100mbit'): st
     join(directory, 'ring.clab.yml'),
     `${[...lab, ...nodes, ...hosts, '  links:', ...cables, ...drops].join('\n')}\n`,
   );
-  const steps = Array.from({ length: 2 + below(2) }, (_, n) => {
-    const fault = below(4) === 0 ? 'carrier-loss' : 'black-hole';
-    const at = n === 0 ? '1s' : `cut${n - 1} + ${1 + below(40)}s`;
-    const where = n === 0 ? `at: ${at}` : `after: ${at}`;
-    const cable = `${switches[below(size)]}:eth1`;
+  const steps = Array.from({ length: 2 + randomBelow(2) }, (_, n) => {
+    const fault = randomBelow(4) === 0 ? 'carrier-loss' : 'black-hole';
+    const at = n === 0 ? '1s' : `cut${n - 1} + ${1 + randomBelow(40)}s`;
+    const timing = n === 0 ? `at: ${at}` : `after: ${at}`;
+    const cable = `${switches[randomBelow(size)]}:eth1`;
     // every other one is long enough for both ends to forward
-    const forS = below(2) === 0 ? 1 + below(60) : (maxAge + 2 * delay) / 100 + 1 + below(10);
-    return `  - { id: cut${n}, ${where}, for: ${forS}s, ${fault}: { link: '${cable}' } }`;
+    const forS =
+      randomBelow(2) === 0 ? 1 + randomBelow(60) : (maxAge + 2 * delay) / 100 + 1 + randomBelow(10);
+    return `  - { id: cut${n}, ${timing}, for: ${forS}s, ${fault}: { link: '${cable}' } }`;
   });
   const path = join(directory, 'ring.yml');
   writeFileSync(

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport, type Report } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type TestReport } from './chaos-run.ts';
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
-async function passingRun(scenario: string, ...params: readonly string[]): Promise<Report> {
+async function passingRun(scenario: string, ...params: readonly string[]): Promise<TestReport> {
   const set = params.flatMap((param) => ['--set', param]);
   const run = await chaosRun(`scenarios/${scenario}.yml`, ...set, ...WARP);
   const report = onlyReport(run);
@@ -11,9 +11,12 @@ async function passingRun(scenario: string, ...params: readonly string[]): Promi
   return report;
 }
 
-function assertMeasures(report: Report, ranges: Record<string, readonly [number, number]>): void {
+function assertMeasures(
+  report: TestReport,
+  ranges: Record<string, readonly [number, number]>,
+): void {
   for (const [name, [min, max]] of Object.entries(ranges)) {
-    const value = measure(report, name);
+    const value = getMeasure(report, name);
     assert.ok(value >= min && value <= max, `${name} is ${value}, expected ${min} to ${max}`);
   }
 }

@@ -5,12 +5,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** What a program prints that runs a scenario: nothing but what it says itself. */
-async function printed(options: string): Promise<readonly [stdout: string, stderr: string]> {
+async function runInChildProcess(
+  options: string,
+): Promise<readonly [stdout: string, stderr: string]> {
   const program = `
     import { readFileSync } from 'node:fs';
     import { run } from 'chaos-orchestrator';
@@ -26,19 +28,19 @@ async function printed(options: string): Promise<readonly [stdout: string, stder
     const found = { handlers: handlers() - before, held: held.has(true), holds: holdsLayers() };
     console.log(JSON.stringify({ ...result, ...found }));`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], { cwd: root });
-  const said = Promise.all([text(child.stdout), text(child.stderr)]);
+  const output = Promise.all([text(child.stdout), text(child.stderr)]);
   // it ends by itself
   await once(child, 'close');
-  return said;
+  return output;
 }
 
 describe('the library function run()', function () {
   this.timeout(600_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('returns the result, checks, measures and paths, without side effects on the process', async () => {
     const out = join(directory.path(), 'run');
-    const [stdout, stderr] = await printed(JSON.stringify({ out, kernel: 'embedded' }));
+    const [stdout, stderr] = await runInChildProcess(JSON.stringify({ out, kernel: 'embedded' }));
     assert.equal(stderr, '');
     const run = JSON.parse(stdout);
     assert.equal(run.verdict.outcome, 'pass', stdout);
@@ -57,7 +59,7 @@ describe('the library function run()', function () {
     // told where it runs, it begins
     const log = `(line) => line.includes('real time') && setTimeout(() => ended.abort(), 3000)`;
     const options = `{ out: ${out}, kernel: 'embedded', clock: 'real', signal: ended.signal, log: ${log} }`;
-    const [stdout, stderr] = await printed(options);
+    const [stdout, stderr] = await runInChildProcess(options);
     assert.equal(stderr, '');
     const { verdict } = JSON.parse(stdout);
     assert.equal(verdict.outcome, 'inconclusive', stdout);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
@@ -11,10 +11,10 @@ describe('a broadcast storm on real bridges and daemons', function () {
     const run = await chaosRun('scenarios/flat-vlan-storm.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(measure(report, 'not-served[storm]') > 30, 'users');
-    assert.ok(measure(report, 'amplification[storm]') < 1.5, 'there should be no loop');
+    assert.ok(getMeasure(report, 'not-served[storm]') > 30, 'users');
+    assert.ok(getMeasure(report, 'amplification[storm]') < 1.5, 'there should be no loop');
     // each of ten frames passes a segment hundreds of times a second
-    assert.ok(measure(report, 'amplification[deaf]') > 500, 'a loop');
+    assert.ok(getMeasure(report, 'amplification[deaf]') > 500, 'a loop');
   });
 
   it('crosses VXLAN at up to the link rate, and is stopped by storm control on one port', async () => {
@@ -22,17 +22,20 @@ describe('a broadcast storm on real bridges and daemons', function () {
     const report = onlyReport(open);
     assert.equal(report.verdict.outcome, 'pass', open.output);
     // 150 bytes in the tunnel: 417 a second, and a burst more after one in which the underlay was down
-    const crossing = measure(report, 'storm-at-site-b');
+    const crossing = getMeasure(report, 'storm-at-site-b');
     assert.ok(crossing > 400 && crossing < 500, String(crossing));
-    assert.ok(measure(report, 'not-served') > 50, 'users between the sites should see an outage');
-    assert.ok(measure(report, 'underlay-downs') > 0, 'the underlay should fail');
+    assert.ok(
+      getMeasure(report, 'not-served') > 50,
+      'users between the sites should see an outage',
+    );
+    assert.ok(getMeasure(report, 'underlay-downs') > 0, 'the underlay should fail');
     // of what a link at twelve times its rate takes, three adverts in a row are soon not a part
-    assert.ok(measure(report, 'dual-master') > 0, 'the gateway pair should have two masters');
+    assert.ok(getMeasure(report, 'dual-master') > 0, 'the gateway pair should have two masters');
     const shut = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'control=100', ...WARP);
     const controlled = onlyReport(shut);
     assert.equal(controlled.verdict.outcome, 'pass', shut.output);
     assert.deepEqual(
-      ['not-served', 'dual-master', 'underlay-downs'].map((name) => measure(controlled, name)),
+      ['not-served', 'dual-master', 'underlay-downs'].map((name) => getMeasure(controlled, name)),
       [0, 0, 0],
     );
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const HELLO_S = 2;
 const MAX_AGE_S = 20;
@@ -23,11 +23,11 @@ describe('a cut in a ring of STP switches', function () {
     const run = await chaosRun('scenarios/stp-silent-cut.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    const seconds = measure(report, 'not-forwarding');
-    const least = MAX_AGE_S + 2 * FORWARD_DELAY_S - HELLO_S;
-    assert.ok(seconds >= least && seconds <= least + 2 * HELLO_S, `${seconds} s`);
+    const seconds = getMeasure(report, 'not-forwarding');
+    const min = MAX_AGE_S + 2 * FORWARD_DELAY_S - HELLO_S;
+    assert.ok(seconds >= min && seconds <= min + 2 * HELLO_S, `${seconds} s`);
     assert.ok(
-      measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
+      getMeasure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
       'the user outage should be about as long',
     );
   });
@@ -36,14 +36,16 @@ describe('a cut in a ring of STP switches', function () {
     const run = await chaosRun('scenarios/stp-carrier-cut.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    const seconds = measure(report, 'not-forwarding');
-    const most = 2 * (FORWARD_DELAY_S + TIMER_LATE_S) + CARRIER_LATE_S;
-    assert.ok(seconds >= 2 * FORWARD_DELAY_S && seconds <= most, `${seconds} s`);
+    const seconds = getMeasure(report, 'not-forwarding');
+    const max = 2 * (FORWARD_DELAY_S + TIMER_LATE_S) + CARRIER_LATE_S;
+    assert.ok(seconds >= 2 * FORWARD_DELAY_S && seconds <= max, `${seconds} s`);
     assert.ok(
-      measure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
+      getMeasure(report, 'blackout') >= seconds - PROBE_TIMEOUT_S,
       'the user outage should be about as long',
     );
-    const told = report.checks.find((c) => c.name === 'the link loses its carrier within 100 ms');
-    assert.equal(told?.outcome, 'pass');
+    const carrierCheck = report.checks.find(
+      (c) => c.name === 'the link loses its carrier within 100 ms',
+    );
+    assert.equal(carrierCheck?.outcome, 'pass');
   });
 });

@@ -11,9 +11,9 @@ const { rows } = readTraceCsv(readFileSync(join(root, 'scenarios/traces/lte-driv
 const START_S = 2;
 const ROWS = 90;
 
-type Edge = Extract<RunEvent, { type: 'edge' }>;
-type Second = Extract<RunEvent, { type: 'probe' }>;
-type Dose = Extract<RunEvent, { type: 'dose' }>;
+type BoundaryEvent = Extract<RunEvent, { type: 'edge' }>;
+type ProbeEvent = Extract<RunEvent, { type: 'probe' }>;
+type VerificationEvent = Extract<RunEvent, { type: 'dose' }>;
 
 describe("a trace fault on a link", function () {
   this.timeout(600_000);
@@ -29,54 +29,54 @@ describe("a trace fault on a link", function () {
     events = lines.map((line) => JSON.parse(line) as RunEvent);
   });
 
-  const edges = (): readonly Edge[] =>
-    events.filter((e): e is Edge & { t: number } => e.type === 'edge' && e.edge === 'row');
+  const rowBoundaries = (): readonly BoundaryEvent[] =>
+    events.filter((e): e is BoundaryEvent & { t: number } => e.type === 'edge' && e.edge === 'row');
 
   it("applies each row at its time, and then repeats the trace", () => {
     assert.equal(outcome, 'pass');
     assert.deepEqual(
-      edges().map(({ scheduled, row, fault }) => [scheduled, row, fault]),
+      rowBoundaries().map(({ scheduled, row, fault }) => [scheduled, row, fault]),
       Array.from({ length: ROWS }, (_, k) => [(START_S + k) * 1e9, (k % rows.length) + 1, 0]),
     );
   });
 
   it("changes the link within a millisecond of the scheduled time, and never early", () => {
-    for (const { scheduled, from, to } of edges()) {
+    for (const { scheduled, from, to } of rowBoundaries()) {
       assert.ok(from >= scheduled && to - scheduled < 1e6, `${String(to - scheduled)} ns late`);
     }
   });
 
   /** What rows ask of packets that are sent evenly in a second from then on: it lies in two of them. */
-  function asked(sinceS: number, column: 'delayNs' | 'jitterNs'): number {
+  function configured(sinceS: number, column: 'delayNs' | 'jitterNs'): number {
     const first = Math.floor(sinceS) - START_S;
-    const of = (k: number): number => rows[k % rows.length]?.[column] ?? 0;
+    const valueInRow = (k: number): number => rows[k % rows.length]?.[column] ?? 0;
     const later = sinceS - Math.floor(sinceS);
-    return of(first) * (1 - later) + of(first + 1) * later;
+    return valueInRow(first) * (1 - later) + valueInRow(first + 1) * later;
   }
 
   it("delays the packets of each second as its rows specify", () => {
     const seconds = events.filter(
-      (e): e is Second & { t: number } =>
+      (e): e is ProbeEvent & { t: number } =>
         e.type === 'probe' && e.since >= START_S * 1e9 && e.since < (START_S + ROWS - 2) * 1e9,
     );
     assert.ok(seconds.length >= ROWS - 2);
     for (const { since, delayMeanNs, received } of seconds) {
-      const jitterNs = asked(since / 1e9, 'jitterNs');
-      const off = (delayMeanNs ?? NaN) - asked(since / 1e9, 'delayNs');
+      const jitterNs = configured(since / 1e9, 'jitterNs');
+      const errorNs = (delayMeanNs ?? NaN) - configured(since / 1e9, 'delayNs');
       // uniform: of one packet jitter / sqrt 3, and within a row the delay is that of the row. Frames that stay in order
       // wait for those before them, so the mean is higher, but none waits for longer than its jitter
       const spread = 5 * (jitterNs / Math.sqrt(3 * received)) + 1e6;
-      assert.ok(off > -spread && off < jitterNs, `${String(since)}: ${String(off)}`);
+      assert.ok(errorNs > -spread && errorNs < jitterNs, `${String(since)}: ${String(errorNs)}`);
     }
   });
 
   it("drops frames at the loss rate that its rows specify", () => {
-    const doses = events.filter((e): e is Dose & { t: number } => e.type === 'dose');
-    const loss = doses.find(({ quantity, seen }) => quantity === 'loss' && seen > 10_000);
+    const verifications = events.filter((e): e is VerificationEvent & { t: number } => e.type === 'dose');
+    const loss = verifications.find(({ quantity, seen }) => quantity === 'loss' && seen > 10_000);
     assert.ok(loss !== undefined && loss.asked !== null && loss.measured !== null);
-    const asked = rows.map((row) => row.lossRatio ?? 0);
-    const whole = Array.from({ length: ROWS }, (_, k) => asked[k % rows.length] ?? 0);
-    const mean = whole.reduce((sum, each) => sum + each, 0) / ROWS;
+    const configured = rows.map((row) => row.lossRatio ?? 0);
+    const perRow = Array.from({ length: ROWS }, (_, k) => configured[k % rows.length] ?? 0);
+    const mean = perRow.reduce((sum, ratio) => sum + ratio, 0) / ROWS;
     assert.ok(Math.abs(loss.asked - mean) < 0.01 * mean, `${String(loss.asked)} of ${String(mean)}`);
     const allowed = 5 * Math.sqrt((mean * (1 - mean)) / loss.seen);
     assert.ok(Math.abs(loss.measured - loss.asked) < allowed, String(loss.measured));

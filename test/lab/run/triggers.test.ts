@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { RunEvent } from '../../../src/record/events.ts';
-import { chaosRun, measure, onlyReport } from './chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const S = 1e9;
 /** three adverts and (256 - 100) / 256 of one: RFC 5798 6.1, priority 100 */
@@ -8,7 +8,7 @@ const MASTER_DOWN_S = 3 + 156 / 256;
 const SCENARIO = 'test/lab/run/scenarios/triggers.yml';
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
-type Of<T extends RunEvent['type']> = Extract<RunEvent, { type: T }>;
+type EventOfType<T extends RunEvent['type']> = Extract<RunEvent, { type: T }>;
 
 /** Steps that signals time, on a VRRP pair: their moments are those of the signals, to the nanosecond. */
 describe('triggered steps', function () {
@@ -16,7 +16,7 @@ describe('triggered steps', function () {
   let events: readonly RunEvent[] = [];
   let report: ReturnType<typeof onlyReport>;
 
-  function edge(step: string, which: 'start' | 'end'): Of<'edge'> {
+  function findBoundary(step: string, which: 'start' | 'end'): EventOfType<'edge'> {
     const found = events.find((e) => e.type === 'edge' && e.step === step && e.edge === which);
     assert.ok(found?.type === 'edge', `no ${which} of ${step}`);
     return found;
@@ -39,48 +39,54 @@ describe('triggered steps', function () {
 
   it('start after the hold time, counted from the signal change', () => {
     const tookOverNs = masterAt('r2', 10 * S);
-    const downS = (tookOverNs - edge('first', 'start').from) / S;
+    const downS = (tookOverNs - findBoundary('first', 'start').from) / S;
     // the last advert was heard up to a second before, and timers are late by a tick
     assert.ok(downS > MASTER_DOWN_S - 1.1 && downS < MASTER_DOWN_S + 0.1, `${downS} s`);
-    assert.equal(edge('second', 'start').scheduled, tookOverNs + 0.2 * S);
+    assert.equal(findBoundary('second', 'start').scheduled, tookOverNs + 0.2 * S);
   });
 
   it('keep their durations and offsets', () => {
-    assert.equal(edge('second', 'end').scheduled - edge('second', 'start').scheduled, S);
-    assert.equal(edge('third', 'start').scheduled - edge('second', 'end').scheduled, 0.2 * S);
+    assert.equal(
+      findBoundary('second', 'end').scheduled - findBoundary('second', 'start').scheduled,
+      S,
+    );
+    assert.equal(
+      findBoundary('third', 'start').scheduled - findBoundary('second', 'end').scheduled,
+      0.2 * S,
+    );
   });
 
   it('end after the hold time of their end condition', () => {
-    const backNs = masterAt('r1', edge('first', 'end').from);
-    assert.equal(edge('third', 'end').scheduled, backNs + S);
+    const backNs = masterAt('r1', findBoundary('first', 'end').from);
+    assert.equal(findBoundary('third', 'end').scheduled, backNs + S);
   });
 
   it('take effect on time, because the link namespace knows the time in advance', () => {
     for (const step of ['second', 'third']) {
       for (const which of ['start', 'end'] as const) {
-        const { scheduled, from, to } = edge(step, which);
+        const { scheduled, from, to } = findBoundary(step, which);
         assert.ok(from >= scheduled && to - scheduled < 2e6, `${step}.${which}: ${to - scheduled}`);
       }
     }
   });
 
   it('do not move the start or end of other steps', () => {
-    assert.equal(edge('first', 'end').scheduled, 30 * S);
-    assert.equal(edge('bursts', 'end').scheduled, 61 * S);
-    const edges = events.filter((e) => e.type === 'edge');
-    const names = edges.map(({ step, edge: which }) => `${step} ${which}`);
+    assert.equal(findBoundary('first', 'end').scheduled, 30 * S);
+    assert.equal(findBoundary('bursts', 'end').scheduled, 61 * S);
+    const boundaries = events.filter((e) => e.type === 'edge');
+    const names = boundaries.map(({ step, edge: which }) => `${step} ${which}`);
     assert.equal(new Set(names).size, names.length, names.join(', '));
   });
 
   it('log their trigger, and are skipped when it never fires', () => {
-    const why = events.filter((e) => e.type === 'triggered');
+    const triggers = events.filter((e) => e.type === 'triggered');
     assert.deepEqual(
-      why.map(({ step, edge: which, text }) => `${step} ${which}: ${text}`),
+      triggers.map(({ step, edge: which, text }) => `${step} ${which}: ${text}`),
       ['second start: gw.master == r2', 'third end: gw.master == r1'],
     );
     const skipped = events.filter((e) => e.type === 'skipped');
     assert.deepEqual(skipped.map(({ step }) => step).sort(), ['after-never', 'never']);
-    assert.ok(skipped.every(({ t }) => t > edge('third', 'end').scheduled + 5 * S));
+    assert.ok(skipped.every(({ t }) => t > findBoundary('third', 'end').scheduled + 5 * S));
     assert.ok(!events.some((e) => e.type === 'edge' && e.step === 'never'));
   });
 
@@ -89,12 +95,12 @@ describe('triggered steps', function () {
     assert.ok(outcomes.includes('never without a master: pass'), outcomes.join('\n'));
     assert.ok(outcomes.includes('not to be judged: inconclusive'), outcomes.join('\n'));
     assert.match(report.verdict.reason, /'after-never' was not injected: it follows 'never'/);
-    const fromNs = edge('second', 'start').from;
+    const fromNs = findBoundary('second', 'start').from;
     const noneAgain = events.find(
       (e) => e.type === 'signal' && e.signal === 'gw.masters' && e.value === 0 && e.t > fromNs,
     );
-    const heldNs = (noneAgain?.t ?? edge('third', 'end').to) - fromNs;
-    assert.ok(Math.abs(measure(report, 'longest') - heldNs / S) < 1e-6);
+    const durationNs = (noneAgain?.t ?? findBoundary('third', 'end').to) - fromNs;
+    assert.ok(Math.abs(getMeasure(report, 'longest') - durationNs / S) < 1e-6);
   });
 
   it('produce an identical second run', async () => {
@@ -108,7 +114,7 @@ describe('scenarios/second-failure.yml', function () {
   it('injects the second failure 200 ms into the convergence, which extends the outage', async () => {
     const report = onlyReport(await chaosRun('scenarios/second-failure.yml', ...WARP));
     assert.equal(report.verdict.outcome, 'pass', report.verdict.reason);
-    const blackoutS = measure(report, 'blackout');
+    const blackoutS = getMeasure(report, 'blackout');
     // 0.2 s, five more, and twice the forward delay, whose timers the kernel's wheel rounds up by at most 0.64 s each;
     // it hears of a carrier that went and of one that came up to a second late (linkwatch)
     assert.ok(blackoutS > 35 && blackoutS < 35.2 + 2 * 0.64 + 2 * 1, `${blackoutS} s`);

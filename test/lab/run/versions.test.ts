@@ -3,21 +3,21 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 import { chaosRun } from './chaos-run.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 describe('node images', function () {
   this.timeout(600_000);
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
   it('run FRR 8 and FRR 10 in one lab, and apply the addresses and routes of frr.conf in both', async () => {
-    const router = (n, other, lan, far) => {
+    const router = (n, other, lan, remote) => {
       writeFileSync(join(path(), `r${n}.daemons`), 'ospfd=no\n');
       writeFileSync(
         join(path(), `r${n}.conf`),
-        `interface eth1\n ip address 10.0.12.${n}/24\n!\ninterface lo\n ip address ${lan}/32\n!\nip route ${far}/32 10.0.12.${other}\n`,
+        `interface eth1\n ip address 10.0.12.${n}/24\n!\ninterface lo\n ip address ${lan}/32\n!\nip route ${remote}/32 10.0.12.${other}\n`,
       );
       return `{binds: ['r${n}.daemons:/etc/frr/daemons', 'r${n}.conf:/etc/frr/frr.conf'], kind: linux, image: 'frrouting/frr:`;
     };
@@ -102,12 +102,12 @@ lab: writers.clab.yml
 timeline: [{id: cut, at: 1s, for: 1s, black-hole: {link: a~b}}]
 `;
     writeFileSync(join(path(), 'writers.yml'), scenario);
-    const machine = (): readonly string[] => {
-      const places = ['/boot', '/etc', '/opt', '/srv', '/usr'];
-      const argv = [...places, '-xdev', '-type', 'f', '-printf', '%p %s %m %U %T@\\n'];
+    const listHostFiles = (): readonly string[] => {
+      const directories = ['/boot', '/etc', '/opt', '/srv', '/usr'];
+      const argv = [...directories, '-xdev', '-type', 'f', '-printf', '%p %s %m %U %T@\\n'];
       return execFileSync('find', argv, { encoding: 'utf8', maxBuffer: 1 << 28 }).split('\n');
     };
-    const before = new Set(machine());
+    const before = new Set(listHostFiles());
     for (const kernel of ['host', 'embedded']) {
       const out = join(path(), kernel);
       const argv = [join(root, 'dist/cli/main.js'), 'run', join(path(), 'writers.yml')];
@@ -115,11 +115,11 @@ timeline: [{id: cut, at: 1s, for: 1s, black-hole: {link: a~b}}]
         stdio: 'pipe',
       });
       for (const node of ['a', 'b']) {
-        const said = readFileSync(join(out, 'logs', node, 'exec.log'), 'utf8');
-        assert(Number(/^(\d+) places$/m.exec(said)?.[1]) >= 50, said);
+        const output = readFileSync(join(out, 'logs', node, 'exec.log'), 'utf8');
+        assert(Number(/^(\d+) places$/m.exec(output)?.[1]) >= 50, output);
       }
     }
-    const after = new Set(machine());
+    const after = new Set(listHostFiles());
     assert.deepEqual(
       [...after].filter((line) => !before.has(line)),
       [],

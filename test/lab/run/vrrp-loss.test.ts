@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { uniformFloat64 } from './uniform.ts';
-import { scratch } from '../../scratch.ts';
-import { chaosRun, measure } from './chaos-run.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { chaosRun, getMeasure } from './chaos-run.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -28,29 +28,30 @@ const MODEL_RUNS = 800;
  * next advert comes too, within microseconds: either that one is answered and the interval begins anew, or the timer
  * is first and the answer follows 0.1 ms later. So in each second after the first there are one or two `chances`.
  */
-function episodes(p: number, chances: 1 | 2, random: () => number): number {
+function simulateEpisodes(p: number, chances: 1 | 2, random: () => number): number {
   const lost = (): boolean => random() < p;
   let count = 0;
-  let heardAtS = -random();
+  let receivedAtS = -random();
   for (;;) {
     let adverts = 1;
     while (adverts <= 3 && lost()) adverts++;
-    if (adverts <= 3) heardAtS += adverts;
+    if (adverts <= 3) receivedAtS += adverts;
     else {
-      const takesOverAtS = heardAtS + 3 + SKEW_S;
+      const takesOverAtS = receivedAtS + 3 + SKEW_S;
       if (takesOverAtS > LOSSY_S) return count;
       if (takesOverAtS >= 0) count++;
-      heardAtS = takesOverAtS;
-      for (let allLost = lost(); allLost; heardAtS++) allLost = lost() && (chances === 1 || lost());
+      receivedAtS = takesOverAtS;
+      for (let allLost = lost(); allLost; receivedAtS++)
+        allLost = lost() && (chances === 1 || lost());
     }
-    if (heardAtS > LOSSY_S) return count;
+    if (receivedAtS > LOSSY_S) return count;
   }
 }
 
 function model(p: number, chances: 1 | 2): { readonly mean: number; readonly deviation: number } {
   const generator = xoroshiro128plus(1);
   const counts = Array.from({ length: MODEL_RUNS }, () =>
-    episodes(p, chances, () => uniformFloat64(generator)),
+    simulateEpisodes(p, chances, () => uniformFloat64(generator)),
   );
   const mean = counts.reduce((a, b) => a + b, 0) / MODEL_RUNS;
   const variance = counts.reduce((a, b) => a + (b - mean) ** 2, 0) / (MODEL_RUNS - 1);
@@ -59,7 +60,7 @@ function model(p: number, chances: 1 | 2): { readonly mean: number; readonly dev
 
 describe('VRRP under random loss toward the backup', function () {
   this.timeout(1_800_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   for (const percent of PERCENTS) {
     it(`matches the model's dual-master episodes at ${percent} % loss, over ${SEEDS} distinct seeds`, async () => {
@@ -74,15 +75,15 @@ describe('VRRP under random loss toward the backup', function () {
         ...['--set', `loss=${percent}%`, '--seeds', `1..${SEEDS}`, '--jobs', '2'],
       );
       assert.equal(new Set(run.reports.map(({ digest }) => digest)).size, SEEDS, run.output);
-      const seen = run.reports.map((report) => measure(report, 'episodes'));
-      const mean = seen.reduce((a, b) => a + b, 0) / SEEDS;
+      const counts = run.reports.map((report) => getMeasure(report, 'episodes'));
+      const mean = counts.reduce((a, b) => a + b, 0) / SEEDS;
       // how often it is one and how often two is decided by microseconds: the truth lies between
-      const [least, most] = [model(percent / 100, 1), model(percent / 100, 2)];
-      const halfWidth = ({ deviation }: typeof least): number => (Z * deviation) / Math.sqrt(SEEDS);
-      const [from, to] = [least.mean - halfWidth(least), most.mean + halfWidth(most)];
+      const [lower, upper] = [model(percent / 100, 1), model(percent / 100, 2)];
+      const halfWidth = ({ deviation }: typeof lower): number => (Z * deviation) / Math.sqrt(SEEDS);
+      const [from, to] = [lower.mean - halfWidth(lower), upper.mean + halfWidth(upper)];
       assert.ok(
         mean >= from && mean <= to,
-        `mean ${mean} of ${seen.join(' ')}; expected ${from.toFixed(2)} to ${to.toFixed(2)}`,
+        `mean ${mean} of ${counts.join(' ')}; expected ${from.toFixed(2)} to ${to.toFixed(2)}`,
       );
     });
   }

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 import { readHistory } from '../../../src/runner/read-history.ts';
-import { command } from '../../cli/chaos.ts';
-import { scratch } from '../../scratch.ts';
+import { runInProcess } from '../../cli/chaos.ts';
+import { useTempDirectory } from '../../scratch.ts';
 import { SEED } from './chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('scenarios/why.yml', import.meta.url));
@@ -16,18 +16,21 @@ function firstCheck(directory) {
 
 describe('two masters after a command, a delay and a black hole', function () {
   this.timeout(600_000);
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
   it('are explained by a chain of events, and chaos why identifies the black hole as the cause', async () => {
     const run = join(path(), 'run');
-    const made = await command(['run', scenario, '--seed', SEED, '--out', run], path());
-    assert.equal(made.code, 1, made.stderr);
+    const result = await runInProcess(['run', scenario, '--seed', SEED, '--out', run], path());
+    assert.equal(result.code, 1, result.stderr);
     assert.match(
-      made.stdout,
+      result.stdout,
       /VRRP advertisements from 10\.0\.0\.1 .* lost on to-r1 .*\n.*r2 became master.*\n.*violation begins/,
     );
 
-    const { code, stdout, stderr } = await command(['why', run, 'one master', '--json'], path());
+    const { code, stdout, stderr } = await runInProcess(
+      ['why', run, 'one master', '--json'],
+      path(),
+    );
     assert.equal(code, 0, stdout + stderr);
     const { answer, causes, repeat, trials } = JSON.parse(stdout);
     assert.deepEqual([answer, causes, repeat.sameBytes], ['needed', ['trouble#1'], true]);
@@ -35,8 +38,8 @@ describe('two masters after a command, a delay and a black hole', function () {
     // left to its trigger, the step would last a minute where no second master comes
     const { window } = firstCheck(run);
     for (const { directory } of trials.flatMap(({ samples }) => samples)) {
-      for (const [edge, ms] of Object.entries(firstCheck(directory).window)) {
-        assert.ok(Math.abs(ms - window[edge]) < 50, `${directory}: ${edge} ${ms}`);
+      for (const [boundary, ms] of Object.entries(firstCheck(directory).window)) {
+        assert.ok(Math.abs(ms - window[boundary]) < 50, `${directory}: ${boundary} ${ms}`);
       }
     }
     assert.equal(readHistory(path()).length, 1);

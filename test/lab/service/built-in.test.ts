@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
-function runOf(name: string): Promise<ChaosRun> {
+function runScenario(name: string): Promise<ChaosRunResult> {
   const scenario = fileURLToPath(new URL(`built-in/${name}.yml`, import.meta.url));
   return chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
 }
 
 describe('MariaDB servers in a lab with a date', function () {
   this.timeout(900_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   before(async () => {
-    run = await runOf('databases');
+    run = await runScenario('databases');
   });
 
   it('replicates a row that an exec line inserted', () => {
@@ -36,7 +36,7 @@ describe('a lab with ignored settings', function () {
   this.timeout(900_000);
 
   it('is inconclusive, and its event log names each setting', async () => {
-    const run = await runOf('ignored');
+    const run = await runScenario('ignored');
     assert.equal(run.code, 2, run.output);
     assert.match(onlyReport(run).verdict.reason, /replaces acme\/nettools:1 and ignores BOND_MODE/);
     const events = run.logs[0]

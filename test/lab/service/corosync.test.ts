@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('../../../scenarios/floating-ip.yml', import.meta.url));
 
-function cut(cluster: string, fencing: string): Promise<ChaosRun> {
+function runPartition(cluster: string, fencing: string): Promise<ChaosRunResult> {
   const set = ['--set', `cluster=${cluster}`, '--set', `fencing=${fencing}`];
   return chaosRun(scenario, '--kernel', 'embedded', ...set);
 }
@@ -13,32 +13,32 @@ describe('two partitioned corosync nodes with a floating address', function () {
   this.timeout(600_000);
 
   it('both hold the address without fencing, because both claim the majority', async () => {
-    const report = onlyReport(await cut('two-nodes', 'no-fencing'));
+    const report = onlyReport(await runPartition('two-nodes', 'no-fencing'));
     assert.equal(report.verdict.outcome, 'fail');
-    assert.ok(measure(report, 'twice') > 25);
-    assert.ok(measure(report, 'split') > 25);
+    assert.ok(getMeasure(report, 'twice') > 25);
+    assert.ok(getMeasure(report, 'split') > 25);
   });
 
   it('only one holds the address with fencing, and the run is repeatable', async () => {
-    const run = await cut('two-nodes', 'fencing');
+    const run = await runPartition('two-nodes', 'fencing');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.equal(measure(report, 'twice'), 0);
+    assert.equal(getMeasure(report, 'twice'), 0);
     assert.match(run.logs[0] ?? '', /power-cycled by node-a/);
-    assert.equal(onlyReport(await cut('two-nodes', 'fencing')).digest, report.digest);
+    assert.equal(onlyReport(await runPartition('two-nodes', 'fencing')).digest, report.digest);
   });
 
   it('only one holds the address with a quorum device', async () => {
-    const run = await cut('quorum-device', 'no-fencing');
+    const run = await runPartition('quorum-device', 'no-fencing');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.deepEqual([measure(report, 'twice'), measure(report, 'split')], [0, 0]);
+    assert.deepEqual([getMeasure(report, 'twice'), getMeasure(report, 'split')], [0, 0]);
   });
 });
 
 describe('three corosync members', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   before(async () => {
     const path = fileURLToPath(new URL('corosync.yml', import.meta.url));
     run = await chaosRun(path, '--kernel', 'embedded');

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('etcd.yml', import.meta.url));
 
 describe('an etcd cluster with the warp clock', function () {
   this.timeout(600_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
 
   it('elects a new leader, and its members return with their data', () => {
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
-    assert.ok(measure(onlyReport(run), 'elections') >= 3);
+    assert.ok(getMeasure(onlyReport(run), 'elections') >= 3);
   });
 
   it('reports cluster-wide signals as unknown while a member is paused', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { chaosRun, measure, onlyReport, type ChaosRun } from '../run/chaos-run.ts';
+import { chaosRun, getMeasure, onlyReport, type ChaosRunResult } from '../run/chaos-run.ts';
 
 const scenario = fileURLToPath(new URL('galera.yml', import.meta.url));
 
 describe('a Galera cluster with an arbitrator and the warp clock', function () {
   this.timeout(900_000);
-  let run: ChaosRun;
+  let run: ChaosRunResult;
   before(async () => {
     run = await chaosRun(scenario, '--kernel', 'embedded');
   });
@@ -14,8 +14,8 @@ describe('a Galera cluster with an arbitrator and the warp clock', function () {
   it("continues on the arbitrator's side and loses no writes", () => {
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(measure(report, 'outage-a') > 15_000);
-    assert.ok(measure(report, 'outage-b') < 12_000);
+    assert.ok(getMeasure(report, 'outage-a') > 15_000);
+    assert.ok(getMeasure(report, 'outage-b') < 12_000);
   });
 
   it('rejects writes on the isolated side', () => {

@@ -3,29 +3,29 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { layerDirectory, storedTrees } from '../../../src/image/store.ts';
-import { scratch } from '../../scratch.ts';
-import { chaosRun, measure, onlyReport, type Report } from '../run/chaos-run.ts';
+import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { chaosRun, getMeasure, onlyReport, type TestReport } from '../run/chaos-run.ts';
 
-const fileOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 describe('HAProxy in front of Redis with the warp clock', function () {
   this.timeout(900_000);
 
   it('can be paused and killed by name, which affects only its site', async () => {
-    const run = await chaosRun(fileOf('haproxy.yml'), '--kernel', 'embedded');
+    const run = await chaosRun(resolvePath('haproxy.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
   });
 
-  const withMasterBy = async (masterBy: string): Promise<Report> => {
-    const scenario = fileOf('../../../scenarios/redis-behind-haproxy.yml');
+  const runWithMasterBy = async (masterBy: string): Promise<TestReport> => {
+    const scenario = resolvePath('../../../scenarios/redis-behind-haproxy.yml');
     // on a link that loses frames before it is cut the master may move to the other site
     const set = ['--set', `master-by=${masterBy}`, '--set', 'loss=0%'];
     return onlyReport(await chaosRun(scenario, '--kernel', 'embedded', ...set));
   };
 
   it('alternates between two masters if it checks their roles', async () => {
-    const report = await withMasterBy('role');
+    const report = await runWithMasterBy('role');
     const failed = report.checks.filter(({ outcome }) => outcome !== 'pass');
     assert.deepEqual(
       failed.map(({ name }) => name),
@@ -34,24 +34,24 @@ describe('HAProxy in front of Redis with the warp clock', function () {
         'the other site loses at most 1 s of writes',
       ],
     );
-    assert.ok(measure(report, 'span-a') > 30_000);
+    assert.ok(getMeasure(report, 'span-a') > 30_000);
     // after the heal, of users whose site has the new master
-    assert.ok(measure(report, 'lost-b') > 10);
+    assert.ok(getMeasure(report, 'lost-b') > 10);
   });
 
   it('uses the master that most sentinels name', async () => {
-    const report = await withMasterBy('sentinels');
+    const report = await runWithMasterBy('sentinels');
     assert.equal(report.verdict.outcome, 'pass', report.verdict.reason);
   });
 });
 
 describe('HAProxy as an added package next to keepalived', function () {
   this.timeout(900_000);
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('starts, fails over the floating address when killed, and gets a locked version', async () => {
     // Debian's archive has no old versions, so a lock in this repository would not last
-    cpSync(fileOf('balancers'), directory.path(), { recursive: true });
+    cpSync(resolvePath('balancers'), directory.path(), { recursive: true });
     const run = await chaosRun(join(directory.path(), 'balancers.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
     const lock = JSON.parse(
@@ -61,7 +61,7 @@ describe('HAProxy as an added package next to keepalived', function () {
     assert.match(haproxy?.version ?? '', /^2\.6\./);
     assert.match(haproxy?.sha256 ?? '', /^[\da-f]{64}$/);
     // other images stand on the layers below
-    const tree = storedTrees(process.env).find(({ name }) => name === 'keepalived+haproxy');
+    const tree = listUsableImages(process.env).find(({ name }) => name === 'keepalived+haproxy');
     const above = tree?.layers.slice(1) ?? [];
     const digests = above.map((digest) => layerDigest(layerDirectory(digest, process.env) ?? ''));
     assert.equal(above.length, 2);

@@ -17,16 +17,16 @@ import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import {
   descendants,
   listProcesses,
-  processesIn,
+  processesInNetns,
   readProcess,
 } from '../../../src/host/processes.ts';
-import { abilities } from '../../../src/kernel/abilities.ts';
-import { hostLacks } from '../../../src/kernel/choose.ts';
+import { detectHostFeatures } from '../../../src/kernel/abilities.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose.ts';
 import { distDirectory } from '../../../src/kernel/places.ts';
-import { FoundNodes } from '../../../src/undo/found-nodes.ts';
+import { ExternalUndoContext } from '../../../src/undo/found-nodes.ts';
 import { difference, readNodeState, type NodeState } from '../../contract/programs/node-state.mjs';
-import { cgroups, ControlGroup } from '../cli/cgroup.ts';
-import { Machine } from '../cli/machine.ts';
+import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
+import { IsolatedMachine } from '../cli/machine.ts';
 import { uniformFloat64 } from '../run/uniform.ts';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
@@ -35,12 +35,12 @@ const main = join(distDirectory(), 'cli/main.js');
 const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 16);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 /** So many of them while the run starts, which takes about so long on an idle machine; the others from its first act on. */
-const WHILE_STARTING = Math.floor(INSTANTS / 4);
+const STARTUP_INSTANTS = Math.floor(INSTANTS / 4);
 const START_MS = 1000;
 /** Every kind is in force and out of it again after about so long on an idle machine. */
 const WHOLE_ROUND_MS = 4000;
 /** A limit for what hangs: routing and daemons settle by themselves. */
-const SETTLES_WITHIN_MS = 60_000;
+const SETTLE_TIMEOUT_MS = 60_000;
 
 interface Pids {
   readonly runner: number;
@@ -51,43 +51,46 @@ interface Pids {
 /** A run in a router of FRR that is up before it and after it: a lab that somebody else holds. */
 describe('a killed run outside a sandbox', function () {
   this.timeout(INSTANTS * 60_000 + 60_000);
-  let machine: Machine;
+  let machine: IsolatedMachine;
   let lab: ChildProcess;
   let router = 0;
   let before: NodeState = {};
-  let untouched: ReturnType<Machine['fingerprint']>;
+  let untouched: ReturnType<IsolatedMachine['fingerprint']>;
   const generator = xoroshiro128plus(SEED);
   const random = (): number => uniformFloat64(generator);
-  let started: Started | undefined;
-  const seen = { problems: new Set<string>(), left: 0 };
+  let started: StartedRun | undefined;
+  const stats = { problems: new Set<string>(), left: 0 };
 
-  before_(async function () {
-    const able = cgroups !== undefined && process.getuid?.() === 0;
-    if (!able || hostLacks({ netem: false }, abilities()).length > 0) {
+  beforeAll(async function () {
+    const isSupported = cgroupRoot !== undefined && process.getuid?.() === 0;
+    if (
+      !isSupported ||
+      findMissingHostFeatures({ netem: false }, detectHostFeatures()).length > 0
+    ) {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'this machine cannot run it');
       this.skip();
     }
-    machine = await Machine.start();
+    machine = await IsolatedMachine.start();
     const file = join(here, '../fault/routing/routing.clab.yml');
     const argv = [process.execPath, main, 'lab', 'up', '--name', 'theirs', file];
     const [program = '', ...rest] = machine.enter(argv);
     lab = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
-    await said(lab.stderr, /ready\./);
-    router = routerOf(lab.pid ?? 0);
+    await waitForOutput(lab.stderr, /ready\./);
+    router = findRouterPid(lab.pid ?? 0);
     await inRouter('ip', 'route', 'add', '10.99.0.0/16', 'via', '10.0.1.10');
-    await settled();
+    await waitForBgpSession();
     before = await state();
     untouched = machine.fingerprint();
   });
 
   after(async () => {
-    if ((machine as Machine | undefined) === undefined) return;
+    if ((machine as IsolatedMachine | undefined) === undefined) return;
     lab.kill('SIGTERM');
     if (lab.exitCode === null) await once(lab, 'exit');
     await machine.remove();
   });
 
-  const registry = (): string => machine.within('tmp/chaos-runs-0');
+  const registry = (): string => machine.innerPath('tmp/chaos-runs-0');
   const registered = (): boolean => existsSync(join(machine.directory, 'tmp/chaos-runs-0'));
 
   /** what watchdogs and cleanups have said */
@@ -97,15 +100,15 @@ describe('a killed run outside a sandbox', function () {
   }
 
   async function inRouter(...argv: readonly string[]): Promise<string> {
-    return (await nodeOf(router, (node) => node.exec(argv))).stdout;
+    return (await withNode(router, (node) => node.exec(argv))).stdout;
   }
 
   function state(): Promise<NodeState> {
-    return nodeOf(router, (node) => readNodeState(node, processesIn));
+    return withNode(router, (node) => readNodeState(node, processesInNetns));
   }
 
-  async function settled(): Promise<void> {
-    for (let waitedMs = 0; waitedMs < SETTLES_WITHIN_MS; waitedMs += 200) {
+  async function waitForBgpSession(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < SETTLE_TIMEOUT_MS; waitedMs += 200) {
       const session = await inRouter('vtysh', '-c', 'show bgp neighbors 10.0.12.2 json');
       if (session.includes('"bgpState":"Established"')) return;
       await sleep(200);
@@ -113,24 +116,24 @@ describe('a killed run outside a sandbox', function () {
     assert.fail('no BGP session');
   }
 
-  async function nothingLeft(group: ControlGroup, when: string): Promise<void> {
+  async function assertNothingLeft(group: TestCgroup, when: string): Promise<void> {
     assert.deepEqual(await group.remaining(), [], when);
     assert.equal(registered(), false, `still registered: ${when}: ${hostLog()}`);
     for (let waitedMs = 0; ; waitedMs += 200) {
       const change = difference(before, await state());
       if (change === '') break;
-      assert(waitedMs < SETTLES_WITHIN_MS, `the node was not restored, ${when}: ${change}`);
+      assert(waitedMs < SETTLE_TIMEOUT_MS, `the node was not restored, ${when}: ${change}`);
       await sleep(200);
     }
     assert.deepEqual(machine.fingerprint(), untouched, when);
   }
 
-  async function startRun(seed: number): Promise<Started> {
-    const group = new ControlGroup();
+  async function startRun(seed: number): Promise<StartedRun> {
+    const group = new TestCgroup();
     const directory = join(machine.directory, 'run');
     mkdirSync(directory, { mode: 0o700 });
     const program = join(here, 'programs/faults-outside.mjs');
-    const run = [process.execPath, program, 'runner', distDirectory(), machine.within('run')];
+    const run = [process.execPath, program, 'runner', distDirectory(), machine.innerPath('run')];
     const argv = group.enter(machine.enter([...run, registry(), String(router), String(seed)]));
     const [command = '', ...rest] = argv;
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -146,7 +149,7 @@ describe('a killed run outside a sandbox', function () {
   }
 
   /** However slow the machine is: from then on there is something to undo. */
-  async function acting({ child, directory }: Started): Promise<void> {
+  async function waitForFirstChange({ child, directory }: StartedRun): Promise<void> {
     const journal = join(directory, 'undo.ndjson');
     while (!existsSync(journal) || statSync(journal).size === 0) {
       assert.equal(child.exitCode, null, 'the run ended before its first change');
@@ -154,9 +157,9 @@ describe('a killed run outside a sandbox', function () {
     }
   }
 
-  async function end({ group, directory, output }: Started): Promise<void> {
+  async function end({ group, directory, output }: StartedRun): Promise<void> {
     for (const [, problem = ''] of output().matchAll(/"problem":"([^"]+)/g)) {
-      seen.problems.add(problem.replaceAll(/\d+/g, 'n'));
+      stats.problems.add(problem.replaceAll(/\d+/g, 'n'));
     }
     group.kill();
     await group.remove();
@@ -171,25 +174,25 @@ describe('a killed run outside a sandbox', function () {
   it(`restores the node and the machine after a kill at any of ${INSTANTS} instants`, async () => {
     for (let n = 0; n < INSTANTS; n++) {
       const run = await startRun(Math.floor(random() * 1e9));
-      const isStarting = n < WHILE_STARTING;
+      const isStarting = n < STARTUP_INSTANTS;
       const [first, count, spanMs] = isStarting
-        ? [0, WHILE_STARTING, START_MS]
-        : [WHILE_STARTING, INSTANTS - WHILE_STARTING, WHOLE_ROUND_MS];
+        ? [0, STARTUP_INSTANTS, START_MS]
+        : [STARTUP_INSTANTS, INSTANTS - STARTUP_INSTANTS, WHOLE_ROUND_MS];
       const whenMs = Math.round(((n - first + random()) / count) * spanMs);
-      if (!isStarting) await acting(run);
+      if (!isStarting) await waitForFirstChange(run);
       await sleep(whenMs);
       const victims = (['runner', 'engine', 'both', 'all'] as const)[n % 4] ?? 'both';
-      killThem(run.pids, victims, random() < 0.5);
+      killVictims(run.pids, victims, random() < 0.5);
       const since = isStarting ? 'its start' : 'its first act';
       const when = `${victims} killed ${whenMs} ms after ${since}; seed ${SEED}, instant ${n}`;
       if (victims === 'all') cleanUp(run, when);
-      await nothingLeft(run.group, when);
-      if (undoneIn(run.directory) > 0) seen.left++;
+      await assertNothingLeft(run.group, when);
+      if (countExternalUndos(run.directory) > 0) stats.left++;
       await end(run);
-      await settled();
+      await waitForBgpSession();
     }
-    assert(seen.left > INSTANTS / 2, `only ${seen.left} instants had steps to undo`);
-    assert.deepEqual([...seen.problems], []);
+    assert(stats.left > INSTANTS / 2, `only ${stats.left} instants had steps to undo`);
+    assert.deepEqual([...stats.problems], []);
   });
 
   it('has a watchdog that survives terminal signals and then cleans up', async () => {
@@ -199,15 +202,15 @@ describe('a killed run outside a sandbox', function () {
     for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
       process.kill(run.pids.watchdog, signal);
     }
-    await acting(run);
+    await waitForFirstChange(run);
     await sleep(1000);
     process.kill(run.pids.runner, 'SIGHUP');
-    await nothingLeft(run.group, 'SIGHUP');
+    await assertNothingLeft(run.group, 'SIGHUP');
     await end(run);
   });
 
   /** Nobody is left who could: it is said what would be done, then it is done, and then there is nothing to do. */
-  function cleanUp(run: Started, when: string): void {
+  function cleanUp(run: StartedRun, when: string): void {
     while (run.group.members().some((pid) => Object.values(run.pids).includes(pid)));
     const left = cleanup('--dry-run');
     const steps = left.split('\n').filter((line) => line.startsWith('would undo'));
@@ -228,8 +231,8 @@ describe('a killed run outside a sandbox', function () {
   }
 });
 
-interface Started {
-  readonly group: ControlGroup;
+interface StartedRun {
+  readonly group: TestCgroup;
   readonly directory: string;
   readonly child: ChildProcess;
   readonly pids: Pids;
@@ -237,19 +240,23 @@ interface Started {
 }
 
 /** mocha's: the name is taken by what the node was before */
-function before_(body: Mocha.AsyncFunc): void {
+function beforeAll(body: Mocha.AsyncFunc): void {
   before(body);
 }
 
-function killThem(pids: Pids, victims: 'runner' | 'engine' | 'both' | 'all', swap: boolean): void {
+function killVictims(
+  pids: Pids,
+  victims: 'runner' | 'engine' | 'both' | 'all',
+  swap: boolean,
+): void {
   const both = swap ? [pids.engine, pids.runner] : [pids.runner, pids.engine];
-  const which = {
+  const pidsByVictim = {
     runner: [pids.runner],
     engine: [pids.engine],
     both,
     all: [pids.watchdog, ...both],
   };
-  for (const pid of which[victims]) {
+  for (const pid of pidsByVictim[victims]) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
@@ -259,7 +266,7 @@ function killThem(pids: Pids, victims: 'runner' | 'engine' | 'both' | 'all', swa
 }
 
 /** How many steps somebody else than the engine has undone. */
-function undoneIn(directory: string): number {
+function countExternalUndos(directory: string): number {
   const path = join(directory, 'host.ndjson');
   if (!existsSync(path)) return 0;
   const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
@@ -272,7 +279,7 @@ function undoneIn(directory: string): number {
 }
 
 /** The first process of the node r1 of the lab that `chaos lab up` holds. */
-function routerOf(holder: number): number {
+function findRouterPid(holder: number): number {
   const found = descendants(holder, listProcesses()).find(({ pid, command }) => {
     if (command !== 'init') return false;
     const argv = ['--target', String(pid), '--uts', 'hostname'];
@@ -282,7 +289,7 @@ function routerOf(holder: number): number {
   return found.pid;
 }
 
-async function nodeOf<T>(
+async function withNode<T>(
   pid: number,
   body: (node: {
     readonly initPid: number;
@@ -290,7 +297,7 @@ async function nodeOf<T>(
     exec(argv: readonly string[]): Promise<{ readonly stdout: string }>;
   }) => Promise<T>,
 ): Promise<T> {
-  const nodes = new FoundNodes();
+  const nodes = new ExternalUndoContext();
   const netnsFd = openSync(`/proc/${pid}/ns/net`, 'r');
   try {
     const node = await nodes.node({ name: 'r1', init: readProcess(pid) ?? null });
@@ -304,7 +311,7 @@ async function nodeOf<T>(
   }
 }
 
-async function said(stream: NodeJS.ReadableStream | null, pattern: RegExp): Promise<void> {
+async function waitForOutput(stream: NodeJS.ReadableStream | null, pattern: RegExp): Promise<void> {
   let text = '';
   for await (const chunk of stream ?? []) {
     text += chunk.toString();

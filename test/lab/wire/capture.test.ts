@@ -1,23 +1,25 @@
 import assert from 'node:assert/strict';
-import { StampConverter } from '../../../src/host/clock.ts';
-import { CONTROL_TRAFFIC, PacketCapture } from '../../../src/host/packet-capture.ts';
+import { TimestampConverter } from '../../../src/host/clock.ts';
+import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../../src/host/packet-capture.ts';
 import { arp, ipv4, ipv6 } from './frames.ts';
-import { RoomNamespace } from './room-namespace.ts';
+import { SingleWireNamespace } from './room-namespace.ts';
 
 /** Needs root. The kernel keeps one VLAN tag beside the frame, where a packet socket does not see it by itself. */
 describe('control frame capture', () => {
-  let room: RoomNamespace;
+  let namespace: SingleWireNamespace;
   let capture: PacketCapture;
   before(() => {
-    room = new RoomNamespace();
-    capture = room.inside(() => new PacketCapture(new StampConverter(0), CONTROL_TRAFFIC, 1 << 20));
+    namespace = new SingleWireNamespace();
+    capture = namespace.inside(
+      () => new PacketCapture(new TimestampConverter(0), CONTROL_TRAFFIC_FILTER, 1 << 20),
+    );
   });
   after(() => {
     capture.close();
-    room.close();
+    namespace.close();
   });
 
-  function heard(): string[] {
+  function drainCapture(): string[] {
     const all: string[] = [];
     capture.drain(({ outgoing, bytes }) => {
       all.push(`${outgoing ? 'out' : 'in'} ${Buffer.from(bytes).toString('hex')}`);
@@ -40,11 +42,11 @@ describe('control frame capture', () => {
           Buffer.from(tag, 'hex'),
           plain.subarray(12),
         ]);
-        heard();
-        room.send('n1', [frame]);
+        drainCapture();
+        namespace.send('n1', [frame]);
         const hex = frame.toString('hex');
         // sent at n1, received at w1a, forwarded to w1b, received at n2
-        assert.deepEqual(heard(), [`out ${hex}`, `in ${hex}`, `out ${hex}`, `in ${hex}`]);
+        assert.deepEqual(drainCapture(), [`out ${hex}`, `in ${hex}`, `out ${hex}`, `in ${hex}`]);
       }
     });
   }

@@ -17,7 +17,7 @@ export function ether(destination: string, type: number, payload: Buffer): Buffe
 }
 
 /** The same frame from another Ethernet address. */
-export function from(source: string, frame: Buffer): Buffer {
+export function withSourceMac(source: string, frame: Buffer): Buffer {
   const other = Buffer.from(frame);
   other.write(source.replaceAll(':', ''), 6, 'hex');
   return other;
@@ -37,7 +37,7 @@ function v6(last: number): Buffer {
 export function ipv4(
   protocol: number,
   payload: Buffer,
-  from = '10.0.0.1',
+  source = '10.0.0.1',
   to = '10.0.0.2',
 ): Buffer {
   const header = Buffer.alloc(20);
@@ -45,7 +45,7 @@ export function ipv4(
   header.writeUInt16BE(20 + payload.length, 2);
   header.writeUInt8(64, 8);
   header.writeUInt8(protocol, 9);
-  v4(from).copy(header, 12);
+  v4(source).copy(header, 12);
   v4(to).copy(header, 16);
   return ether('02:00:00:00:00:0b', 0x0800, Buffer.concat([header, payload]));
 }
@@ -61,13 +61,13 @@ export function ipv6(next: number, payload: Buffer): Buffer {
   return ether('02:00:00:00:00:0b', 0x86dd, Buffer.concat([header, payload]));
 }
 
-export function udp(from: number, to: number, bytes = 20): Buffer {
-  return Buffer.concat([u16(from), u16(to), u16(8 + bytes), u16(0), Buffer.alloc(bytes)]);
+export function udp(sourcePort: number, to: number, bytes = 20): Buffer {
+  return Buffer.concat([u16(sourcePort), u16(to), u16(8 + bytes), u16(0), Buffer.alloc(bytes)]);
 }
 
-export function tcp(from: number, to: number, flags = 0): Buffer {
+export function tcp(sourcePort: number, to: number, flags = 0): Buffer {
   const header = Buffer.alloc(20);
-  header.writeUInt16BE(from, 0);
+  header.writeUInt16BE(sourcePort, 0);
   header.writeUInt16BE(to, 2);
   header.writeUInt8(0x50, 12);
   header.writeUInt8(flags, 13);

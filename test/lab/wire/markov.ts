@@ -27,14 +27,14 @@ export function gilbertElliott(p: number, r: number, lossBad: number, lossGood: 
 }
 
 /** tc-netem(8) `loss state`, S. Salsano et al., "Definition of a general and intuitive loss model": states 1 to 4. */
-export function fourState(of: {
+export function fourState(parameters: {
   readonly p13: number;
   readonly p31: number;
   readonly p32: number;
   readonly p23: number;
   readonly p14: number;
 }): LossChain {
-  const { p13, p31, p32, p23, p14 } = of;
+  const { p13, p31, p32, p23, p14 } = parameters;
   return {
     next: [
       [1 - p13 - p14, 0, p13, p14],
@@ -46,52 +46,58 @@ export function fourState(of: {
   };
 }
 
-function step(at: readonly number[], { next }: LossChain): number[] {
-  return at.map((_, to) =>
-    at.reduce((sum, share, from) => sum + share * (next[from]?.[to] ?? 0), 0),
+function step(distribution: readonly number[], { next }: LossChain): number[] {
+  return distribution.map((_, to) =>
+    distribution.reduce((sum, probability, from) => sum + probability * (next[from]?.[to] ?? 0), 0),
   );
 }
 
 const ITERATIONS = 2000;
 
 function stationary(chain: LossChain): readonly number[] {
-  let at: readonly number[] = chain.lost.map((_, state) => (state === 0 ? 1 : 0));
-  for (let k = 0; k < ITERATIONS; k++) at = step(at, chain);
-  return at;
+  let distribution: readonly number[] = chain.lost.map((_, state) => (state === 0 ? 1 : 0));
+  for (let k = 0; k < ITERATIONS; k++) distribution = step(distribution, chain);
+  return distribution;
 }
 
-const lostOf = (at: readonly number[], { lost }: LossChain): number =>
-  at.reduce((sum, share, state) => sum + (lost[state] === true ? share : 0), 0);
+const lossProbability = (distribution: readonly number[], { lost }: LossChain): number =>
+  distribution.reduce(
+    (sum, probability, state) => sum + (lost[state] === true ? probability : 0),
+    0,
+  );
 
 /** The share of frames that is lost, and the standard error of it when `n` frames in a row are looked at. */
 export function meanAndError(chain: LossChain, n: number): { mean: number; error: number } {
-  const always = stationary(chain);
-  const mean = lostOf(always, chain);
+  const steadyState = stationary(chain);
+  const mean = lossProbability(steadyState, chain);
   // the sum of the autocovariance: those that are lost, k steps on
-  let now: readonly number[] = always.map((share, state) =>
-    chain.lost[state] === true ? share : 0,
+  let now: readonly number[] = steadyState.map((probability, state) =>
+    chain.lost[state] === true ? probability : 0,
   );
   let variance = mean * (1 - mean);
   for (let k = 1; k < ITERATIONS; k++) {
     now = step(now, chain);
-    variance += 2 * (lostOf(now, chain) - mean * mean);
+    variance += 2 * (lossProbability(now, chain) - mean * mean);
   }
   return { mean, error: Math.sqrt(variance / n) };
 }
 
 /** How long runs of frames are that share a fate: the probabilities of 1, 2, ... frames, as many as matter. */
-export function runLengths(chain: LossChain, lost: boolean, most = 400): readonly number[] {
-  const inside = (at: readonly number[]): number[] =>
-    at.map((share, state) => (chain.lost[state] === lost ? share : 0));
-  const sum = (at: readonly number[]): number => at.reduce((all, share) => all + share, 0);
-  const outside = stationary(chain).map((share, state) => (chain.lost[state] === lost ? 0 : share));
-  let at = inside(step(outside, chain));
-  const starts = sum(at);
+export function runLengths(chain: LossChain, lost: boolean, maxLength = 400): readonly number[] {
+  const inside = (distribution: readonly number[]): number[] =>
+    distribution.map((probability, state) => (chain.lost[state] === lost ? probability : 0));
+  const sum = (distribution: readonly number[]): number =>
+    distribution.reduce((all, probability) => all + probability, 0);
+  const outside = stationary(chain).map((probability, state) =>
+    chain.lost[state] === lost ? 0 : probability,
+  );
+  let distribution = inside(step(outside, chain));
+  const starts = sum(distribution);
   const lengths: number[] = [];
-  for (let k = 0; k < most; k++) {
-    const goesOn = inside(step(at, chain));
-    lengths.push((sum(at) - sum(goesOn)) / starts);
-    at = goesOn;
+  for (let k = 0; k < maxLength; k++) {
+    const continuing = inside(step(distribution, chain));
+    lengths.push((sum(distribution) - sum(continuing)) / starts);
+    distribution = continuing;
   }
   return lengths;
 }

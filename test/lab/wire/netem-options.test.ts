@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { runInside } from './run-inside.ts';
+import { runInEmbeddedKernel } from './run-inside.ts';
 
-interface Figures {
+interface NetemResult {
   readonly sent: number;
   readonly received: number;
   readonly damaged: number;
@@ -10,14 +10,14 @@ interface Figures {
 }
 
 describe('netem with the encoded options', () => {
-  let said: ReadonlyMap<string, unknown>;
+  let results: ReadonlyMap<string, unknown>;
   before(async () => {
-    said = await runInside('netem-figures.ts');
+    results = await runInEmbeddedKernel('netem-figures.ts');
   });
-  const of = (name: string): Figures => said.get(name) as Figures;
+  const resultFor = (name: string): NetemResult => results.get(name) as NetemResult;
 
   const options = (name: string): unknown => {
-    const [first] = said.get(`read ${name}`) as { options: Record<string, unknown> }[];
+    const [first] = results.get(`read ${name}`) as { options: Record<string, unknown> }[];
     const { limit: _, ecn: __, ...rest } = first?.options ?? {};
     return rest;
   };
@@ -61,25 +61,25 @@ describe('netem with the encoded options', () => {
   });
 
   it('delays every frame by the configured time without loss', () => {
-    assert.equal(of('neutral').received, 200);
-    assert.ok(of('neutral').meanNs < 20_000);
-    near(of('delay 20ms').meanNs, 20e6, 0.001);
-    assert.equal(of('delay 20ms').received, 500);
+    assert.equal(resultFor('neutral').received, 200);
+    assert.ok(resultFor('neutral').meanNs < 20_000);
+    near(resultFor('delay 20ms').meanNs, 20e6, 0.001);
+    assert.equal(resultFor('delay 20ms').received, 500);
   });
 
   it('corrupts and reorders the configured fraction of frames', () => {
     // 96 of a frame's 114 bytes are looked at
-    const { damaged, sent } = of('corrupt');
+    const { damaged, sent } = resultFor('corrupt');
     assert.ok(
       Math.abs(damaged / sent - (0.1 * 96) / 114) < 5 * Math.sqrt(0.08 / sent),
       String(damaged),
     );
-    const overtook = 1 - of('reorder').meanNs / 10e6;
+    const overtook = 1 - resultFor('reorder').meanNs / 10e6;
     assert.ok(Math.abs(overtook - 0.2) < 5 * Math.sqrt(0.16 / 2000), String(overtook));
-    assert.equal(of('reorder').received, 2000);
+    assert.equal(resultFor('reorder').received, 2000);
   });
 
   it('ignores delay correlation, which is why impair rejects it', () => {
-    assert.ok(Math.abs(of('correlation 90%').neighbours) < 5 / Math.sqrt(4000));
+    assert.ok(Math.abs(resultFor('correlation 90%').neighbours) < 5 / Math.sqrt(4000));
   });
 });

@@ -1,22 +1,30 @@
 import assert from 'node:assert/strict';
-import { compose } from '../../../src/want/compose.ts';
-import { faultCounters } from '../../../src/wire/rules/fault-counters.ts';
+import { composeStates } from '../../../src/want/compose.ts';
+import { listFaultCounters } from '../../../src/wire/rules/fault-counters.ts';
 import type { WireDevices } from '../../../src/wire/rules/nft-text.ts';
 import { nodeRuleset } from '../../../src/wire/rules/nft-node-text.ts';
-import { RoomRules } from '../../../src/wire/rules/rules.ts';
+import { FaultRules } from '../../../src/wire/rules/rules.ts';
 import type { SteeredState } from '../../../src/want/steering.ts';
-import { RoomStations, type Station } from '../../../src/wire/links/station.ts';
-import { steer } from '../../../src/want/steering.ts';
+import { NetnsHandles, type NetnsHandle } from '../../../src/wire/links/station.ts';
+import { assignClassBits } from '../../../src/want/steering.ts';
 import { PROTOCOL_CLASSES } from '../../../src/want/want.ts';
-import type { Direction, FrameClass, ProtocolClass, WireWant } from '../../../src/want/want.ts';
-import { arp, bpdu, ether, from, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
-import { RoomNamespace } from './room-namespace.ts';
+import type {
+  Direction,
+  FrameClass,
+  ProtocolClass,
+  DesiredEffect,
+} from '../../../src/want/want.ts';
+import { arp, bpdu, ether, withSourceMac, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
+import { SingleWireNamespace } from './room-namespace.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;
 
-function states(wants: readonly WireWant[]): ReadonlyMap<string, SteeredState> {
+function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, SteeredState> {
   return new Map(
-    [...compose(wants)].map(([key, state]) => [key, { ...state, steered: steer([], state) }]),
+    [...composeStates(effects)].map(([key, state]) => [
+      key,
+      { ...state, steered: assignClassBits([], state) },
+    ]),
   );
 }
 
@@ -110,109 +118,109 @@ const ACK = 0x10;
 /** Where frames come into the room, and where they leave their node: the same frames, the same counters. */
 for (const where of ['the room', 'a node'] as const)
   describe(`nft rules in ${where}`, () => {
-    let room: RoomNamespace;
-    let stations: RoomStations;
-    let station: Station;
-    let rules: RoomRules;
+    let namespace: SingleWireNamespace;
+    let handles: NetnsHandles;
+    let netns: NetnsHandle;
+    let rules: FaultRules;
     beforeEach(() => {
-      room = new RoomNamespace();
-      room.inside(() => {
-        stations = new RoomStations();
+      namespace = new SingleWireNamespace();
+      namespace.inside(() => {
+        handles = new NetnsHandles();
       });
-      station = stations.room;
+      netns = handles.linkNamespace;
       if (where === 'a node') {
-        station = stations.ofNode('n', room.netnsFd);
+        netns = handles.forNode('n', namespace.netnsFd);
         const ends = [
           { name: 'w1a', interface: 'n1' },
           { name: 'w1b', interface: 'n2' },
         ];
-        room.inside(() => {
-          station.nft.run(nodeRuleset(ends));
+        namespace.inside(() => {
+          netns.nft.run(nodeRuleset(ends));
         });
       }
-      rules = new RoomRules(() => station, deviceOf);
+      rules = new FaultRules(() => netns, lookUpDevices);
     });
     afterEach(() => {
-      stations.close();
-      room.close();
+      handles.close();
+      namespace.close();
     });
 
-    function deviceOf(_: string, direction: Direction): WireDevices {
+    function lookUpDevices(_: string, direction: Direction): WireDevices {
       const [enters, leaves] = direction === 'a>b' ? ['w1a', 'w1b'] : ['w1b', 'w1a'];
       const own = direction === 'a>b' ? 'n1' : 'n2';
-      return { enters, leaves: `"${where === 'a node' ? own : leaves}"`, place: station.rules };
+      return { enters, leaves: `"${where === 'a node' ? own : leaves}"`, location: netns.rules };
     }
 
     const drop = where === 'a node' ? 'fwd to 2147483647' : 'drop';
 
     /** Goes from one set of wants to another. */
-    function change(before: readonly WireWant[], after: readonly WireWant[]): void {
+    function change(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
       // names of devices are looked up where the thread is
-      room.inside(() => {
+      namespace.inside(() => {
         rules.change(states(before), states(after));
       });
     }
 
     function seenAndHit(
-      wants: readonly WireWant[],
+      effects: readonly DesiredEffect[],
       fault: string,
       quantity: string,
     ): [number, number] {
-      const all = [...states(wants).values()].flatMap((state) => faultCounters(state, 'w1a'));
+      const all = [...states(effects).values()].flatMap((state) => listFaultCounters(state, 'w1a'));
       const own = all.find((each) => each.fault === fault && each.quantity === quantity);
-      const counters = room.counters();
+      const counters = namespace.counters();
       return [counters.get(own?.seen ?? '') ?? NaN, counters.get(own?.hit ?? '') ?? NaN];
     }
 
     for (const [tags, hex] of where === 'a node' ? TAGS.slice(0, 1) : TAGS)
       it(`selects exactly the frames of each class, ${tags}`, () => {
-        const wants = PROTOCOL_CLASSES.map((protocol): WireWant => ({
+        const effects = PROTOCOL_CLASSES.map((protocol): DesiredEffect => ({
       ...at, kind: 'drop', fault: protocol, match: { protocol }, ratio: 0,
     })); // prettier-ignore
-        change([], wants);
-        const [state] = [...states(wants).values()];
-        const nameOf = new Map(
-          faultCounters(state!, 'w1a').map(({ fault, seen }) => [fault, seen]),
+        change([], effects);
+        const [state] = [...states(effects).values()];
+        const counterByFault = new Map(
+          listFaultCounters(state!, 'w1a').map(({ fault, seen }) => [fault, seen]),
         );
         const seen = (): Map<string, number | undefined> => {
-          const counters = room.counters();
+          const counters = namespace.counters();
           return new Map(
-            PROTOCOL_CLASSES.map((each) => [each, counters.get(nameOf.get(each) ?? '')]),
+            PROTOCOL_CLASSES.map((each) => [each, counters.get(counterByFault.get(each) ?? '')]),
           );
         };
         let before = seen();
         for (const [name, frame, classes] of FRAMES) {
-          room.send('n1', [tagged(frame, hex)]);
+          namespace.send('n1', [tagged(frame, hex)]);
           const after = seen();
-          const met = PROTOCOL_CLASSES.filter(
+          const matched = PROTOCOL_CLASSES.filter(
             (protocol) => after.get(protocol) !== before.get(protocol),
           );
           // two fields of a frame are compared by nft where it has names for them: behind one tag
           const inside = classes.filter((each) => hex.length < 16 || each !== 'garp');
-          assert.deepEqual([...met].sort(), [...inside].sort(), name);
+          assert.deepEqual([...matched].sort(), [...inside].sort(), name);
           before = after;
         }
-        assert.equal(room.counters().get('n2'), FRAMES.length, 'all frames pass');
+        assert.equal(namespace.counters().get('n2'), FRAMES.length, 'all frames pass');
       });
 
     it('matches the same frames for impairments and drops, in one direction only', () => {
       const size = 4;
       for (let from = 0; from < PROTOCOL_CLASSES.length; from += size) {
         const classes = PROTOCOL_CLASSES.slice(from, from + size);
-        const wants = classes.flatMap((protocol): WireWant[] => [
+        const effects = classes.flatMap((protocol): DesiredEffect[] => [
         { ...at, kind: 'impair', fault: `i-${protocol}`, match: { protocol }, impairment: { delayNs: 1e6 } },
         { ...at, kind: 'drop', fault: `d-${protocol}`, match: { protocol }, ratio: 0 },
       ]); // prettier-ignore
-        change([], wants);
-        room.send('n1', FRAMES.map(([, frame]) => frame)); // prettier-ignore
-        room.send('n2', FRAMES.map(([, frame]) => frame)); // prettier-ignore
+        change([], effects);
+        namespace.send('n1', FRAMES.map(([, frame]) => frame)); // prettier-ignore
+        namespace.send('n2', FRAMES.map(([, frame]) => frame)); // prettier-ignore
         for (const protocol of classes) {
           const inside = FRAMES.filter(([, , of]) => of.includes(protocol)).length;
           assert.ok(inside > 0 && inside < FRAMES.length, protocol);
-          assert.deepEqual(seenAndHit(wants, `d-${protocol}`, 'loss')[0], inside, protocol);
-          assert.deepEqual(seenAndHit(wants, `i-${protocol}`, 'impair')[0], inside, protocol);
+          assert.deepEqual(seenAndHit(effects, `d-${protocol}`, 'loss')[0], inside, protocol);
+          assert.deepEqual(seenAndHit(effects, `i-${protocol}`, 'impair')[0], inside, protocol);
         }
-        change(wants, []);
+        change(effects, []);
       }
     });
 
@@ -224,7 +232,7 @@ for (const where of ['the room', 'a node'] as const)
     ['the sender of ARP', { protocol: 'arp', flow: { source: '10.0.0.1' } }, arp(1, '10.0.0.1', '10.0.0.2'), arp(1, '10.0.0.2', '10.0.0.1')],
     ['gratuitous ARP of one address', { protocol: 'garp', flow: { source: '10.0.0.7' } }, arp(1, '10.0.0.7', '10.0.0.7'), arp(1, '10.0.0.8', '10.0.0.8')],
     ['IP packets larger than 1400 bytes', { largerThanBytes: 1400 }, ipv4(17, udp(1, 1, 1401 - 28)), ipv4(17, udp(1, 1, 1400 - 28))],
-    ['frames of some senders', { sourceMacs: ['02:00:00:00:00:07', '02:00:00:00:00:0a'] }, bpdu(), from('02:00:00:00:00:0b', bpdu())],
+    ['frames of some senders', { sourceMacs: ['02:00:00:00:00:07', '02:00:00:00:00:0a'] }, bpdu(), withSourceMac('02:00:00:00:00:0b', bpdu())],
     ['new connections', { opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(6, tcp(53, 9, SYN + ACK))],
     ['new connections of IPv6 to a port', { opens: true, flow: { ipProtocol: 'tcp', destinationPort: 80 } }, ipv6(6, tcp(9, 80, SYN)), ipv6(6, tcp(9, 80, ACK))],
     ['new connections for names', { protocol: 'dns', opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(17, udp(9, 53))],
@@ -234,58 +242,62 @@ for (const where of ['the room', 'a node'] as const)
   ]; // prettier-ignore
     for (const [name, match, inside, outside] of flows) {
       it(`drops ${name} and nothing else`, () => {
-        const wants: WireWant[] = [{ ...at, kind: 'drop', fault: 'f', match, ratio: 1 }];
-        change([], wants);
-        room.send('n1', [inside, outside, inside, outside, outside]);
-        assert.deepEqual(seenAndHit(wants, 'f', 'loss'), [2, 2]);
-        assert.equal(room.counters().get('n2'), 3);
+        const effects: DesiredEffect[] = [{ ...at, kind: 'drop', fault: 'f', match, ratio: 1 }];
+        change([], effects);
+        namespace.send('n1', [inside, outside, inside, outside, outside]);
+        assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [2, 2]);
+        assert.equal(namespace.counters().get('n2'), 3);
         if (match.protocol === 'garp' || where === 'a node') return;
         const twice = [outside, inside, outside].map((frame) => tagged(frame, '88a800648100000a'));
-        room.send('n1', twice);
-        assert.deepEqual(seenAndHit(wants, 'f', 'loss'), [3, 3]);
+        namespace.send('n1', twice);
+        assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [3, 3]);
       });
     }
 
     it('cuts one direction, counts frames for each fault, and restores it', () => {
-      const wants: WireWant[] = ['one', 'two'].map((fault) => ({ ...at, kind: 'cut', fault }));
+      const effects: DesiredEffect[] = ['one', 'two'].map((fault) => ({
+        ...at,
+        kind: 'cut',
+        fault,
+      }));
       const frames = Array.from({ length: 10 }, () => ipv4(17, udp(1, 1)));
-      change([], wants);
-      room.send('n1', frames);
-      room.send('n2', frames);
-      assert.deepEqual(seenAndHit(wants, 'one', 'cut'), [10, 10]);
-      assert.deepEqual(seenAndHit(wants, 'two', 'cut'), [10, 10]);
-      assert.deepEqual([room.counters().get('n1'), room.counters().get('n2')], [10, 0]);
-      change(wants, []);
-      room.send('n1', frames);
-      assert.equal(room.counters().get('n2'), 10);
-      change([], wants.slice(0, 1));
-      room.send('n1', frames);
+      change([], effects);
+      namespace.send('n1', frames);
+      namespace.send('n2', frames);
+      assert.deepEqual(seenAndHit(effects, 'one', 'cut'), [10, 10]);
+      assert.deepEqual(seenAndHit(effects, 'two', 'cut'), [10, 10]);
+      assert.deepEqual([namespace.counters().get('n1'), namespace.counters().get('n2')], [10, 0]);
+      change(effects, []);
+      namespace.send('n1', frames);
+      assert.equal(namespace.counters().get('n2'), 10);
+      change([], effects.slice(0, 1));
+      namespace.send('n1', frames);
       assert.deepEqual(
-        seenAndHit(wants, 'one', 'cut'),
+        seenAndHit(effects, 'one', 'cut'),
         [20, 20],
         'the counter continues from its previous value',
       );
     });
 
     it('drops and duplicates with the configured probability, independently per fault', () => {
-      const wants: WireWant[] = [
+      const effects: DesiredEffect[] = [
         { ...at, kind: 'drop', fault: 'a', match: {}, ratio: 0.3 },
         { ...at, kind: 'drop', fault: 'b', match: {}, ratio: 0.2 },
         { ...at, kind: 'impair', fault: 'c', match: {}, impairment: { duplicateRatio: 0.1 } },
         { ...at, kind: 'impair', fault: 'd', match: {}, impairment: { duplicateRatio: 0.2 } },
       ];
-      change([], wants);
+      change([], effects);
       const n = 20_000;
       const frame = ipv4(17, udp(1, 1));
       for (let i = 0; i < n / 100; i++)
-        room.send(
+        namespace.send(
           'n1',
           Array.from({ length: 100 }, () => frame),
         );
-      const [seenA, hitA] = seenAndHit(wants, 'a', 'loss');
-      const [seenB, hitB] = seenAndHit(wants, 'b', 'loss');
-      const [seenC, hitC] = seenAndHit(wants, 'c', 'duplicate');
-      const [seenD, hitD] = seenAndHit(wants, 'd', 'duplicate');
+      const [seenA, hitA] = seenAndHit(effects, 'a', 'loss');
+      const [seenB, hitB] = seenAndHit(effects, 'b', 'loss');
+      const [seenC, hitC] = seenAndHit(effects, 'c', 'duplicate');
+      const [seenD, hitD] = seenAndHit(effects, 'd', 'duplicate');
       assert.deepEqual([seenA, seenB, seenC, seenD], [n, n - hitA, seenB - hitB, seenB - hitB]);
       // five standard errors: numgen has no seed of its own
       const within = (hit: number, seen: number, p: number): void => {
@@ -298,39 +310,39 @@ for (const where of ['the room', 'a node'] as const)
       within(hitB, seenB, 0.2);
       within(hitC, seenC, 0.1);
       within(hitD, seenD, 0.2);
-      const copies = (room.counters().get('n2') ?? 0) - seenC;
+      const copies = (namespace.counters().get('n2') ?? 0) - seenC;
       within(copies, seenC, 1 - 0.9 * 0.8);
     });
 
     it("creates a state's chain once, in advance, and then jumps to it", () => {
-      const wants: WireWant[] = [{ ...at, kind: 'cut', fault: 'hole' }];
+      const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
       const chains = (): string[] =>
         [
-          ...room
-            .run('nft', ['list', 'table', 'netdev', station.rules.table])
+          ...namespace
+            .run('nft', ['list', 'table', 'netdev', netns.rules.table])
             .matchAll(/chain (f_w1a\S*)/gu),
         ].map(([, name = '']) => name);
-      rules.warmUp(states(wants).values());
+      rules.warmUp(states(effects).values());
       const frames = [ipv4(17, udp(1, 1))];
-      room.send('n1', frames);
-      assert.equal(room.counters().get('n2'), 1, 'the chain is not active yet');
+      namespace.send('n1', frames);
+      assert.equal(namespace.counters().get('n2'), 1, 'the chain is not active yet');
       for (let k = 0; k < 3; k++) {
-        change([], wants);
+        change([], effects);
         assert.deepEqual(rules.readBack(at), ['counter name "c_w1a_hole"', drop]);
-        room.send('n1', frames);
-        change(wants, []);
+        namespace.send('n1', frames);
+        change(effects, []);
         assert.deepEqual(rules.readBack(at), []);
       }
       assert.deepEqual(chains(), ['f_w1a', 'f_w1a_1']);
-      assert.deepEqual(seenAndHit(wants, 'hole', 'cut'), [3, 3]);
+      assert.deepEqual(seenAndHit(effects, 'hole', 'cut'), [3, 3]);
     });
 
     it('keeps at most 256 chains per hook', () => {
-      const vrrpLoss = (k: number): WireWant[] => [
+      const vrrpLoss = (k: number): DesiredEffect[] => [
         { ...at, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
       ];
       for (let k = 0; k < 300; k++) change(vrrpLoss(k), vrrpLoss(k + 1));
-      const listed = room.run('nft', ['list', 'table', 'netdev', station.rules.table]);
+      const listed = namespace.run('nft', ['list', 'table', 'netdev', netns.rules.table]);
       assert.equal([...listed.matchAll(/chain f_w1a_/gu)].length, 256);
       assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 300000 /);
       change(vrrpLoss(300), vrrpLoss(1));
@@ -338,11 +350,11 @@ for (const where of ['the room', 'a node'] as const)
     });
 
     it('changes nothing when the kernel rejects one of several switches', () => {
-      const wants: WireWant[] = [{ ...at, kind: 'cut', fault: 'hole' }];
-      change([], wants);
+      const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
+      change([], effects);
       assert.throws(() => {
-        room.inside(() => {
-          station.switchChains([
+        namespace.inside(() => {
+          netns.switchChains([
             { from: 'f_w1a', to: null },
             { from: 'f_w1b', to: 'nowhere' },
           ]);

@@ -4,26 +4,31 @@ import { libc } from '../../../src/host/libc.ts';
 import {
   closeNamespaces,
   inNetns,
-  makeNamespaces,
+  createNamespaces,
   type NamespaceFds,
 } from '../../../src/host/namespaces.ts';
 import { openPacketSender } from '../../../src/host/packet-sender.ts';
-import { startRoom } from '../../../src/wire/room/client.ts';
-import type { Room, RoomOptions, RoomReport, WireSpec } from '../../../src/wire/room.ts';
+import { startLinkNamespace } from '../../../src/wire/room/client.ts';
+import type {
+  LinkNamespace,
+  LinkNamespaceOptions,
+  LinkNamespaceReport,
+  WireSpec,
+} from '../../../src/wire/room.ts';
 
-type StreamReport = Extract<RoomReport, { type: 'stream' }>;
-export type LinkReport = Extract<RoomReport, { type: 'link' }>;
-export type EdgeReport = Extract<RoomReport, { type: 'edge' }>;
-export type DoseReport = Extract<RoomReport, { type: 'dose' }>;
+type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
+export type LinkReport = Extract<LinkNamespaceReport, { type: 'link' }>;
+export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+export type VerificationReport = Extract<LinkNamespaceReport, { type: 'dose' }>;
 
 /** a limit for what hangs, not for what a busy machine does slowly */
-const REPORT_WITHIN_MS = 60_000;
+const REPORT_TIMEOUT_MS = 60_000;
 const SOL_SOCKET = 1;
 const SO_TIMESTAMPNS = 35;
 const SO_RCVBUFFORCE = 33;
 
 function newNamespace(): NamespaceFds {
-  return makeNamespaces({ files: false, pid: false }, () => {
+  return createNamespaces({ files: false, pid: false }, () => {
     for (const which of ['all', 'default']) {
       writeFileSync(`/proc/sys/net/ipv6/conf/${which}/disable_ipv6`, '1');
     }
@@ -32,35 +37,37 @@ function newNamespace(): NamespaceFds {
 }
 
 /** A room in a namespace of its own, and nodes. Needs root. */
-export class RoomLab {
-  readonly room: Room;
-  readonly reports: RoomReport[] = [];
-  readonly #roomFds: NamespaceFds;
+export class LinkLab {
+  readonly linkNamespace: LinkNamespace;
+  readonly reports: LinkNamespaceReport[] = [];
+  readonly #linkNamespaceFds: NamespaceFds;
   readonly #nodes = new Map<string, NamespaceFds>();
   readonly #sockets: number[] = [];
-  #look: () => void = () => undefined;
+  #wakeWaiter: () => void = () => undefined;
 
-  static async start(options: RoomOptions = { sendAhead: false }): Promise<RoomLab> {
+  static async start(options: LinkNamespaceOptions = { sendAhead: false }): Promise<LinkLab> {
     const fds = newNamespace();
     // the worker's thread is born where this one is
-    const room = inNetns(fds.net, () => startRoom(process.hrtime.bigint(), options));
-    await room.started;
-    return new RoomLab(room, fds);
+    const linkNamespace = inNetns(fds.net, () =>
+      startLinkNamespace(process.hrtime.bigint(), options),
+    );
+    await linkNamespace.started;
+    return new LinkLab(linkNamespace, fds);
   }
 
-  private constructor(room: Room, fds: NamespaceFds) {
-    this.room = room;
-    this.#roomFds = fds;
-    room.onReport((reports) => {
+  private constructor(linkNamespace: LinkNamespace, fds: NamespaceFds) {
+    this.linkNamespace = linkNamespace;
+    this.#linkNamespaceFds = fds;
+    linkNamespace.onReport((reports) => {
       this.reports.push(...reports);
-      this.#look();
+      this.#wakeWaiter();
     });
   }
 
   node(name: string): number {
-    const known = this.#nodes.get(name) ?? newNamespace();
-    this.#nodes.set(name, known);
-    return known.net;
+    const fds = this.#nodes.get(name) ?? newNamespace();
+    this.#nodes.set(name, fds);
+    return fds.net;
   }
 
   /** The node's namespace goes as soon as nothing else holds it. */
@@ -78,8 +85,10 @@ export class RoomLab {
     return this.in(node, () => execFileSync('ip', args, { encoding: 'utf8' }));
   }
 
-  inRoom(command: string, ...args: string[]): string {
-    return inNetns(this.#roomFds.net, () => execFileSync(command, args, { encoding: 'utf8' }));
+  runInLinkNamespace(command: string, ...args: string[]): string {
+    return inNetns(this.#linkNamespaceFds.net, () =>
+      execFileSync(command, args, { encoding: 'utf8' }),
+    );
   }
 
   /** n1:eth1 - n2:eth1 and so on */
@@ -99,19 +108,23 @@ export class RoomLab {
   }
 
   /** The first report for which `take` gives something, of those that were there or come. */
-  async until<T>(what: string, take: (report: RoomReport) => T | undefined, from = 0): Promise<T> {
-    const deadline = Date.now() + REPORT_WITHIN_MS;
+  async until<T>(
+    description: string,
+    select: (report: LinkNamespaceReport) => T | undefined,
+    from = 0,
+  ): Promise<T> {
+    const deadline = Date.now() + REPORT_TIMEOUT_MS;
     for (let at = from; ;) {
       for (; at < this.reports.length; at++) {
         const report = this.reports[at];
         if (report?.type === 'error') throw new Error(report.message);
-        const found = report === undefined ? undefined : take(report);
+        const found = report === undefined ? undefined : select(report);
         if (found !== undefined) return found;
       }
-      if (Date.now() > deadline) throw new Error(`no report: ${what}`);
+      if (Date.now() > deadline) throw new Error(`no report: ${description}`);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, 100);
-        this.#look = () => {
+        this.#wakeWaiter = () => {
           clearTimeout(timer);
           resolve();
         };
@@ -128,19 +141,22 @@ export class RoomLab {
   }
 
   /** Wait until the kernel has told that the node's end has (or lacks) carrier. */
-  async carrier(node: string, wanted: boolean, iface = 'eth1'): Promise<void> {
-    const deadline = Date.now() + REPORT_WITHIN_MS;
-    while (this.link(node, iface)?.carrier !== wanted) {
+  async carrier(node: string, expected: boolean, iface = 'eth1'): Promise<void> {
+    const deadline = Date.now() + REPORT_TIMEOUT_MS;
+    while (this.link(node, iface)?.carrier !== expected) {
       if (Date.now() > deadline)
-        throw new Error(`${node}:${iface}: carrier is not ${String(wanted)}`);
+        throw new Error(`${node}:${iface}: carrier is not ${String(expected)}`);
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
   }
 
   /** Bring the room to `wants` now. */
-  async edge(id: string, wants: Parameters<Room['schedule']>[0]['wants']): Promise<EdgeReport> {
+  async edge(
+    id: string,
+    effects: Parameters<LinkNamespace['schedule']>[0]['wants'],
+  ): Promise<BoundaryReport> {
     const from = this.reports.length;
-    this.room.schedule({ id, atNs: 0, wants });
+    this.linkNamespace.schedule({ id, atNs: 0, wants: effects });
     return this.until(
       `edge ${id}`,
       (report) => (report.type === 'edge' && report.id === id ? report : undefined),
@@ -168,7 +184,7 @@ export class RoomLab {
 
   /** Stop a stream and wait for its last report: what is in flight then is not lost, it is just not there yet. */
   async endOfStream(id: string): Promise<void> {
-    this.room.stopStream(id);
+    this.linkNamespace.stopStream(id);
     await this.until(`the end of ${id}`, (report) =>
       report.type === 'stream' && report.id === id && report.isLast ? true : undefined,
     );
@@ -184,19 +200,23 @@ export class RoomLab {
 
   /** All that a stream reported: when each was sent, which arrived. */
   stream(id: string): { sent: number[]; received: Map<number, number>; order: number[] } {
-    const own = this.reports.filter((r): r is StreamReport => r.type === 'stream' && r.id === id);
-    const order = own.flatMap((r) => [...r.receivedSequence]);
-    const received = new Map(
-      own.flatMap((r) => [...r.receivedSequence].map((s, k) => [s, r.receivedNs[k] ?? 0] as const)),
+    const streamReports = this.reports.filter(
+      (r): r is StreamReport => r.type === 'stream' && r.id === id,
     );
-    return { sent: own.flatMap((r) => [...r.sentNs]), received, order };
+    const order = streamReports.flatMap((r) => [...r.receivedSequence]);
+    const received = new Map(
+      streamReports.flatMap((r) =>
+        [...r.receivedSequence].map((s, k) => [s, r.receivedNs[k] ?? 0] as const),
+      ),
+    );
+    return { sent: streamReports.flatMap((r) => [...r.sentNs]), received, order };
   }
 
   async close(): Promise<void> {
-    await this.room.close();
+    await this.linkNamespace.close();
     for (const fd of this.#sockets) libc.close(fd);
     for (const name of [...this.#nodes.keys()]) this.dropNode(name);
-    closeNamespaces(this.#roomFds);
+    closeNamespaces(this.#linkNamespaceFds);
   }
 }
 

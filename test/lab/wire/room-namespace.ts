@@ -2,19 +2,19 @@ import { execFileSync } from 'node:child_process';
 import {
   closeNamespaces,
   inNetns,
-  makeNamespaces,
+  createNamespaces,
   type NamespaceFds,
 } from '../../../src/host/namespaces.ts';
 import { libc } from '../../../src/host/libc.ts';
 import { baseRuleset } from '../../../src/wire/rules/nft-text.ts';
 
 /** One wire, both of its node ends and the room in one namespace: n1 = w1a | w1b = n2. Needs root. */
-export class RoomNamespace {
+export class SingleWireNamespace {
   readonly #fds: NamespaceFds;
   readonly #sockets = new Map<string, number>();
 
   constructor() {
-    this.#fds = makeNamespaces({ files: false, pid: false }, () => undefined);
+    this.#fds = createNamespaces({ files: false, pid: false }, () => undefined);
     for (const [near, far] of [
       ['n1', 'w1a'],
       ['n2', 'w1b'],

@@ -4,23 +4,24 @@ import { NetlinkSocket } from '../../../src/host/netlink-socket.ts';
 import {
   closeNamespaces,
   inNetns,
-  makeNamespaces,
+  createNamespaces,
   type NamespaceFds,
 } from '../../../src/host/namespaces.ts';
-import { RoomNews } from '../../../src/wire/links/news.ts';
-import type { RoomReport } from '../../../src/wire/room.ts';
+import { NetworkMonitor } from '../../../src/wire/links/news.ts';
+import type { LinkNamespaceReport } from '../../../src/wire/room.ts';
 
 /** What the room hears of its nodes when there is more to hear than its socket holds. Needs root. */
 
-const bare = (): NamespaceFds => makeNamespaces({ files: false, pid: false }, () => undefined);
+const createEmptyNamespace = (): NamespaceFds =>
+  createNamespaces({ files: false, pid: false }, () => undefined);
 
 describe('NetworkMonitor', function () {
   this.timeout(600_000);
-  let room: NamespaceFds;
+  let linkNamespace: NamespaceFds;
   let node: NamespaceFds | undefined;
   let socket: NetlinkSocket;
-  let news: RoomNews;
-  let reports: RoomReport[];
+  let monitor: NetworkMonitor;
+  let reports: LinkNamespaceReport[];
   let now = 0;
 
   before(function () {
@@ -29,11 +30,11 @@ describe('NetworkMonitor', function () {
 
   beforeEach(() => {
     reports = [];
-    room = bare();
-    node = bare();
-    inNetns(room.net, () => {
+    linkNamespace = createEmptyNamespace();
+    node = createEmptyNamespace();
+    inNetns(linkNamespace.net, () => {
       socket = new NetlinkSocket();
-      news = new RoomNews({
+      monitor = new NetworkMonitor({
         socket,
         now: () => ++now,
         report: (report) => reports.push(report),
@@ -45,16 +46,16 @@ describe('NetworkMonitor', function () {
     ip('link', 'add', 'eth1', 'type', 'veth', 'peer', 'name', 'eth2');
     ip('addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
     ip('addr', 'add', '10.0.1.1/24', 'dev', 'eth1');
-    news.watch('n1', node.net, () => undefined);
-    news.take();
-    assert.deepEqual(told('10.0.'), ['+eth1 10.0.0.1/24', '+eth1 10.0.1.1/24']);
+    monitor.watch('n1', node.net, () => undefined);
+    monitor.drain();
+    assert.deepEqual(addressChanges('10.0.'), ['+eth1 10.0.0.1/24', '+eth1 10.0.1.1/24']);
     reports.length = 0;
   });
 
   afterEach(() => {
-    news.close();
+    monitor.close();
     socket.close();
-    closeNamespaces(room);
+    closeNamespaces(linkNamespace);
     if (node !== undefined) closeNamespaces(node);
   });
 
@@ -72,7 +73,7 @@ describe('NetworkMonitor', function () {
   }
 
   /** '+eth1 10.0.0.1/24': what was told of addresses that begin so */
-  function told(prefix: string): string[] {
+  function addressChanges(prefix: string): string[] {
     return reports.flatMap((report) => {
       if (report.type !== 'address' || !report.address.startsWith(prefix)) return [];
       return [`${report.present ? '+' : '-'}${report.interface} ${report.address}`];
@@ -83,40 +84,42 @@ describe('NetworkMonitor', function () {
     flood();
     ip('addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
     ip('addr', 'add', '10.0.2.1/24', 'dev', 'eth1');
-    news.take();
+    monitor.drain();
     assert.ok(reports.some((report) => report.type === 'gap' && report.source === 'netlink'));
-    assert.deepEqual(told('10.0.').sort(), ['+eth1 10.0.2.1/24', '-eth1 10.0.0.1/24']);
+    assert.deepEqual(addressChanges('10.0.').sort(), ['+eth1 10.0.2.1/24', '-eth1 10.0.0.1/24']);
     assert.deepEqual(
-      told('172.').filter((line) => line.startsWith('+')).length,
-      told('172.').length / 2,
+      addressChanges('172.').filter((line) => line.startsWith('+')).length,
+      addressChanges('172.').length / 2,
     );
   });
 
   it('reports an interface that was deleted during an overflow, and its addresses under its name', () => {
     flood();
     ip('link', 'del', 'eth1');
-    news.take();
+    monitor.drain();
     const gone = reports.flatMap((r) => (r.type === 'link' && r.gone ? [r.interface] : []));
     assert.deepEqual(gone.sort(), ['eth1', 'eth2']);
-    assert.deepEqual(told('10.0.'), ['-eth1 10.0.0.1/24', '-eth1 10.0.1.1/24']);
+    assert.deepEqual(addressChanges('10.0.'), ['-eth1 10.0.0.1/24', '-eth1 10.0.1.1/24']);
   });
 
   it('recovers from an overflow even if a node has disappeared', async () => {
-    const other = bare();
-    news.watch('n2', other.net, () => undefined);
-    news.take();
+    const other = createEmptyNamespace();
+    monitor.watch('n2', other.net, () => undefined);
+    monitor.drain();
     reports.length = 0;
     closeNamespaces(other);
     // its id goes with it, in the kernel's own time
-    while (inNetns(room.net, () => execFileSync('ip', ['netns', 'list-id'])).includes('nsid 2')) {
+    while (
+      inNetns(linkNamespace.net, () => execFileSync('ip', ['netns', 'list-id'])).includes('nsid 2')
+    ) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     flood();
     ip('addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
-    news.take();
+    monitor.drain();
     assert.ok(reports.some((report) => report.type === 'gap'));
-    assert.deepEqual(told('10.0.'), ['-eth1 10.0.0.1/24']);
+    assert.deepEqual(addressChanges('10.0.'), ['-eth1 10.0.0.1/24']);
     flood();
-    news.take();
+    monitor.drain();
   });
 });

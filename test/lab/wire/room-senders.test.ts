@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { RoomLab } from './room-lab.ts';
-import { STORM_SOURCE, type WireWant } from '../../../src/want/want.ts';
+import { LinkLab } from './room-lab.ts';
+import { STORM_SOURCE, type DesiredEffect } from '../../../src/want/want.ts';
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 const DESTINATION = '02:00:00:00:00:0b';
@@ -9,25 +9,28 @@ function hex(source: string): string {
   return `${DESTINATION}${source}88b5`.replaceAll(':', '') + '00'.repeat(4);
 }
 
-const send = (more: Partial<WireWant & { kind: 'send' }> = {}): WireWant => ({
+const send = (overrides: Partial<DesiredEffect & { kind: 'send' }> = {}): DesiredEffect => ({
   ...AB,
   kind: 'send',
   frames: [{ hex: hex(`${STORM_SOURCE}:00:00:01`), bytes: 100 }],
   perSecond: 2000,
   countAt: 14,
   mostAmplified: 10,
-  ...more,
+  ...overrides,
 });
 
 describe('frame injection', function () {
   this.timeout(600_000);
-  let lab: RoomLab;
+  let lab: LinkLab;
   before(function () {
     if (process.getuid?.() !== 0) this.skip();
   });
   beforeEach(async () => {
-    lab = await RoomLab.start();
-    await lab.room.addWires([lab.spec('l1', 'n1', 'n2'), lab.spec('l2', 'n1:eth2', 'n2:eth2')]);
+    lab = await LinkLab.start();
+    await lab.linkNamespace.addWires([
+      lab.spec('l1', 'n1', 'n2'),
+      lab.spec('l2', 'n1:eth2', 'n2:eth2'),
+    ]);
   });
   afterEach(() => lab.close());
 
@@ -40,17 +43,20 @@ describe('frame injection', function () {
   }
 
   /** On for a while at exact times, then off; yields the dose. */
-  async function storm(wants: readonly WireWant[], forNs: number): Promise<[number, number]> {
-    const atNs = lab.room.now() + 50e6;
+  async function storm(
+    effects: readonly DesiredEffect[],
+    forNs: number,
+  ): Promise<[number, number]> {
+    const atNs = lab.linkNamespace.now() + 50e6;
     const from = lab.reports.length;
-    lab.room.schedule({ id: 'on', atNs, wants });
-    lab.room.schedule({ id: 'off', atNs: atNs + forNs, wants: [] });
+    lab.linkNamespace.schedule({ id: 'on', atNs, wants: effects });
+    lab.linkNamespace.schedule({ id: 'off', atNs: atNs + forNs, wants: [] });
     await lab.until('off', (r) => (r.type === 'edge' && r.id === 'off' ? r : undefined), from);
-    const dose = lab.reports
+    const verification = lab.reports
       .slice(from)
       .find((r) => r.type === 'dose' && (r.quantity === 'sent' || r.quantity === 'joined'));
-    assert.ok(dose?.type === 'dose');
-    return [dose.seen, dose.hit];
+    assert.ok(verification?.type === 'dose');
+    return [verification.seen, verification.hit];
   }
 
   it('sends exactly the configured number of frames, only in the configured direction', async () => {
@@ -62,8 +68,8 @@ describe('frame injection', function () {
   });
 
   it('appears in the read-back and accumulates counts across activations', async () => {
-    const edge = await lab.edge('on', [send({ perSecond: 0.5 })]);
-    assert.deepEqual(edge.inForce, [
+    const boundary = await lab.edge('on', [send({ perSecond: 0.5 })]);
+    assert.deepEqual(boundary.inForce, [
       { link: 'l1', direction: 'a>b', readBack: 'no faults; sends 0.5/s of 100 bytes' },
     ]);
     await lab.edge('off', []);
@@ -76,21 +82,28 @@ describe('frame injection', function () {
     // 100 bytes and the bucket's burst: a wire of 100 Mbit/s takes 50,000 of them, one of 1 Mbit/s 1250 a second
     const rate = { ...AB, kind: 'impair', match: {}, impairment: { rateBitPerSec: 1e6, limitPackets: 10 } } as const; // prettier-ignore
     const before = received('n2', 'eth1').packets;
-    const [offered, taken] = await storm([rate, send({ perSecond: 20_000 })], 200e6);
+    const [offered, accepted] = await storm([rate, send({ perSecond: 20_000 })], 200e6);
     assert.equal(offered, 4000);
-    assert.ok(taken < 1000, String(taken));
-    await lab.until('arrived', () => (received('n2', 'eth1').packets - before === taken ? true : undefined)); // prettier-ignore
+    assert.ok(accepted < 1000, String(accepted));
+    await lab.until('arrived', () => (received('n2', 'eth1').packets - before === accepted ? true : undefined)); // prettier-ignore
   });
 
   it('also delivers frames at a joined port', async () => {
     const from = received('n2', 'eth2').packets;
-    const join: WireWant = { ...AB, fault: 'cable', kind: 'join', to: { link: 'l2', direction: 'a>b' } }; // prettier-ignore
+    const join: DesiredEffect = { ...AB, fault: 'cable', kind: 'join', to: { link: 'l2', direction: 'a>b' } }; // prettier-ignore
     await lab.edge('on', [join]);
     for (let k = 0; k < 3; k++) lab.sendFrame('n1', 'eth1', Buffer.from(hex('02:00:00:00:00:0a') + '00'.repeat(46), 'hex')); // prettier-ignore
     const reports = lab.reports.length;
     await lab.edge('off', []);
-    const dose = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), reports);
-    assert.deepEqual([dose.quantity, dose.seen, dose.hit], ['joined', 3, 3]);
+    const verification = await lab.until(
+      'dose',
+      (r) => (r.type === 'dose' ? r : undefined),
+      reports,
+    );
+    assert.deepEqual(
+      [verification.quantity, verification.seen, verification.hit],
+      ['joined', 3, 3],
+    );
     assert.equal(received('n2', 'eth2').packets - from, 3);
     assert.equal(
       received('n2', 'eth1').packets,
@@ -108,12 +121,12 @@ describe('frame injection', function () {
     }
     // slow: each frame goes round for ever
     const slow = (['l1', 'l2'] as const).flatMap((link) =>
-      (['a>b', 'b>a'] as const).map((direction): WireWant => ({
+      (['a>b', 'b>a'] as const).map((direction): DesiredEffect => ({
         link, direction, fault: 'slow', kind: 'impair', match: {}, impairment: { rateBitPerSec: 1e6, limitPackets: 20 },
       })),
     ); // prettier-ignore
     const frames = [{ hex: hex(`${STORM_SOURCE}:00:00:01`).replace(/^.{12}/, 'f'.repeat(12)), bytes: 100 }]; // prettier-ignore
-    lab.room.watchTraffic(100e6);
+    lab.linkNamespace.watchTraffic(100e6);
     const from = lab.reports.length;
     await lab.edge('storm', [...slow, send({ perSecond: 20, frames })]);
     const aborted = await lab.until('abort', (r) => (r.type === 'storm-aborted' ? r : undefined), from); // prettier-ignore

@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
-import type { WireWant } from '../../../src/want/want.ts';
-import { RoomLab } from './room-lab.ts';
+import type { DesiredEffect } from '../../../src/want/want.ts';
+import { LinkLab } from './room-lab.ts';
 
 /** Probe packets given to the kernel ahead of their time, on the host's kernel. Needs root, and Linux 6.5. */
 
-const CUT: WireWant = { link: 'l1', direction: 'a>b', fault: 'f', kind: 'cut' };
+const CUT: DesiredEffect = { link: 'l1', direction: 'a>b', fault: 'f', kind: 'cut' };
 
 describe('the link namespace with io_uring send chains', function () {
   this.timeout(600_000);
-  let lab: RoomLab;
+  let lab: LinkLab;
 
   before(function () {
     if (process.getuid?.() !== 0) this.skip();
   });
 
   async function start(): Promise<void> {
-    lab = await RoomLab.start({ sendAhead: true });
-    await lab.room.addWires([lab.spec('l1', 'n1', 'n2')]);
+    lab = await LinkLab.start({ sendAhead: true });
+    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
     lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
     lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
     // the first packet must not wait for ARP
     const mac = lab.link('n2')?.mac ?? '';
     lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
     const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', 7000);
-    lab.room.startStream({
-      id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.room.now(), intervalNs: 1e6,
+    lab.linkNamespace.startStream({
+      id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.linkNamespace.now(), intervalNs: 1e6,
       packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
     }); // prettier-ignore
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
@@ -53,12 +53,15 @@ describe('the link namespace with io_uring send chains', function () {
     await new Promise((resolve) => setTimeout(resolve, 100));
     const from = lab.reports.length;
     await lab.edge('heal', []);
-    const dose = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
+    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
     await lab.endOfStream('b');
     const { sent, received } = lab.stream('b');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);
-    assert.deepEqual([dose.quantity, dose.seen, dose.hit], ['cut', lost, lost]);
+    assert.deepEqual(
+      [verification.quantity, verification.seen, verification.hit],
+      ['cut', lost, lost],
+    );
     await lab.close();
   });
 

@@ -1,32 +1,32 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import type { WireWant } from '../../../src/want/want.ts';
-import { RoomLab, type EdgeReport } from './room-lab.ts';
+import type { DesiredEffect } from '../../../src/want/want.ts';
+import { LinkLab, type BoundaryReport } from './room-lab.ts';
 
 /** The room on the host kernel: everything that needs no netem. Needs root. */
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
-const CUT: WireWant = { ...AB, kind: 'cut' };
-const CARRIER: WireWant = { ...AB, kind: 'carrier' };
+const CUT: DesiredEffect = { ...AB, kind: 'cut' };
+const CARRIER: DesiredEffect = { ...AB, kind: 'carrier' };
 
 describe('the link namespace', function () {
   this.timeout(600_000);
-  let lab: RoomLab;
+  let lab: LinkLab;
 
   before(function () {
     if (process.getuid?.() !== 0) this.skip();
   });
 
   beforeEach(async () => {
-    lab = await RoomLab.start();
-    await lab.room.addWires([lab.spec('l1', 'n1', 'n2')]);
+    lab = await LinkLab.start();
+    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
   });
 
   afterEach(async () => {
     await lab.close();
   });
 
-  function address(): void {
+  function addAddresses(): void {
     lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
     lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
   }
@@ -36,11 +36,11 @@ describe('the link namespace', function () {
     // the first packet must not wait for ARP
     const mac = lab.link('n2')?.mac ?? '';
     lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
-    lab.room.startStream({
+    lab.linkNamespace.startStream({
       id,
       sendFd: send,
       receiveFds: [receive],
-      firstAtNs: lab.room.now(),
+      firstAtNs: lab.linkNamespace.now(),
       intervalNs,
       packet: new Uint8Array(64),
       sendOffset: 4,
@@ -59,8 +59,8 @@ describe('the link namespace', function () {
   }
 
   it('forwards in both directions, and sets the MAC, MTU and a unique index', () => {
-    address();
-    const ping = lab.in('n1', () => ping1('10.0.0.2'));
+    addAddresses();
+    const ping = lab.in('n1', () => runPing('10.0.0.2'));
     assert.match(ping, /3 received/);
     const shown = JSON.parse(lab.ip('n1', '-d', '-j', 'link', 'show', 'eth1')) as {
       ifindex: number;
@@ -101,10 +101,10 @@ describe('the link namespace', function () {
   });
 
   it('removes the carrier of one end without affecting the other', async () => {
-    const edge = await lab.edge('gone', [CARRIER]);
+    const boundary = await lab.edge('gone', [CARRIER]);
     await lab.carrier('n1', false);
     assert.equal(lab.link('n2')?.carrier, true);
-    assert.deepEqual(edge.inForce, [{ link: 'l1', direction: 'a>b', readBack: 'w1a down' }]);
+    assert.deepEqual(boundary.inForce, [{ link: 'l1', direction: 'a>b', readBack: 'w1a down' }]);
     await lab.edge('back', []);
     await lab.carrier('n1', true);
   });
@@ -119,14 +119,14 @@ describe('the link namespace', function () {
   });
 
   it("takes a dead node's wires down and brings them up when it returns", async () => {
-    lab.room.setNodeAlive('n2', false);
+    lab.linkNamespace.setNodeAlive('n2', false);
     await lab.carrier('n1', false);
-    lab.room.setNodeAlive('n2', true);
+    lab.linkNamespace.setNodeAlive('n2', true);
     await lab.carrier('n1', true);
   });
 
   it('cuts one direction and counts exactly the dropped packets', async () => {
-    address();
+    addAddresses();
     startStream('b', 1e6);
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
     const closed = await lab.edge('cut', [CUT]);
@@ -136,36 +136,42 @@ describe('the link namespace', function () {
     );
     const from = lab.reports.length;
     await lab.edge('heal', []);
-    const dose = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
+    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
     await streamUntil('b', 300);
     const { sent, received } = lab.stream('b');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);
-    assert.deepEqual([dose.quantity, dose.seen, dose.hit], ['cut', lost, lost]);
+    assert.deepEqual(
+      [verification.quantity, verification.seen, verification.hit],
+      ['cut', lost, lost],
+    );
   });
 
   it('drops a fraction of the frames and counts each one', async () => {
-    address();
+    addAddresses();
     await lab.edge('on', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 }]);
     startStream('b', 1e6);
     await streamUntil('b', 500);
     const { sent, received } = lab.stream('b');
     const from = lab.reports.length;
     await lab.edge('heal', []);
-    const dose = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
-    assert.equal(dose.seen, sent.length);
-    assert.equal(dose.hit, sent.length - received.size);
+    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
+    assert.equal(verification.seen, sent.length);
+    assert.equal(verification.hit, sent.length - received.size);
     // five standard deviations
-    assert.ok(Math.abs(dose.hit / dose.seen - 0.3) < 5 * Math.sqrt(0.21 / dose.seen));
+    assert.ok(
+      Math.abs(verification.hit / verification.seen - 0.3) <
+        5 * Math.sqrt(0.21 / verification.seen),
+    );
   });
 
   it('applies 200 boundaries without a packet on the wrong side of any', async () => {
-    address();
+    addAddresses();
     startStream('b', 1e6);
     await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
-    const t0 = lab.room.now() + 20e6;
+    const t0 = lab.linkNamespace.now() + 20e6;
     for (let k = 0; k < 200; k++) {
-      lab.room.schedule({
+      lab.linkNamespace.schedule({
         id: `e${String(k)}`,
         atNs: t0 + k * 10e6,
         wants: k % 2 === 0 ? [CUT] : [],
@@ -174,12 +180,12 @@ describe('the link namespace', function () {
     await lab.until('the last edge', (r) => (r.type === 'edge' && r.id === 'e199' ? r : undefined));
     const seen = lab.stream('b').sent.length;
     await streamUntil('b', seen + 100);
-    const edges = lab.reports.filter((r): r is EdgeReport => r.type === 'edge');
+    const boundaries = lab.reports.filter((r): r is BoundaryReport => r.type === 'edge');
     assert.deepEqual(
-      edges.map(({ id }) => id),
+      boundaries.map(({ id }) => id),
       Array.from({ length: 200 }, (_, k) => `e${String(k)}`),
     );
-    const wrong = wrongSide(lab.stream('b'), edges);
+    const wrong = findWrongOutcomes(lab.stream('b'), boundaries);
     assert.deepEqual(wrong, []);
   });
 
@@ -190,40 +196,40 @@ describe('the link namespace', function () {
     );
     await lab.carrier('n2', false);
     await lab.edge('cut', [CUT]);
-    await lab.room.addWires([lab.spec('l1', 'n1', 'n2')]);
+    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
     await lab.carrier('n2', true);
-    address();
+    addAddresses();
     // the cut was made while the wire was away, and stands
     assert.match(
-      lab.in('n1', () => ping1('10.0.0.2')),
+      lab.in('n1', () => runPing('10.0.0.2')),
       /0 received/,
     );
     await lab.edge('heal', []);
     assert.match(
-      lab.in('n1', () => ping1('10.0.0.2')),
+      lab.in('n1', () => runPing('10.0.0.2')),
       /3 received/,
     );
   });
 
   it('recreates the wires of a restarted node', async () => {
-    lab.room.setNodeAlive('n2', false);
+    lab.linkNamespace.setNodeAlive('n2', false);
     lab.dropNode('n2');
     await lab.carrier('n1', false);
     // the kernel takes a namespace down in its own time, and the pair with it
-    await gone(() => lab.inRoom('ip', '-o', 'link').includes('w1b'));
-    lab.room.setNodeAlive('n2', true);
-    await lab.room.addWires([lab.spec('l1', 'n1', 'n2')]);
+    await waitUntilGone(() => lab.runInLinkNamespace('ip', '-o', 'link').includes('w1b'));
+    lab.linkNamespace.setNodeAlive('n2', true);
+    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
     await lab.carrier('n2', true);
-    address();
+    addAddresses();
     assert.match(
-      lab.in('n1', () => ping1('10.0.0.2')),
+      lab.in('n1', () => runPing('10.0.0.2')),
       /3 received/,
     );
   });
 
   it('captures only control frames, at both ends of the wire', async () => {
-    address();
-    lab.in('n1', () => ping1('10.0.0.2'));
+    addAddresses();
+    lab.in('n1', () => runPing('10.0.0.2'));
     await lab.until('the reply, leaving', (r) =>
       r.type === 'frame' && r.direction === 'b>a' && r.stage === 'out' ? true : undefined,
     );
@@ -240,7 +246,7 @@ describe('the link namespace', function () {
       times,
       times.toSorted((a, b) => a - b),
     );
-    assert.ok(times.every((tNs) => tNs > 0 && tNs <= lab.room.now()));
+    assert.ok(times.every((tNs) => tNs > 0 && tNs <= lab.linkNamespace.now()));
   });
 
   it('reports addresses, bridges and port states', async () => {
@@ -258,7 +264,7 @@ describe('the link namespace', function () {
       () => (lab.link('n1')?.bridge === null ? true : undefined),
       from - 1,
     );
-    address();
+    addAddresses();
     const added = await lab.until('address', (r) => (r.type === 'address' ? r : undefined));
     assert.deepEqual([added.address, added.present], ['10.0.0.1/24', true]);
     lab.ip('n1', 'addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
@@ -267,14 +273,14 @@ describe('the link namespace', function () {
 
   it('reports a failed command and keeps working', async () => {
     await assert.rejects(
-      lab.room.addWires([{ ...lab.spec('l2', 'n1:eth1', 'n2:eth2') }]),
+      lab.linkNamespace.addWires([{ ...lab.spec('l2', 'n1:eth1', 'n2:eth2') }]),
       /EEXIST/,
     );
     await lab.edge('still there', [CUT]);
   });
 });
 
-function ping1(to: string): string {
+function runPing(to: string): string {
   try {
     return execFileSync('ping', ['-c', '3', '-i', '0.05', '-W', '1', to], { encoding: 'utf8' });
   } catch (error) {
@@ -282,23 +288,26 @@ function ping1(to: string): string {
   }
 }
 
-async function gone(there: () => boolean): Promise<void> {
-  for (let tries = 0; there(); tries++) {
+async function waitUntilGone(exists: () => boolean): Promise<void> {
+  for (let tries = 0; exists(); tries++) {
     assert.ok(tries < 500, 'it still exists');
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
 }
 
 /** Packets that arrived although the wire was cut when they were sent, or the other way round. */
-function wrongSide(stream: ReturnType<RoomLab['stream']>, edges: readonly EdgeReport[]): number[] {
+function findWrongOutcomes(
+  stream: ReturnType<LinkLab['stream']>,
+  boundaries: readonly BoundaryReport[],
+): number[] {
   // packets and edges come from one thread: only the hop itself can take longer than it takes to come to the next edge,
   // where a busy kernel leaves it to a thread of its own
   const HOP_NS = 5e6;
   return stream.sent.flatMap((sentNs, sequence) => {
-    const next = edges.findIndex(({ toNs }) => toNs > sentNs);
-    const edge = edges[next];
-    if (edge !== undefined && sentNs + HOP_NS > edge.fromNs) return [];
-    const passed = next < 0 ? edges.length : next;
+    const next = boundaries.findIndex(({ toNs }) => toNs > sentNs);
+    const boundary = boundaries[next];
+    if (boundary !== undefined && sentNs + HOP_NS > boundary.fromNs) return [];
+    const passed = next < 0 ? boundaries.length : next;
     const open = passed % 2 === 0;
     return open === stream.received.has(sequence) ? [] : [sequence];
   });

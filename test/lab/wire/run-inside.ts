@@ -10,7 +10,7 @@ import { SEED } from '../run/chaos-run.ts';
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /** A program of test/lab/wire/programs in the embedded kernel, warp clock: everything that it said, by name. */
-export async function runInside(program: string): Promise<ReadonlyMap<string, unknown>> {
+export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<string, unknown>> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'room-'));
   try {
     writeFileSync(join(runDirectory, 'package.json'), '{"type":"module"}');
@@ -31,14 +31,14 @@ export async function runInside(program: string): Promise<ReadonlyMap<string, un
       kernel: 'embedded', clock: 'warp', seed: Number(SEED), runDirectory, module: '/run-dir/program.js', args: [],
       memoryMb: 1024, stallAfterMs: 60_000,
     }); // prettier-ignore
-    const said = new Map<string, unknown>();
+    const results = new Map<string, unknown>();
     sandbox.onLine((line) => {
       const { name, value } = JSON.parse(line) as { name: string; value: unknown };
-      said.set(name, value);
+      results.set(name, value);
     });
     const { code } = await sandbox.exited;
     assert.equal(code, 0, sandbox.output());
-    return said;
+    return results;
   } finally {
     rmSync(runDirectory, { recursive: true });
   }

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import type { WireEndSpec, WireSpec } from '../../../src/wire/room.ts';
-import { RoomLab } from './room-lab.ts';
+import { LinkLab } from './room-lab.ts';
 
 /** Pairs that somebody else made, as containerlab does: the room takes their far ends. Needs root. */
 describe('the link namespace with externally created veth pairs', function () {
   this.timeout(600_000);
-  let lab: RoomLab;
+  let lab: LinkLab;
 
   before(function () {
     if (process.getuid?.() !== 0) this.skip();
   });
 
   beforeEach(async () => {
-    lab = await RoomLab.start();
-    await lab.room.addWires(ENDS.map((ends) => taken(lab.spec(...ends))));
+    lab = await LinkLab.start();
+    await lab.linkNamespace.addWires(ENDS.map((ends) => createExternalPairs(lab.spec(...ends))));
   });
 
   afterEach(async () => {
@@ -27,13 +27,19 @@ describe('the link namespace with externally created veth pairs', function () {
   ];
 
   /** Each node counts its interfaces for itself: the same index stands for one of every node. */
-  function taken(spec: WireSpec): WireSpec {
+  function createExternalPairs(spec: WireSpec): WireSpec {
     const end = (side: WireEndSpec): WireEndSpec => {
       const device = `c${side.node}${side.interface}`;
       const host = `/proc/${String(process.pid)}/fd/${String(lab.node('host'))}`;
-      const own = [side.interface, 'index', spec.link === 'l1' ? '7' : '8', 'address', side.mac];
+      const nodeEnd = [
+        side.interface,
+        'index',
+        spec.link === 'l1' ? '7' : '8',
+        'address',
+        side.mac,
+      ];
       const peer = ['peer', 'name', device, 'netns', host];
-      lab.ip(side.node, 'link', 'add', ...own, 'type', 'veth', ...peer);
+      lab.ip(side.node, 'link', 'add', ...nodeEnd, 'type', 'veth', ...peer);
       lab.ip(side.node, 'link', 'set', side.interface, 'up');
       return { ...side, hostEnd: { netnsFd: lab.node('host'), device } };
     };
@@ -48,10 +54,10 @@ describe('the link namespace with externally created veth pairs', function () {
     }
     for (const n of [1, 2]) {
       lab.in('n1', () => execFileSync('ping', ['-c1', '-W2', `10.0.${String(n)}.2`]));
-      const [neighbour] = JSON.parse(
+      const [neighbor] = JSON.parse(
         lab.ip('n1', '-j', 'neigh', 'show', 'dev', `eth${String(n)}`),
       ) as { lladdr: string }[];
-      assert.equal(neighbour?.lladdr, `aa:c1:ab:00:0b:0${String(n)}`);
+      assert.equal(neighbor?.lladdr, `aa:c1:ab:00:0b:0${String(n)}`);
     }
   });
 

@@ -4,11 +4,11 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findRecordedKernel, findRecordedLayers } from '../../../src/archive/recorded-parts.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { layersDigest } from '../../../src/runner/provenance.ts';
-import { scratch } from '../../scratch.ts';
+import { createLayersHasher } from '../../../src/runner/provenance.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('finding the parts that made a run', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const layerPath = (name) => join(path(), 'chaos/trees/layers', name);
 
   /** No image refers to these layers, as after a rebuild. */
@@ -22,7 +22,7 @@ describe('finding the parts that made a run', () => {
   };
   const setUp = () => {
     const [base, node, frr] = ['base', 'node', 'frr', 'a newer base'].map(addLayer);
-    const run = { build: { root: layersDigest()([base, frr, node]) } };
+    const run = { build: { root: createLayersHasher()([base, frr, node]) } };
     const images = { trees: { [frr]: { name: 'frr', release: 'bookworm', layers: [frr] } } };
     const { signal } = new AbortController();
     const find = () => findRecordedLayers(run, images, { XDG_CACHE_HOME: path() }, signal);

@@ -9,10 +9,10 @@ import { pack } from 'tar-stream';
 import { packArchive } from '../../../src/archive/pack.ts';
 import { unpackArchive } from '../../../src/archive/unpack.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { membersAt } from '../../../src/remote/archive.ts';
-import { scratch } from '../../scratch.ts';
+import { listMembers } from '../../../src/remote/archive.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
-const ABOUT = {
+const METADATA = {
   schema: 'chaos.archive/1',
   platform: `${process.platform}-${process.arch}`,
   run: { id: 'a-run', digest: 'a'.repeat(64) },
@@ -22,7 +22,7 @@ const ABOUT = {
 const LAYER = 'cache/trees/layers/0123456789abcdef';
 
 describe('the archive of an exported run', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const at = (...names) => join(path(), ...names);
 
   const unpack = (bytes, signal = new AbortController().signal) => {
@@ -31,13 +31,13 @@ describe('the archive of an exported run', () => {
     fs.mkdirSync(at('out'));
     return unpackArchive(at('a.tar.gz'), at('out'), signal);
   };
-  const packed = (sources) => buffer(packArchive(ABOUT, sources));
+  const packed = (sources) => buffer(packArchive(METADATA, sources));
   const small = () => packed([{ name: 'run/run.json', text: 'the original text' }]);
 
   /** An archive with a valid manifest, followed by any members. */
   const crafted = (members, manifest = {}) => {
     const tar = pack();
-    const text = JSON.stringify({ ...ABOUT, members: 9, bytes: 999, ...manifest });
+    const text = JSON.stringify({ ...METADATA, members: 9, bytes: 999, ...manifest });
     tar.entry({ name: 'chaos-archive/manifest.json' }, text);
     for (const header of members) {
       if (header.type === undefined) tar.entry(header, 'content');
@@ -57,10 +57,10 @@ describe('the archive of an exported run', () => {
     fs.linkSync(at('layer/program'), at('layer/second-name'));
     fs.symlinkSync('/etc/nowhere', at('layer/link'));
     execFileSync('mknod', [at('layer/deleted'), 'c', '0', '0']);
-    const bytes = await packed(membersAt(at('layer'), LAYER));
+    const bytes = await packed(listMembers(at('layer'), LAYER));
 
     for (const form of [bytes, gunzipSync(bytes)]) {
-      assert.deepEqual((await unpack(form)).run, ABOUT.run);
+      assert.deepEqual((await unpack(form)).run, METADATA.run);
       const copy = at('out/chaos-archive', LAYER);
       assert.equal(layerDigest(copy), layerDigest(at('layer')));
       const { nlink, mtimeMs } = fs.statSync(join(copy, 'second-name'));
@@ -73,7 +73,7 @@ describe('the archive of an exported run', () => {
   it('cannot hold a setuid file', () => {
     fs.writeFileSync(at('su'), '');
     fs.chmodSync(at('su'), 0o4755);
-    assert.throws(() => packArchive(ABOUT, membersAt(at('su'), 'run/su')), /is setuid/);
+    assert.throws(() => packArchive(METADATA, listMembers(at('su'), 'run/su')), /is setuid/);
   });
 
   it('is rejected wherever it is truncated', async () => {

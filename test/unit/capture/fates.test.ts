@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { FrameFates } from '../../../src/capture/fates.ts';
-import { WireFaults } from '../../../src/capture/wire-faults.ts';
+import { FrameOutcomes } from '../../../src/capture/fates.ts';
+import { WireFaultTimeline } from '../../../src/capture/wire-faults.ts';
 
 const MS = 1e6;
 const at = { link: 'l', direction: 'a>b' };
@@ -8,27 +8,27 @@ const span = (step, fromMs, toMs) => [
   { type: 'edge', step, edge: 'on', from: fromMs * MS, to: fromMs * MS },
   { type: 'edge', step, edge: 'off', from: toMs * MS, to: toMs * MS },
 ];
-const dose = (step, quantity) => ({ type: 'dose', step, quantity, ...at });
+const verification = (step, quantity) => ({ type: 'dose', step, quantity, ...at });
 
 /** Comments of frames 'in 5 x' (enters after 5 ms, with the content x) and 'out 7 x'. */
 function comments(events, frames, mtu = 1500) {
-  const fates = new FrameFates(new WireFaults(events), () => mtu);
+  const outcomes = new FrameOutcomes(new WireFaultTimeline(events), () => mtu);
   // what entered shortly before the end may be on its way
   for (const frame of [...frames, 'in 60000 end']) {
-    const [way, ms, text] = frame.split(' ');
+    const [stage, ms, text] = frame.split(' ');
     const tNs = Number(ms) * MS;
-    if (way === 'lost') fates.lost(tNs);
-    else fates.see({ ...at, tNs, leaves: way === 'out', bytes: Buffer.from(text) });
+    if (stage === 'lost') outcomes.lost(tNs);
+    else outcomes.add({ ...at, tNs, leaves: stage === 'out', bytes: Buffer.from(text) });
   }
-  fates.end();
+  outcomes.end();
   return frames
     .filter((frame) => !frame.startsWith('lost'))
-    .map((_, index) => fates.commentOf(index));
+    .map((_, index) => outcomes.getComment(index));
 }
 
 describe('FrameOutcomes', () => {
   it('adds no comment to frames that no fault affected', () => {
-    const events = [...span('bad', 100, 200), dose('bad', 'loss')];
+    const events = [...span('bad', 100, 200), verification('bad', 'loss')];
     assert.deepEqual(comments(events, ['in 10 x', 'out 10 x', 'in 150 y', 'out 150 y']), [
       ...Array(4),
     ]);
@@ -37,9 +37,9 @@ describe('FrameOutcomes', () => {
   it('annotates a lost frame where it entered, with the active step', () => {
     const events = [
       ...span('bad', 100, 200),
-      dose('bad', 'loss'),
+      verification('bad', 'loss'),
       ...span('cut', 300, 400),
-      dose('cut', 'cut'),
+      verification('cut', 'cut'),
     ];
     assert.deepEqual(
       comments(events, ['in 150 x', 'in 250 x', 'out 250 x', 'in 350 x', 'in 450 y']),
@@ -54,7 +54,11 @@ describe('FrameOutcomes', () => {
   });
 
   it('matches identical frames by the typical delay of other frames', () => {
-    const events = [...span('bad', 0, 9e4), dose('bad', 'impair'), dose('bad', 'delay')];
+    const events = [
+      ...span('bad', 0, 9e4),
+      verification('bad', 'impair'),
+      verification('bad', 'delay'),
+    ];
     const others = Array.from({ length: 40 }, (_, i) => [
       `in ${i} n${i}`,
       `out ${i + 20} n${i}`,
@@ -82,9 +86,9 @@ describe('FrameOutcomes', () => {
   it('annotates injected and duplicated frames', () => {
     const events = [
       ...span('storm', 0, 100),
-      dose('storm', 'sent'),
+      verification('storm', 'sent'),
       ...span('twice', 200, 300),
-      dose('twice', 'duplicate'),
+      verification('twice', 'duplicate'),
     ];
     assert.deepEqual(comments(events, ['out 5 s', 'in 210 x', 'out 210 x', 'out 210 x']), [
       'injected by storm',
@@ -96,7 +100,7 @@ describe('FrameOutcomes', () => {
 
   it('detects corruption as one flipped bit plus a changed checksum', () => {
     const read = { type: 'in-force', step: 'bad', readBack: 'netem corrupt 5%', ...at };
-    const events = [...span('bad', 0, 100), read, dose('bad', 'impair')];
+    const events = [...span('bad', 0, 100), read, verification('bad', 'impair')];
     const frames = ['in 1 ..bb00', 'in 2 ..bb11', 'out 2 XYbc11', 'in 3 ..dd', 'out 3 XYgg'];
     assert.deepEqual(comments(events, frames), [
       'dropped by bad',
@@ -108,7 +112,11 @@ describe('FrameOutcomes', () => {
   });
 
   it('detects a duplicate even if an identical frame was dropped earlier', () => {
-    const events = [...span('bad', 0, 9e3), dose('bad', 'loss'), dose('bad', 'duplicate')];
+    const events = [
+      ...span('bad', 0, 9e3),
+      verification('bad', 'loss'),
+      verification('bad', 'duplicate'),
+    ];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 x', 'out 1000 x', 'out 1000 x']), [
       'dropped by bad',
       undefined,
@@ -118,7 +126,11 @@ describe('FrameOutcomes', () => {
   });
 
   it('does not treat a long delay as loss, and omits the delay if all frames are identical', () => {
-    const events = [...span('far', 0, 9e4), dose('far', 'delay'), dose('far', 'impair')];
+    const events = [
+      ...span('far', 0, 9e4),
+      verification('far', 'delay'),
+      verification('far', 'impair'),
+    ];
     const frames = ['in 0 x', 'in 12000 x', 'out 15000 x'];
     assert.equal(comments(events, frames)[2], 'delayed by far');
     assert.deepEqual(comments(events, [...frames, 'out 27000 x']).slice(0, 2), [
@@ -128,7 +140,11 @@ describe('FrameOutcomes', () => {
   });
 
   it('detects loss until shortly before the end if delays are short', () => {
-    const events = [...span('bad', 0, 9e4), dose('bad', 'delay'), dose('bad', 'loss')];
+    const events = [
+      ...span('bad', 0, 9e4),
+      verification('bad', 'delay'),
+      verification('bad', 'loss'),
+    ];
     assert.deepEqual(
       comments(events, ['in 58000 x', 'out 58020 x', 'in 59000 y', 'in 59990 z']).slice(2),
       ['dropped by bad', undefined],
@@ -136,7 +152,7 @@ describe('FrameOutcomes', () => {
   });
 
   it('adds no comment to frames that may have left during a capture gap', () => {
-    const events = [...span('cut', 0, 9e3), dose('cut', 'cut')];
+    const events = [...span('cut', 0, 9e3), verification('cut', 'cut')];
     assert.deepEqual(comments(events, ['in 1 x', 'in 1000 y', 'lost 2000', 'in 3000 z']), [
       'dropped by cut',
       undefined,
@@ -145,7 +161,7 @@ describe('FrameOutcomes', () => {
   });
 
   it('annotates every lost frame in a storm of identical frames', () => {
-    const events = [...span('bad', 0, 9e4), dose('bad', 'loss')];
+    const events = [...span('bad', 0, 9e4), verification('bad', 'loss')];
     const frames = Array.from({ length: 700_000 }, (_, i) =>
       i % 2 === 0 ? [`in ${i / 50} x`] : [`in ${i / 50} x`, `out ${i / 50} x`],
     ).flat();

@@ -7,7 +7,7 @@ import {
 } from '../../../src/capture/pcapng.ts';
 
 /** type, body and options of the blocks in a file, read by the words of the specification */
-function blocksOf(bytes) {
+function parseBlocks(bytes) {
   const blocks = [];
   for (let at = 0; at < bytes.length;) {
     const length = bytes.readUInt32LE(at + 4);
@@ -19,7 +19,7 @@ function blocksOf(bytes) {
   return blocks;
 }
 
-function optionsOf(bytes) {
+function parseOptions(bytes) {
   const options = [];
   for (let at = 0; ;) {
     const [code, length] = [bytes.readUInt16LE(at), bytes.readUInt16LE(at + 2)];
@@ -39,18 +39,18 @@ describe('pcapng', () => {
       interfaceBlock({ name: 'fw-a:eth1', description: 'dci' }),
       namesBlock(new Map([['10.0.0.1', 'fw-a']])),
     ]);
-    const [section, face, names] = blocksOf(file);
+    const [section, interfaceDescription, names] = parseBlocks(file);
     assert.equal(section.type, 0x0a0d0d0a);
     assert.equal(section.body.readUInt32LE(0), 0x1a2b3c4d);
     assert.deepEqual(
-      optionsOf(section.body.subarray(16)).map(([code, value]) => [code, String(value)]),
+      parseOptions(section.body.subarray(16)).map(([code, value]) => [code, String(value)]),
       [
         [1, 'a run'],
         [4, 'chaos'],
       ],
     );
-    assert.equal(face.type, 1);
-    const options = new Map(optionsOf(face.body.subarray(8)));
+    assert.equal(interfaceDescription.type, 1);
+    const options = new Map(parseOptions(interfaceDescription.body.subarray(8)));
     assert.equal(String(options.get(2)), 'fw-a:eth1');
     assert.equal(options.get(9)[0], 9);
     assert.equal(names.type, 4);
@@ -61,14 +61,16 @@ describe('pcapng', () => {
     for (const comment of [undefined, 'dropped by bursts']) {
       it(`encodes a frame of ${bytes} bytes, ${comment ?? 'without a comment'}`, () => {
         const content = Buffer.alloc(bytes, 7);
-        const about = { interface: 3, tNs: 1.5e9, direction: 'sent', comment };
-        const [{ type, body }] = blocksOf(frameBlock(about, content));
+        const info = { interface: 3, tNs: 1.5e9, direction: 'sent', comment };
+        const [{ type, body }] = parseBlocks(frameBlock(info, content));
         assert.equal(type, 6);
         assert.equal(body.readUInt32LE(0), 3);
         const stamp = (BigInt(body.readUInt32LE(4)) << 32n) + BigInt(body.readUInt32LE(8));
         const offset = BigInt(
           new Map(
-            optionsOf(blocksOf(interfaceBlock({ name: '', description: '' }))[0].body.subarray(8)),
+            parseOptions(
+              parseBlocks(interfaceBlock({ name: '', description: '' }))[0].body.subarray(8),
+            ),
           )
             .get(14)
             .readBigInt64LE(),
@@ -76,7 +78,7 @@ describe('pcapng', () => {
         assert.equal(stamp + offset * 1_000_000_000n, 1_500_000_000n);
         assert.deepEqual([body.readUInt32LE(12), body.readUInt32LE(16)], [bytes, bytes]);
         assert.deepEqual(body.subarray(20, 20 + bytes), content);
-        const options = optionsOf(body.subarray(20 + ((bytes + 3) & ~3)));
+        const options = parseOptions(body.subarray(20 + ((bytes + 3) & ~3)));
         const flags = options.at(-1);
         assert.deepEqual([flags[0], flags[1].readUInt32LE(0)], [2, 2]);
         assert.equal(options.length, comment === undefined ? 1 : 2);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { blamedSignals } from '../../../src/check/blame.ts';
-import { evaluateRun, checkContext } from '../../../src/check/evaluate-run.ts';
-import { always, calmHost, makeRun, never } from './make-run.ts';
+import { findBlamedSignals } from '../../../src/check/blame.ts';
+import { evaluateRun, createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { always, healthyHostEvents, makeRun, never } from './make-run.ts';
 
 describe('findBlamedSignals', () => {
   const signals = {
@@ -18,8 +18,8 @@ describe('findBlamedSignals', () => {
   };
   const blamed = (check) => {
     const { run, events } = makeRun({ signals, checks: [check] });
-    const { checks } = evaluateRun(run, events, calmHost);
-    return blamedSignals(checks[0], run.plan, checkContext(run, events).histories);
+    const { checks } = evaluateRun(run, events, healthyHostEvents);
+    return findBlamedSignals(checks[0], run.plan, createCheckContext(run, events).histories);
   };
 
   it('blames only the signals whose conditions failed', () => {

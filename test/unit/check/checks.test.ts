@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { checkContext } from '../../../src/check/evaluate-run.ts';
-import { judgeCheck } from '../../../src/check/checks.ts';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateCheck } from '../../../src/check/checks.ts';
 import type { CheckResult } from '../../../src/check/result.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import {
@@ -13,35 +13,35 @@ import {
   never,
   S,
   that,
-  type Spec,
+  type RunSpec,
 } from './make-run.ts';
 
 type Values = readonly (readonly [number, number | null])[];
 
-function judge(check: PlannedCheck, spec: Spec): CheckResult {
+function runCheck(check: PlannedCheck, spec: RunSpec): CheckResult {
   const { run, events } = makeRun(spec);
-  return judgeCheck(check, checkContext(run, events));
+  return evaluateCheck(check, createCheckContext(run, events));
 }
 
 /** x over a run of 100 s with a step from 20 s to 60 s */
-const x = (values: Values, resolutionMs = 0): Spec => ({
+const x = (values: Values, resolutionMs = 0): RunSpec => ({
   signals: { x: values },
   steps: { cut: [20, 60] },
   resolutionMs,
 });
 
 /** below the limit but for these stretches */
-const broken = (...spans: readonly (readonly [number, number])[]): Values => [
+const withViolations = (...spans: readonly (readonly [number, number])[]): Values => [
   [-1, 1],
   ...spans.flatMap(([from, to]) => [[from, 2], [to, 1]] as const), // prettier-ignore
 ];
 
-type Case = readonly [string, PlannedCheck, Spec, CheckResult['outcome'], RegExp?];
+type Case = readonly [string, PlannedCheck, RunSpec, CheckResult['outcome'], RegExp?];
 
-function judgesAll(cases: readonly Case[]): void {
+function testCases(cases: readonly Case[]): void {
   for (const [name, check, spec, outcome, observed] of cases) {
     it(`${name}: ${outcome}`, () => {
-      const result = judge(check, spec);
+      const result = runCheck(check, spec);
       assert.equal(result.outcome, outcome, JSON.stringify(result, null, 1));
       if (observed !== undefined) assert.match(result.observed, observed);
       if (outcome === 'inconclusive') assert.notDeepEqual(result.notes, []);
@@ -51,25 +51,25 @@ function judgesAll(cases: readonly Case[]): void {
 
 describe('always, with and without a budget', () => {
   const cases: readonly Case[] = [
-    ['held throughout', always('x <= 1'), x(broken()), 'pass', /was always true/],
-    ['one violation, no budget', always('x <= 1'), x(broken([30, 31])), 'fail', /was false for 1 s in 1 episode/],
-    ['a violation outside the window', always('x <= 1', {}, during('cut')), x(broken([70, 71])), 'pass'],
-    ['a violation that reaches into the window', always('x <= 1', {}, during('cut')), x(broken([10, 21])), 'fail', /for 1 s/],
-    ['within the longest', always('x <= 1', { longest: 4 }), x(broken([30, 33])), 'pass'],
-    ['exactly the longest', always('x <= 1', { longest: 4 }), x(broken([30, 34])), 'pass'],
-    ['beyond the longest', always('x <= 1', { longest: 4 }), x(broken([30, 34.001])), 'fail'],
-    ['within the total', always('x <= 1', { total: 5 }), x(broken([30, 32], [40, 42])), 'pass'],
-    ['beyond the total', always('x <= 1', { total: 3 }), x(broken([30, 32], [40, 42])), 'fail'],
-    ['as many episodes as allowed', always('x <= 1', { episodes: 2 }), x(broken([30, 32], [40, 42])), 'pass'],
-    ['more episodes than allowed', always('x <= 1', { episodes: 1 }), x(broken([30, 32], [40, 42])), 'fail'],
-    ['one part of the budget broken', always('x <= 1', { longest: 9, total: 9, episodes: 1 }), x(broken([30, 32], [40, 42])), 'fail'],
-    ['a margin smaller than the resolution', always('x <= 1', { longest: 4 }), x(broken([30, 33.995]), 10), 'inconclusive'],
-    ['a margin of one look, a moment late', always('x <= 1', { longest: 4 }), x(broken([30, 33.50002]), 500), 'pass'],
-    ['beyond by less than the resolution', always('x <= 1', { longest: 4 }), x(broken([30, 34.005]), 10), 'inconclusive'],
-    ['beyond by more than the resolution', always('x <= 1', { longest: 4 }), x(broken([30, 34.02]), 10), 'fail'],
-    ['nothing observed is no small margin', always('x <= 1', { longest: 0.001 }), x(broken(), 10), 'pass'],
-    ['what the last look before the window said', always('x <= 1', {}, during('cut')), x(broken([10, 20.005]), 10), 'pass', /was always true/],
-    ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), x(broken([59.995, 70]), 10), 'inconclusive'],
+    ['held throughout', always('x <= 1'), x(withViolations()), 'pass', /was always true/],
+    ['one violation, no budget', always('x <= 1'), x(withViolations([30, 31])), 'fail', /was false for 1 s in 1 episode/],
+    ['a violation outside the window', always('x <= 1', {}, during('cut')), x(withViolations([70, 71])), 'pass'],
+    ['a violation that reaches into the window', always('x <= 1', {}, during('cut')), x(withViolations([10, 21])), 'fail', /for 1 s/],
+    ['within the longest', always('x <= 1', { longest: 4 }), x(withViolations([30, 33])), 'pass'],
+    ['exactly the longest', always('x <= 1', { longest: 4 }), x(withViolations([30, 34])), 'pass'],
+    ['beyond the longest', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.001])), 'fail'],
+    ['within the total', always('x <= 1', { total: 5 }), x(withViolations([30, 32], [40, 42])), 'pass'],
+    ['beyond the total', always('x <= 1', { total: 3 }), x(withViolations([30, 32], [40, 42])), 'fail'],
+    ['as many episodes as allowed', always('x <= 1', { episodes: 2 }), x(withViolations([30, 32], [40, 42])), 'pass'],
+    ['more episodes than allowed', always('x <= 1', { episodes: 1 }), x(withViolations([30, 32], [40, 42])), 'fail'],
+    ['one part of the budget broken', always('x <= 1', { longest: 9, total: 9, episodes: 1 }), x(withViolations([30, 32], [40, 42])), 'fail'],
+    ['a margin smaller than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10), 'inconclusive'],
+    ['a margin of one look, a moment late', always('x <= 1', { longest: 4 }), x(withViolations([30, 33.50002]), 500), 'pass'],
+    ['beyond by less than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.005]), 10), 'inconclusive'],
+    ['beyond by more than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.02]), 10), 'fail'],
+    ['nothing observed is no small margin', always('x <= 1', { longest: 0.001 }), x(withViolations(), 10), 'pass'],
+    ['what the last look before the window said', always('x <= 1', {}, during('cut')), x(withViolations([10, 20.005]), 10), 'pass', /was always true/],
+    ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), x(withViolations([59.995, 70]), 10), 'inconclusive'],
     ['never known', always('x <= 1'), x([]), 'inconclusive', /not known/],
     ['known only outside the window', always('x <= 1', {}, during('cut')), x([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
     ['unknown for a while', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /^x <= 1 was true whenever it had a value$/],
@@ -80,22 +80,22 @@ describe('always, with and without a budget', () => {
     ['unknown can hide any number of episodes', always('x <= 1', { episodes: 1 }), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
     ['unknown can hide more episodes than are left', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 100), 'inconclusive'],
     ['unknown can hide no more episodes than could be seen', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 1000), 'pass'],
-    ['a window between two looks', always('x <= 1', {}, during('cut')), x(broken(), 60_000), 'inconclusive', /not known/],
-    ['a violation that was seen from one look to the next', never('x > 1', during('cut')), x(broken([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
-    ['a window past the end of the run', always('x <= 1', {}, during('run', 5)), x(broken()), 'inconclusive'],
-    ['violated before the run ended', always('x <= 1', {}, during('run', 5)), x(broken([30, 31])), 'fail'],
+    ['a window between two looks', always('x <= 1', {}, during('cut')), x(withViolations(), 60_000), 'inconclusive', /not known/],
+    ['a violation that was seen from one look to the next', never('x > 1', during('cut')), x(withViolations([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
+    ['a window past the end of the run', always('x <= 1', {}, during('run', 5)), x(withViolations()), 'inconclusive'],
+    ['violated before the run ended', always('x <= 1', {}, during('run', 5)), x(withViolations([30, 31])), 'fail'],
     ['values of no duration do not count', always('x <= 1'), x([[-1, 1], [30, 2], [30, 1]]), 'pass'],
-    ['never: held for a moment', never('x > 1'), x(broken([30, 31])), 'fail', /was true for 1 s in 1/],
-    ['never: did not hold', never('x > 1'), x(broken()), 'pass', /was never true/],
+    ['never: held for a moment', never('x > 1'), x(withViolations([30, 31])), 'fail', /was true for 1 s in 1/],
+    ['never: did not hold', never('x > 1'), x(withViolations()), 'pass', /was never true/],
     ['never: unknown', never('x > 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
-    ['a step that was not injected', always('x <= 1', {}, during('other')), x(broken()), 'inconclusive'],
+    ['a step that was not injected', always('x <= 1', {}, during('other')), x(withViolations()), 'inconclusive'],
   ]; // prettier-ignore
 
-  judgesAll(cases);
+  testCases(cases);
 
   it('reports the budget use, the violations and the smallest margin', () => {
     const check = always('x <= 1', { longest: 4, total: 20, episodes: 5 });
-    const result = judge(check, x(broken([30, 32], [40, 43])));
+    const result = runCheck(check, x(withViolations([30, 32], [40, 43])));
     assert.deepEqual(result.budget, [
       { of: 'longest', unit: 'ns', observed: 3 * S, allowed: 4 * S, resolution: 0 },
       { of: 'total', unit: 'ns', observed: 5 * S, allowed: 20 * S, resolution: 0 },
@@ -113,7 +113,7 @@ describe('always, with and without a budget', () => {
   });
 
   it('reports the margin when it is smaller than the resolution', () => {
-    const result = judge(always('x <= 1', { longest: 4 }), x(broken([30, 33.995]), 10));
+    const result = runCheck(always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10));
     assert.match(
       result.notes[0] ?? '',
       /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/,
@@ -121,22 +121,22 @@ describe('always, with and without a budget', () => {
   });
 
   it('reports how long before the end of the window the run ended', () => {
-    const result = judge(always('x <= 1', {}, during('run', 5)), x(broken()));
+    const result = runCheck(always('x <= 1', {}, during('run', 5)), x(withViolations()));
     assert.match(result.notes.join(), /5 s before the end of the window/);
   });
 
   it('names the signal that never had a value', () => {
-    const result = judge(always('x <= y'), x(broken()));
+    const result = runCheck(always('x <= y'), x(withViolations()));
     assert.deepEqual(result.notes, ['y had no value in this window']);
   });
 
   it('reports a note only once for several budget components', () => {
     const spec = {
-      ...x(broken()),
+      ...x(withViolations()),
       ...{ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' },
     } as const;
     const budget = { longest: 4, total: 9, episodes: 2 };
-    const { notes } = judge(always('x <= 1', budget, during('cut')), spec);
+    const { notes } = runCheck(always('x <= 1', budget, during('cut')), spec);
     assert.deepEqual(notes, [
       'no data for the rest of the window',
       'the run was interrupted before the end of the window',
@@ -171,10 +171,10 @@ describe('eventually', () => {
     ['begun a look before the edge', eventually('x == 2', edge('cut', 'start'), 5), x([[-1, 1], [19.995, 2], [21, 1]], 10), 'pass', /from the start/],
   ]; // prettier-ignore
 
-  judgesAll(cases);
+  testCases(cases);
 
   it('reports the time until the condition was true, and the margin', () => {
-    const result = judge(eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
+    const result = runCheck(eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
     assert.deepEqual(result.margin, { of: 'within', unit: 'ns', value: -S });
     assert.deepEqual(result.violations, [{ fromNs: 60 * S, toNs: 63 * S }]);
     assert.equal(result.expected, 'x == 1 to become true within 2 s of cut.end');
@@ -182,7 +182,7 @@ describe('eventually', () => {
 
   it("is inconclusive when the run ended before the step did", () => {
     const spec = { signals: { x: [[-1, 1]] }, steps: { cut: [20, null] }, endS: 40, reason: 'truncated' } as const;
-    assert.equal(judge(eventually('x == 1', after, 5), spec).outcome, 'inconclusive');
+    assert.equal(runCheck(eventually('x == 1', after, 5), spec).outcome, 'inconclusive');
   }); // prettier-ignore
 });
 
@@ -205,7 +205,7 @@ describe('back', () => {
     ['no such step', back('x == 1', edge('other', 'end'), 5), x([[-1, 1]]), 'inconclusive'],
   ]; // prettier-ignore
 
-  judgesAll(cases);
+  testCases(cases);
 });
 
 describe('a fault that lasts for the whole window', () => {
@@ -235,7 +235,7 @@ describe('a fault that lasts for the whole window', () => {
       eventually('ping.ok', edge('cut', 'end'), 5),
       eventually('ping.ok', edge('cut', 'end'), 0.05),
       that('ping.ok', edge('cut', 'end')),
-    ].map((check) => judge(check, { ...spec, plan: { probes: [probe] } }));
+    ].map((check) => runCheck(check, { ...spec, plan: { probes: [probe] } }));
     assert.deepEqual(
       found.map(({ outcome }) => outcome),
       ['inconclusive', 'inconclusive', 'fail', 'fail', 'inconclusive', 'inconclusive'],
@@ -247,7 +247,11 @@ describe('a fault that lasts for the whole window', () => {
     for (const check of checks) {
       it(`never passes when the effect is seen ${String(lateS)} s late: ${check.form}`, () => {
         const spec = x([[-1, 1], [20 + lateS, 2], [60 + lateS, 1]], 1000); // prettier-ignore
-        assert.notEqual(judge(check, spec).outcome, 'pass', JSON.stringify(judge(check, spec)));
+        assert.notEqual(
+          runCheck(check, spec).outcome,
+          'pass',
+          JSON.stringify(runCheck(check, spec)),
+        );
       });
     }
   }
@@ -265,39 +269,42 @@ describe('that', () => {
     ['no such step', that('x == 1', edge('other', 'end')), x([[-1, 1]]), 'inconclusive'],
   ]; // prettier-ignore
 
-  judgesAll(cases);
+  testCases(cases);
 });
 
 describe('evaluateCheck', () => {
   it('marks an expected failure as known, and keeps its violations', () => {
-    const result = judge(always('x <= 1', {}, during('run'), 'bug 7'), x(broken([30, 31])));
+    const result = runCheck(
+      always('x <= 1', {}, during('run'), 'bug 7'),
+      x(withViolations([30, 31])),
+    );
     assert.equal(result.outcome, 'known');
     assert.equal(result.violations.length, 1);
     assert.match(result.notes.join(), /expected failure: bug 7/);
   });
 
   it('adds a note when an expected failure passes', () => {
-    const result = judge(always('x <= 1', {}, during('run'), 'bug 7'), x(broken()));
+    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x(withViolations()));
     assert.equal(result.outcome, 'pass');
     assert.match(result.notes.join(), /now passes.*"bug 7"/);
   });
 
   it('does not turn inconclusive into known', () => {
     assert.equal(
-      judge(always('x <= 1', {}, during('run'), 'bug 7'), x([])).outcome,
+      runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x([])).outcome,
       'inconclusive',
     );
   });
 
   it('is inconclusive and reports the error when the evaluation throws', () => {
-    const result = judge(always('x <= $limit'), x(broken()));
+    const result = runCheck(always('x <= $limit'), x(withViolations()));
     assert.equal(result.outcome, 'inconclusive');
     assert.match(result.notes.join(), /internal error in this check: .*\$limit/);
   });
 
   it('decides a condition from its known part: false and unknown is false', () => {
     const spec = { signals: { x: [[-1, 1]], y: [[50, 1]] }, steps: {} } as const;
-    assert.equal(judge(never('x > 1 and y > 1'), spec).outcome, 'pass');
-    assert.equal(judge(always('x == 1 or y > 1'), spec).outcome, 'pass');
+    assert.equal(runCheck(never('x > 1 and y > 1'), spec).outcome, 'pass');
+    assert.equal(runCheck(always('x == 1 or y > 1'), spec).outcome, 'pass');
   });
 });

@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
-import { checkContext, evaluateRun } from '../../../src/check/evaluate-run.ts';
+import { createCheckContext, evaluateRun } from '../../../src/check/evaluate-run.ts';
 import { PacketOrder } from '../../../src/probe/packets/packet-order.ts';
 import { convergenceNotes, convergenceRows } from '../../../src/report/convergence-words.ts';
-import { reportConvergence } from '../../../src/report/convergence.ts';
-import { convergingRun, route, step } from './converging-run.ts';
-import { calmHost, S } from './make-run.ts';
+import { buildConvergenceReport } from '../../../src/report/convergence.ts';
+import { makeConvergingRun, routeChange, routingStep } from './converging-run.ts';
+import { healthyHostEvents, S } from './make-run.ts';
 
-function judged(spec) {
-  const { run, events } = convergingRun(spec);
-  const convergence = reportConvergence(run.plan, events, checkContext(run, events));
+function analyze(spec) {
+  const { run, events } = makeConvergingRun(spec);
+  const convergence = buildConvergenceReport(run.plan, events, createCheckContext(run, events));
   // the flow at the start and at the end of the cut, then the tables
-  const figures = evaluateRun(run, events, calmHost).measures.map(({ value }) => value);
+  const values = evaluateRun(run, events, healthyHostEvents).measures.map(({ value }) => value);
   const [{ flows: [flow], tables: [tables] }] = convergence.events; // prettier-ignore
-  return { convergence, figures, flow, tables };
+  return { convergence, figures: values, flow, tables };
 }
 
 // prettier-ignore
 describe('convergence', () => {
   it("reports loss and convergence time separately, for the failure and for the healing", () => {
-    const { convergence, figures } = judged();
-    assert.deepEqual(figures, [4, 2, 3.75, 1.5]);
+    const { convergence, figures: values } = analyze();
+    assert.deepEqual(values, [4, 2, 3.75, 1.5]);
     assert.deepEqual(convergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
       ['cut starts at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, traffic restored +250 ms'],
       ['cut is cleared at 30 s', 'users', 'none', '2 s', '2 s ± 10 ms', 'in the forwarding table 1.5 s, traffic restored +500 ms'],
@@ -27,7 +27,7 @@ describe('convergence', () => {
   });
 
   it("measures full convergence from the last loss, even after a long good period", () => {
-    const { flow } = judged({ signals: { 'users.answered': [[-1, true], [10, false], [14, true], [21, false], [22, true]] } });
+    const { flow } = analyze({ signals: { 'users.answered': [[-1, true], [10, false], [14, true], [21, false], [22, true]] } });
     assert.deepEqual([flow.firstMs, flow.fullMs], [4000, 12_000]);
     assert.deepEqual(flow.loss, { count: 2, totalMs: 5000, longestMs: 4000 });
   });
@@ -36,18 +36,18 @@ describe('convergence', () => {
     const batch = { receivedSequence: [0, 2, 1, 3, 3, 4], receivedNs: [14, 15, 16, 17, 18, 19].map((s) => s * S) };
     const disorder = new PacketOrder().add(batch);
     assert.deepEqual(disorder, { count: 2, from: 16 * S, to: 18 * S });
-    const { flow } = judged({ more: [{ t: 19 * S, type: 'flow-disordered', probe: 'users', ...disorder }] });
+    const { flow } = analyze({ more: [{ t: 19 * S, type: 'flow-disordered', probe: 'users', ...disorder }] });
     assert.deepEqual([flow.fullMs, flow.loss.totalMs], [8000, 4000]);
   });
 
   it("has no value without five stable seconds before the next event or the end", () => {
-    assert.deepEqual(judged({ steps: { cut: [10, 30], other: [18, 20] } }).figures, [null, 2, null, 1.5]);
-    assert.deepEqual(judged({ endS: 36 }).figures, [4, null, 3.75, null]);
-    assert.equal(judged({ reason: 'interrupted' }).figures[1], null);
+    assert.deepEqual(analyze({ steps: { cut: [10, 30], other: [18, 20] } }).figures, [null, 2, null, 1.5]);
+    assert.deepEqual(analyze({ endS: 36 }).figures, [4, null, 3.75, null]);
+    assert.equal(analyze({ reason: 'interrupted' }).figures[1], null);
   });
 
   it("does not count the end of a fault as a convergence", () => {
-    const { flow, tables } = judged({ signals: {
+    const { flow, tables } = analyze({ signals: {
       'users.answered': [[-1, true], [10, false], [30, true]], 'users.way': [[-1, 'core']],
       'fib.unreachable': [[-1, 0], [10, 1], [30, 0]],
     } });
@@ -58,16 +58,16 @@ describe('convergence', () => {
     /** `users` loses packets in these periods. The spare link is never used. */
     function lossy(periods, { signals = {}, ...rest } = {}) {
       const answered = [[-1, true], ...periods.flatMap(([from, to]) => [[from, false], [to, true]])];
-      return judged({ reroutes: false, ...rest, signals: {
+      return analyze({ reroutes: false, ...rest, signals: {
         'users.answered': answered, 'users.way': [[-1, 'core']], 'fib.unreachable': [[-1, 0]], ...signals,
       } });
     }
     const scattered = [[11, 11.01], [17, 17.02], [28, 28.01]];
 
     it("reports \"no reroute\" for scattered loss, with no first route and no convergence time", () => {
-      const { convergence, figures } = lossy(scattered);
+      const { convergence, figures: values } = lossy(scattered);
       assert.deepEqual(convergenceRows({ convergence })[0].slice(3), ['-', 'no reroute', '']);
-      assert.equal(figures[0], null);
+      assert.equal(values[0], null);
       for (const periods of [scattered.slice(0, 2), [[28, 28.01]], [...scattered, [29.98, 30]], [[12, 14], [26, 28]]]) {
         assert.equal(lossy(periods).flow.outcome, 'no-reroute', JSON.stringify(periods));
       }
@@ -90,9 +90,9 @@ describe('convergence', () => {
       const blind = { 'users.way': undefined };
       assert.equal(lossy(scattered, { signals: blind }).flow.outcome, 'no-reroute');
       for (const change of [
-        { more: [route(17, 'r1')] },
+        { more: [routeChange(17, 'r1')] },
         { signals: { 'users.way': [[-1, 'core'], [17, 'spare']] } },
-        { signals: blind, more: [route(17, 'r2', '10.0.9.0/24')] },
+        { signals: blind, more: [routeChange(17, 'r2', '10.0.9.0/24')] },
         { signals: { ...blind, 'fib.changes': [[-1, 0], [20, null]] } },
       ]) {
         assert.notEqual(lossy(scattered, change).flow.outcome, 'no-reroute', JSON.stringify(change));
@@ -101,20 +101,20 @@ describe('convergence', () => {
   });
 
   it("reports that the run ended too early, and how to fix that", () => {
-    const { convergence } = judged({ endS: 34 });
+    const { convergence } = analyze({ endS: 34 });
     assert.deepEqual(convergenceRows({ convergence }).slice(2).map((row) => row[4]), Array(2).fill('the run ended too early'));
     assert.match(convergenceNotes(convergence).join(), /^The run ended too early.*Extend "recovery"/);
-    assert.deepEqual(convergenceNotes(judged({ endS: 34, reason: 'interrupted' }).convergence), []);
+    assert.deepEqual(convergenceNotes(analyze({ endS: 34, reason: 'interrupted' }).convergence), []);
   });
 
   it("reports that the next event came too early", () => {
-    const { convergence } = judged({ steps: { cut: [10, 30], other: [18, 20] } });
+    const { convergence } = analyze({ steps: { cut: [10, 30], other: [18, 20] } });
     assert.deepEqual(convergenceRows({ convergence }).slice(0, 2).map((row) => row[4]), Array(2).fill('the next event came too early'));
   });
 
   it('does not blame the end of the run for a network that is broken or oscillates', () => {
     const last = (spec) => {
-      const { flows, tables } = judged(spec).convergence.events.at(-1);
+      const { flows, tables } = analyze(spec).convergence.events.at(-1);
       return [flows[0].outcome, tables[0].outcome];
     };
     assert.deepEqual(last({ endS: 34, signals: {
@@ -122,36 +122,36 @@ describe('convergence', () => {
     } }), ['unsettled', 'unsettled']);
     const flapsS = [32, 36, 40, 44, 48];
     assert.deepEqual(last({
-      more: flapsS.map((atS) => route(atS, 'r1')),
+      more: flapsS.map((atS) => routeChange(atS, 'r1')),
       signals: { 'users.way': [[-1, 'core'], ...flapsS.map((atS, i) => [atS, i % 2 ? 'core' : 'spare'])] },
     }), ['unsettled', 'unsettled']);
   });
 
   it("takes the phases from BIRD's messages that arrive just after the route change", () => {
-    const stagesOf = (more) => judged({ reroutes: false, more: [route(18, 'r1'), ...more] }).tables.nodes[0].phases
+    const stagesOf = (more) => analyze({ reroutes: false, more: [routeChange(18, 'r1'), ...more] }).tables.nodes[0].phases
       .map(({ stage, afterMs }) => `${stage} ${afterMs}`);
     assert.deepEqual(
-      stagesOf([step(15, 'r2', 'detected'), step(18.0001, 'r1', 'detected'), step(18.0002, 'r1', 'computed')]),
+      stagesOf([routingStep(15, 'r2', 'detected'), routingStep(18.0001, 'r1', 'detected'), routingStep(18.0002, 'r1', 'computed')]),
       ['detected 8000', 'computed 8000', 'in-fib 8000'],
     );
-    assert.deepEqual(stagesOf([step(18.0001, 'r2', 'detected'), step(18.5, 'r1', 'computed')]), ['in-fib 8000']);
+    assert.deepEqual(stagesOf([routingStep(18.0001, 'r2', 'detected'), routingStep(18.5, 'r1', 'computed')]), ['in-fib 8000']);
     // FRR dates its own messages, so a later step is not the cause.
-    assert.deepEqual(stagesOf([step(17.5, 'r1', 'in-zebra'), step(18.0001, 'r1', 'computed')]), ['in-zebra 7500', 'in-fib 8000']);
+    assert.deepEqual(stagesOf([routingStep(17.5, 'r1', 'in-zebra'), routingStep(18.0001, 'r1', 'computed')]), ['in-zebra 7500', 'in-fib 8000']);
   });
 
   it("does not count tables as healed if they lack routes from before the fault", () => {
-    assert.deepEqual(judged({ signals: { 'fib.complete': [[-1, true], [10, false]] } }).figures.slice(2), [3.75, null]);
+    assert.deepEqual(analyze({ signals: { 'fib.complete': [[-1, true], [10, false]] } }).figures.slice(2), [3.75, null]);
   });
 
   it("attributes the end of an outage to the fault", () => {
-    const { convergence } = judged({ signals: {
+    const { convergence } = analyze({ signals: {
       'users.delay-max': [[-1, 0.25 * S]], 'users.answered': [[-1, true], [10, false], [30, true]],
     } });
     assert.deepEqual(convergence.events.map(({ flows }) => flows[0].loss.totalMs), [20_000, 0]);
   });
 
   it("does not count a non-forwarding route as the first route", () => {
-    assert.equal(judged({ more: [route(11, 'r2', '0.0.0.0/0', 'throw')] }).tables.firstMs, 3750);
+    assert.equal(analyze({ more: [routeChange(11, 'r2', '0.0.0.0/0', 'throw')] }).tables.firstMs, 3750);
   });
 
   it("detects no reordering when several receivers got their packets in order", () => {
@@ -159,44 +159,44 @@ describe('convergence', () => {
   });
 
   it("does not report 0 s for a flow that has not returned to its path", () => {
-    assert.equal(judged({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).figures[1], null);
+    assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).figures[1], null);
   });
 
   it("has no value when records were lost", () => {
     const gap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
-    assert.deepEqual(judged(gap('netlink')).figures, [4, 2, null, 1.5]);
-    assert.equal(judged(gap('users')).flow.loss, null);
-    assert.equal(judged({ signals: { 'users.way': [[-1, 'core'], [14, null], [15, 'spare']] } }).flow.outcome, 'unknown');
+    assert.deepEqual(analyze(gap('netlink')).figures, [4, 2, null, 1.5]);
+    assert.equal(analyze(gap('users')).flow.loss, null);
+    assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, null], [15, 'spare']] } }).flow.outcome, 'unknown');
   });
 
   it("attributes packets in flight to the event that hits them", () => {
-    const { figures, convergence } = judged({ signals: {
+    const { figures: values, convergence } = analyze({ signals: {
       'users.delay-max': [[-1, 0.25 * S]],
       'users.answered': [[-1, true], [10, false], [14, true], [29.75, false], [30, true]],
     } });
-    assert.deepEqual([figures[0], convergence.events[1].flows[0].loss.totalMs], [4, 250]);
+    assert.deepEqual([values[0], convergence.events[1].flows[0].loss.totalMs], [4, 250]);
   });
 
   it("takes phases only from the flow's routes on its path, and from no step before the event", () => {
-    const more = [route(13.8, 'fw-a'), route(13.9, 'r2', '10.0.3.0/24'), step(13.5, 'r2', 'in-zebra'), step(9, 'r1', 'flooded')];
-    const { flow, tables } = judged({ more });
-    assert.deepEqual(flow.phases, judged().flow.phases);
+    const more = [routeChange(13.8, 'fw-a'), routeChange(13.9, 'r2', '10.0.3.0/24'), routingStep(13.5, 'r2', 'in-zebra'), routingStep(9, 'r1', 'flooded')];
+    const { flow, tables } = analyze({ more });
+    assert.deepEqual(flow.phases, analyze().flow.phases);
     assert.deepEqual(tables.nodes.map(({ node }) => node), ['r2', 'fw-a', 'r1']);
   });
 
   it("gives a lower bound for a flow whose path is not visible", () => {
-    assert.equal(convergenceRows(judged({ signals: { 'users.way': undefined } }))[0][4], 'at least 4 s');
+    assert.equal(convergenceRows(analyze({ signals: { 'users.way': undefined } }))[0][4], 'at least 4 s');
   });
 
   it("lists the active timers, and the nodes on which they differ", () => {
     const dead = (atS, node, s) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: s * S }] });
-    const { convergence } = judged({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
+    const { convergence } = analyze({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
     assert.deepEqual(convergenceNotes(convergence), ['OSPF timers: dead 4 s (r1), dead 8 s (r2)']);
   });
 
   it('keeps the longest events of a flap, and counts the rest', () => {
     const steps = Object.fromEntries(Array.from({ length: 70 }, (_, i) => [`s${i}`, [i / 4, i / 4 + 0.125]]));
-    const { events, leftOut } = judged({ steps }).convergence;
+    const { events, leftOut } = analyze({ steps }).convergence;
     assert.deepEqual([events.length, leftOut, events.at(-1).causes], [100, 40, [{ step: 's69', kind: 'healing' }]]);
   });
 });

@@ -1,23 +1,23 @@
 import { lab } from '../observe/two-site-lab.ts';
-import { edge, makeRun, measureOf, S } from './make-run.ts';
+import { edge, makeRun, makeMeasure, S } from './make-run.ts';
 
-export const route = (atS, node, prefix = '10.0.2.0/24', via = '10.0.0.1 eth1') => ({
+export const routeChange = (atS, node, prefix = '10.0.2.0/24', via = '10.0.0.1 eth1') => ({
   ...{ t: atS * S, type: 'routes-changed', observer: 'fib', node },
   routes: [{ via, prefixes: [prefix] }],
 });
 
-export const step = (atS, node, stage, what = stage) => ({
+export const routingStep = (atS, node, stage, what = stage) => ({
   ...{ t: atS * S, type: 'routing-step', since: atS * S },
   ...{ node, protocol: 'ospf', stage, what },
 });
 
 /** A cut from 10 s to 30 s: the flow `users` takes the spare link at 14 s, and is back at 32 s. */
-export function convergingRun({ signals = {}, more = [], reroutes = true, ...rest } = {}) {
+export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ...rest } = {}) {
   const measures = ['users', 'fib'].flatMap((id) =>
     ['start', 'end'].map((side) => {
       const at = edge('cut', side);
       return {
-        ...measureOf('convergence', id, { text: `cut.${side}`, from: at, to: at }),
+        ...makeMeasure('convergence', id, { text: `cut.${side}`, from: at, to: at }),
         name: `${id}-${side}`,
       };
     }),
@@ -48,8 +48,10 @@ export function convergingRun({ signals = {}, more = [], reroutes = true, ...res
     },
     more: [
       { t: -S, type: 'flow-started', probe: 'users', address: '10.0.2.10' },
-      ...(reroutes ? [step(13, 'r2', 'detected'), step(13.25, 'r1', 'computed')] : []),
-      ...(reroutes ? [route(13.75, 'r1'), route(31.5, 'r1')] : []),
+      ...(reroutes
+        ? [routingStep(13, 'r2', 'detected'), routingStep(13.25, 'r1', 'computed')]
+        : []),
+      ...(reroutes ? [routeChange(13.75, 'r1'), routeChange(31.5, 'r1')] : []),
       ...more,
     ],
   });

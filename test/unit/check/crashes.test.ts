@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { calmHost, during, makeRun, S } from './make-run.ts';
+import { healthyHostEvents, during, makeRun, S } from './make-run.ts';
 
-function exit(atS, status, more = {}) {
+function exitEvent(atS, status, more = {}) {
   const [code, signal] = typeof status === 'number' ? [status, null] : [null, status];
   const program = { node: 'a', program: 'cmd', role: 'service', output: ['one', 'two'] };
   return { t: atS * S, type: 'program-exited', ...program, code, signal, ...more };
 }
 
-function act(atS, node = 'a', argv = ['pkill', 'app']) {
+function actionEvent(atS, node = 'a', argv = ['pkill', 'app']) {
   const t = atS * S;
   const command = { argv, rc: 0, expected: 0, output: '' };
   return { t, type: 'act', step: 'stop', node, ...command, from: t, to: t };
@@ -16,7 +16,7 @@ function act(atS, node = 'a', argv = ['pkill', 'app']) {
 
 function evaluate(more, allowedExits = undefined) {
   const { run, events } = makeRun({ more, steps: { cut: [10, 20] }, plan: { allowedExits } });
-  return evaluateRun(run, events, calmHost);
+  return evaluateRun(run, events, healthyHostEvents);
 }
 
 describe('the check "no crashes"', () => {
@@ -25,7 +25,7 @@ describe('the check "no crashes"', () => {
   });
 
   it('names the program, its exit code and its last output', () => {
-    const { outcome, reason } = evaluate([exit(5, 3)]);
+    const { outcome, reason } = evaluate([exitEvent(5, 3)]);
     assert.equal(outcome, 'fail');
     assert.equal(
       reason,
@@ -34,40 +34,44 @@ describe('the check "no crashes"', () => {
   });
 
   for (const [what, events, outcome] of [
-    ['a crash signal', [exit(5, 'SIGSEGV')], 'fail'],
-    ['a SIGKILL that no step has sent', [exit(5, 'SIGKILL')], 'fail'],
-    ['a SIGKILL during an act on the node', [act(5), exit(5.5, 'SIGKILL')], 'pass'],
-    ['a SIGKILL long after an act', [act(5), exit(9, 'SIGKILL')], 'fail'],
-    ['a SIGKILL before an act', [exit(4, 'SIGKILL'), act(5)], 'fail'],
-    ['a SIGKILL during an act on another node', [act(5, 'b'), exit(5, 'SIGKILL')], 'fail'],
-    ['a slow shutdown of a shell after an act', [act(5), exit(12, 143)], 'pass'],
+    ['a crash signal', [exitEvent(5, 'SIGSEGV')], 'fail'],
+    ['a SIGKILL that no step has sent', [exitEvent(5, 'SIGKILL')], 'fail'],
+    ['a SIGKILL during an act on the node', [actionEvent(5), exitEvent(5.5, 'SIGKILL')], 'pass'],
+    ['a SIGKILL long after an act', [actionEvent(5), exitEvent(9, 'SIGKILL')], 'fail'],
+    ['a SIGKILL before an act', [exitEvent(4, 'SIGKILL'), actionEvent(5)], 'fail'],
+    [
+      'a SIGKILL during an act on another node',
+      [actionEvent(5, 'b'), exitEvent(5, 'SIGKILL')],
+      'fail',
+    ],
+    ['a slow shutdown of a shell after an act', [actionEvent(5), exitEvent(12, 143)], 'pass'],
     [
       'a SIGTERM during a read-only act',
-      [act(5, 'a', ['ip', 'route']), exit(5, 'SIGTERM')],
+      [actionEvent(5, 'a', ['ip', 'route']), exitEvent(5, 'SIGTERM')],
       'fail',
     ],
     [
       'a SIGTERM long after an unknown script',
-      [act(5, 'a', ['/x.sh']), exit(8, 'SIGTERM')],
+      [actionEvent(5, 'a', ['/x.sh']), exitEvent(8, 'SIGTERM')],
       'fail',
     ],
     [
       'a slow shutdown after a kill in a shell',
-      [act(5, 'a', ['sh', '-c', 'true;kill 7']), exit(9, 143)],
+      [actionEvent(5, 'a', ['sh', '-c', 'true;kill 7']), exitEvent(9, 143)],
       'pass',
     ],
     [
       'a slow shutdown after an init script',
-      [act(5, 'a', ['/etc/init.d/x', 'stop']), exit(9, 143)],
+      [actionEvent(5, 'a', ['/etc/init.d/x', 'stop']), exitEvent(9, 143)],
       'pass',
     ],
-    ['a crash that an act has caused', [act(5), exit(5, 'SIGABRT')], 'fail'],
-    ['an error that an act has caused', [act(5), exit(5, 1)], 'fail'],
-    ['an unknown exit status', [exit(5, null)], 'inconclusive'],
-    ['an unknown exit status after an act', [act(5), exit(5, null)], 'inconclusive'],
-    ['an error before the lab was ready', [exit(-0.5, 1)], 'inconclusive'],
-    ['a SIGKILL before the lab was ready', [exit(-0.5, 'SIGKILL')], 'inconclusive'],
-    ['a daemon that the set-up has stopped', [exit(-0.5, 'SIGTERM')], 'pass'],
+    ['a crash that an act has caused', [actionEvent(5), exitEvent(5, 'SIGABRT')], 'fail'],
+    ['an error that an act has caused', [actionEvent(5), exitEvent(5, 1)], 'fail'],
+    ['an unknown exit status', [exitEvent(5, null)], 'inconclusive'],
+    ['an unknown exit status after an act', [actionEvent(5), exitEvent(5, null)], 'inconclusive'],
+    ['an error before the lab was ready', [exitEvent(-0.5, 1)], 'inconclusive'],
+    ['a SIGKILL before the lab was ready', [exitEvent(-0.5, 'SIGKILL')], 'inconclusive'],
+    ['a daemon that the set-up has stopped', [exitEvent(-0.5, 'SIGTERM')], 'pass'],
   ]) {
     it(`returns ${outcome} for ${what}`, () => {
       assert.equal(evaluate(events).verdict.outcome, outcome);
@@ -75,7 +79,7 @@ describe('the check "no crashes"', () => {
   }
 
   it('lists an exit that it attributes to an unknown script', () => {
-    const [check] = evaluate([act(5, 'a', ['/x.sh']), exit(5.5, 'SIGTERM')]).checks;
+    const [check] = evaluate([actionEvent(5, 'a', ['/x.sh']), exitEvent(5.5, 'SIGTERM')]).checks;
     assert.equal(check.outcome, 'pass');
     assert.match(
       check.notes[0],
@@ -85,17 +89,22 @@ describe('the check "no crashes"', () => {
 
   const longName = { program: 'a-long-program-', role: 'background' };
   for (const [what, rule, event, outcome] of [
-    ['any status', {}, exit(5, 'SIGSEGV'), 'pass'],
-    ['an unknown status', {}, exit(5, null), 'pass'],
-    ['the given code', { code: 3 }, exit(5, 3), 'pass'],
-    ['the given signal', { signal: 'SIGABRT' }, exit(5, 'SIGABRT'), 'pass'],
-    ['an exit in the window', { during: during('cut') }, exit(15, 3), 'pass'],
-    ['a truncated process name', { program: 'a-long-program-name' }, exit(5, 3, longName), 'pass'],
-    ['another code', { code: 3 }, exit(5, 4), 'fail'],
-    ['a signal instead of the code', { code: 3 }, exit(5, 'SIGSEGV'), 'fail'],
-    ['another node', { nodes: ['b'] }, exit(5, 3), 'fail'],
-    ['another program', { program: 'bgpd' }, exit(5, 3), 'fail'],
-    ['an exit after the window', { during: during('cut') }, exit(21, 3), 'fail'],
+    ['any status', {}, exitEvent(5, 'SIGSEGV'), 'pass'],
+    ['an unknown status', {}, exitEvent(5, null), 'pass'],
+    ['the given code', { code: 3 }, exitEvent(5, 3), 'pass'],
+    ['the given signal', { signal: 'SIGABRT' }, exitEvent(5, 'SIGABRT'), 'pass'],
+    ['an exit in the window', { during: during('cut') }, exitEvent(15, 3), 'pass'],
+    [
+      'a truncated process name',
+      { program: 'a-long-program-name' },
+      exitEvent(5, 3, longName),
+      'pass',
+    ],
+    ['another code', { code: 3 }, exitEvent(5, 4), 'fail'],
+    ['a signal instead of the code', { code: 3 }, exitEvent(5, 'SIGSEGV'), 'fail'],
+    ['another node', { nodes: ['b'] }, exitEvent(5, 3), 'fail'],
+    ['another program', { program: 'bgpd' }, exitEvent(5, 3), 'fail'],
+    ['an exit after the window', { during: during('cut') }, exitEvent(21, 3), 'fail'],
   ]) {
     it(`returns ${outcome} with may-exit for ${what}`, () => {
       const [check] = evaluate([event], [{ nodes: ['a'], program: 'cmd', ...rule }]).checks;

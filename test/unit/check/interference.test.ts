@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { interferences } from '../../../src/check/interference.ts';
+import { findInterferences } from '../../../src/check/interference.ts';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
 import type { RunEvent } from '../../../src/record/events.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
-import { calmHost, makeRun, never, S } from './make-run.ts';
+import { healthyHostEvents, makeRun, never, S } from './make-run.ts';
 
 const guard: RunEvent = {
   t: 12 * S, type: 'guard', guard: 'storm', step: 'bursts', then: 'heal', text: 'x > 1', since: 10 * S,
 }; // prettier-ignore
 
-function act(rc: number | null, problem?: string): RunEvent {
+function actionEvent(rc: number | null, problem?: string): RunEvent {
   return {
     t: S, type: 'act', step: 'promote', node: 'r1', argv: ['promote'], rc, expected: 0,
     output: 'one\nnot allowed\n', from: S, to: S, ...(problem !== undefined && { problem }),
@@ -19,21 +19,21 @@ function act(rc: number | null, problem?: string): RunEvent {
 describe('findInterferences', () => {
   it("reports a guard that no check reads", () => {
     const { run } = makeRun({});
-    assert.deepEqual(interferences(run, [guard]), ["guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1"]);
+    assert.deepEqual(findInterferences(run, [guard]), ["guard 'storm' ended step 'bursts' at 12 s, because its condition was met: x > 1"]);
   }); // prettier-ignore
 
   it('ignores a guard that a check reads', () => {
     const { run } = makeRun({ checks: [never('guard.storm')] });
-    assert.deepEqual(interferences(run, [guard]), []);
+    assert.deepEqual(findInterferences(run, [guard]), []);
   });
 
   it('reports a failed action with its last output line', () => {
     const { run } = makeRun({});
-    assert.deepEqual(interferences(run, [act(0)]), []);
-    assert.deepEqual(interferences(run, [act(2)]), [
+    assert.deepEqual(findInterferences(run, [actionEvent(0)]), []);
+    assert.deepEqual(findInterferences(run, [actionEvent(2)]), [
       "action 'promote' on r1: exit code 2 (expected 0): not allowed",
     ]);
-    assert.deepEqual(interferences(run, [act(null, 'ended by SIGKILL')]), [
+    assert.deepEqual(findInterferences(run, [actionEvent(null, 'ended by SIGKILL')]), [
       "action 'promote' on r1: ended by SIGKILL: not allowed",
     ]);
   });
@@ -48,17 +48,17 @@ describe('a guard whose condition was always unknown', () => {
       steps: { cut: [10, 20] },
     });
     const step = { id: 'cut', faults: [], active: [], describe: '', ...end };
-    const { outcome: is, reason } = evaluateRun(
+    const { outcome: actual, reason } = evaluateRun(
       { ...run, plan: { ...run.plan, steps: [step] } },
       events,
-      calmHost,
+      healthyHostEvents,
     );
-    return [is, reason];
+    return [actual, reason];
   };
 
   it('makes the run inconclusive, and gives the cause', () => {
-    const [is, reason] = outcome([[0, null]]);
-    assert.equal(is, 'inconclusive');
+    const [actual, reason] = outcome([[0, null]]);
+    assert.equal(actual, 'inconclusive');
     assert.match(
       reason,
       /guard 'slow' of step 'cut' could not be evaluated: web\.latency \(.*refused\) had no value/,
@@ -67,8 +67,8 @@ describe('a guard whose condition was always unknown', () => {
 
   it('is treated like an end condition that was always unknown', () => {
     const ends = { type: 'condition', conditions: [condition], holdNs: 0 };
-    const [is, reason] = outcome([[0, null]], { ends });
-    assert.equal(is, 'inconclusive');
+    const [actual, reason] = outcome([[0, null]], { ends });
+    assert.equal(actual, 'inconclusive');
     assert.match(reason, /the end condition of step 'cut' could not be evaluated: web\.latency/);
   });
 

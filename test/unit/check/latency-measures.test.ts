@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { checkContext } from '../../../src/check/evaluate-run.ts';
-import { measure } from '../../../src/check/measures.ts';
-import { sinkOf } from '../../../src/probe/packets/account-run.ts';
-import { PacketAccount } from '../../../src/probe/packets/packet-account.ts';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateMeasure } from '../../../src/check/measures.ts';
+import { createTrackerSink } from '../../../src/probe/packets/account-run.ts';
+import { PacketTracker } from '../../../src/probe/packets/packet-account.ts';
 import type { RunEvent } from '../../../src/record/events.ts';
-import { plotsOf } from '../../../src/report/html/plots.ts';
-import { during, makeRun, measureOf, S } from './make-run.ts';
+import { buildPlots } from '../../../src/report/html/plots.ts';
+import { during, makeRun, makeMeasure, S } from './make-run.ts';
 
 /** The events of 10 s of pings. `delayMsAt` returns null for a lost packet. */
 function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | null): RunEvent[] {
@@ -13,7 +13,7 @@ function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | n
   const set = (signal, value, t, since) => events.push({ t, type: 'signal', signal, value, since });
   const emit = (t, event) => events.push({ t, ...event });
   const options = { timeoutNs: S, lossBelow: 1, windowNs: 0 };
-  const account = new PacketAccount(options, sinkOf({ id: 'ping', set, emit }, 'rtt'));
+  const account = new PacketTracker(options, createTrackerSink({ id: 'ping', set, emit }, 'rtt'));
   const sentNs = Float64Array.from({ length: 10 * rate }, (_, i) => (i * S) / rate);
   const delays = Array.from(sentNs, (ns, i) => delayMsAt(ns / S, i));
   const received = [...delays.keys()].filter((i) => delays[i] !== null);
@@ -29,14 +29,14 @@ function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | n
 }
 
 /** The step `slow` lasts from 2.55 s to 7.55 s. */
-function figure(more: readonly RunEvent[], form, text: string, window = during('slow')) {
+function runMeasure(more: readonly RunEvent[], form, text: string, window = during('slow')) {
   const { run, events } = makeRun({
     signals: { 'ping.rtt': [], 'ping.rtt-max': [], other: [[-1, 1e6]] },
     types: { 'ping.rtt': 'duration', 'ping.rtt-max': 'duration' },
     steps: { slow: [2.55, 7.55], before: [0, 2.55] },
     more,
   });
-  return measure(measureOf(form, text, window), checkContext(run, events), 'real');
+  return evaluateMeasure(makeMeasure(form, text, window), createCheckContext(run, events), 'real');
 }
 
 describe('latency measures', () => {
@@ -45,10 +45,10 @@ describe('latency measures', () => {
 
   it('are computed over individual packets', () => {
     const values = ['min', 'p50', 'p99', 'max'].map(
-      (form) => figure(spikes, form, 'ping.rtt').value,
+      (form) => runMeasure(spikes, form, 'ping.rtt').value,
     );
     assert.deepEqual(values, [2, 2, 80, 80]);
-    const { n, unit, resolution, notes } = figure(spikes, 'p99', 'ping.rtt');
+    const { n, unit, resolution, notes } = runMeasure(spikes, 'p99', 'ping.rtt');
     assert.deepEqual([n, unit, resolution?.toFixed(2), notes], [100, 'ms', '0.80', []]);
   });
 
@@ -57,27 +57,27 @@ describe('latency measures', () => {
       plan: { probes: [{ id: 'ping', ok: { windowNs: 0 } }] },
       more: spikes,
     });
-    const source = { events, plan: run.plan, span: { fromNs: 0, toNs: 10 * S }, inForce: [] };
-    const { histories } = checkContext(run, events);
-    assert.equal(plotsOf({ ...source, histories }).at(-1)?.name, 'round-trip time');
+    const source = { events, plan: run.plan, span: { fromNs: 0, toNs: 10 * S }, activeSpans: [] };
+    const { histories } = createCheckContext(run, events);
+    assert.equal(buildPlots({ ...source, histories }).at(-1)?.name, 'round-trip time');
   });
 
   it('agree with the highest delay in the summary of the plot', () => {
     const { plan } = makeRun({ plan: { probes: [{ id: 'ping' }] } }).run;
     const span = { fromNs: 0, toNs: 10 * S };
-    const plots = plotsOf({ events: spikes, histories: new Map(), plan, span, inForce: [] });
+    const plots = buildPlots({ events: spikes, histories: new Map(), plan, span, activeSpans: [] });
     assert.equal(plots.at(-1)?.summary, 'ping: mean 9.8 ms, maximum 80 ms');
   });
 
   it('record the fraction of packets that they cover', () => {
-    const { status, answered } = figure(
+    const { status, answered } = runMeasure(
       pings(20, (_, i) => (i % 4 === 0 ? null : 2)),
       'p99',
       'ping.rtt',
     );
     assert.deepEqual([status, answered], ['exact', 0.75]);
     assert.equal(
-      figure(
+      runMeasure(
         pings(20, () => null),
         'p99',
         'ping.rtt',
@@ -93,46 +93,46 @@ describe('latency measures', () => {
       ['max', 'ping.rtt - other'],
       ['value', 'ping.rtt'],
     ]) {
-      assert.equal(figure(lossy, form, text).answered?.toFixed(2), '0.75', text);
+      assert.equal(runMeasure(lossy, form, text).answered?.toFixed(2), '0.75', text);
     }
   });
 
   it('give percentiles with 1% precision', () => {
     const ramp = pings(1000, (_, i) => 1 + (i % 100));
-    assert.ok(Math.abs(Number(figure(ramp, 'p50', 'ping.rtt').value) - 50) <= 0.5);
-    assert.ok(Math.abs(Number(figure(ramp, 'p99', 'ping.rtt').value) - 99) <= 0.99);
+    assert.ok(Math.abs(Number(runMeasure(ramp, 'p50', 'ping.rtt').value) - 50) <= 0.5);
+    assert.ok(Math.abs(Number(runMeasure(ramp, 'p99', 'ping.rtt').value) - 99) <= 0.99);
   });
 
   it('apply an expression to each packet', () => {
-    assert.equal(figure(spikes, 'p99', 'ping.rtt / 2').value, 40);
+    assert.equal(runMeasure(spikes, 'p99', 'ping.rtt / 2').value, 40);
   });
 
   for (const rate of [100, 2000]) {
     it(`count only packets sent in the window at ${rate}/s`, () => {
       const events = pings(rate, slowStep);
-      const least = figure(events, 'min', 'ping.rtt');
-      assert.equal(least.value, 50);
-      assert.equal(/excludes up to 100 ms/.test(least.notes.join()), rate === 2000);
-      assert.equal(figure(events, 'max', 'ping.rtt-max', during('before')).value, 1);
+      const minimum = runMeasure(events, 'min', 'ping.rtt');
+      assert.equal(minimum.value, 50);
+      assert.equal(/excludes up to 100 ms/.test(minimum.notes.join()), rate === 2000);
+      assert.equal(runMeasure(events, 'max', 'ping.rtt-max', during('before')).value, 1);
     });
   }
 
   it('report how many packets were lost', () => {
     const lossy = pings(20, (_, i) => (i % 4 === 0 ? null : 3));
-    assert.match(figure(lossy, 'p99', 'ping.rtt').notes[0], /25 of 100 samples/);
+    assert.match(runMeasure(lossy, 'p99', 'ping.rtt').notes[0], /25 of 100 samples/);
   });
 
   it('have no value when every packet of the window was lost', () => {
     const outage = pings(20, (sentS) => (slowStep(sentS) === 50 ? null : 1));
-    assert.equal(figure(outage, 'max', 'ping.rtt').value, null);
+    assert.equal(runMeasure(outage, 'max', 'ping.rtt').value, null);
   });
 
   it('are labeled when they come from one-second values', () => {
     const stored = spikes.map((event) => ({ ...event, delays: undefined }));
-    const old = figure(stored, 'p99', 'ping.rtt');
+    const old = runMeasure(stored, 'p99', 'ping.rtt');
     assert.equal(old.value?.toFixed(1), '9.8');
     assert.match(old.notes.join(), /p99 of the one-second means in ping\.rtt.*did not record/);
-    assert.match(figure(spikes, 'max', 'ping.rtt - other').notes.join(), /one-second means/);
-    assert.match(figure(spikes, 'p50', 'ping.rtt-max').notes.join(), /one-second maxima/);
+    assert.match(runMeasure(spikes, 'max', 'ping.rtt - other').notes.join(), /one-second means/);
+    assert.match(runMeasure(spikes, 'p50', 'ping.rtt-max').notes.join(), /one-second maxima/);
   });
 });

@@ -2,7 +2,7 @@ import type {
   PlannedCheck,
   PlannedMeasure,
   PlannedWindow,
-  WindowEdge,
+  WindowBoundary,
 } from '../../../src/plan/plan.ts';
 import type { HostEvent, RunEvent, RunEndReason, SignalType } from '../../../src/record/events.ts';
 import type { RunFile } from '../../../src/record/run-file.ts';
@@ -13,7 +13,7 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 export const S = 1e9;
 export const position = { file: 'x.yml', line: 1, column: 1 };
 
-export interface Spec {
+export interface RunSpec {
   /** name -> [second, value] ...; declared with `resolutionMs` */
   readonly signals?: Readonly<Record<string, readonly (readonly [number, SignalValue])[]>>;
   readonly types?: Readonly<Record<string, SignalType>>;
@@ -33,7 +33,7 @@ export interface Spec {
 const template = flakyWanRun(1).run;
 
 /** A run with just these signals and steps; t = 0 is ready. */
-export function makeRun(spec: Spec): { readonly run: RunFile; readonly events: RunEvent[] } {
+export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events: RunEvent[] } {
   const { signals = {}, types = {}, steps = {}, endS = 100, reason = 'completed' } = spec;
   const events: RunEvent[] = [{ t: -S, type: 'run-started', scenario: 'x', seed: 1 }];
   for (const [signal, values] of Object.entries(signals)) {
@@ -74,7 +74,7 @@ export function makeRun(spec: Spec): { readonly run: RunFile; readonly events: R
   return { run: { ...template, plan, clock: spec.clock ?? 'real' }, events };
 } // prettier-ignore
 
-export function edge(of: string, side: 'start' | 'end', offsetS = 0): WindowEdge {
+export function edge(of: string, side: 'start' | 'end', offsetS = 0): WindowBoundary {
   return { of, edge: side, offsetNs: offsetS * S };
 }
 
@@ -112,19 +112,24 @@ export function never(text: string, window: PlannedWindow = during('run')): Plan
   return { ...base(text), form: 'never', during: window };
 }
 
-export function eventually(text: string, of: WindowEdge, withinS: number, holdS = 0): PlannedCheck {
+export function eventually(
+  text: string,
+  of: WindowBoundary,
+  withinS: number,
+  holdS = 0,
+): PlannedCheck {
   return { ...base(text), form: 'eventually', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 
-export function back(text: string, of: WindowEdge, withinS: number, holdS = 1): PlannedCheck {
+export function back(text: string, of: WindowBoundary, withinS: number, holdS = 1): PlannedCheck {
   return { ...base(text), form: 'back', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 
-export function that(text: string, at: WindowEdge): PlannedCheck {
+export function that(text: string, at: WindowBoundary): PlannedCheck {
   return { ...base(text), form: 'that', at };
 }
 
-export function measureOf(
+export function makeMeasure(
   form: PlannedMeasure['form'],
   text: string,
   window: PlannedWindow = during('run'),
@@ -133,7 +138,7 @@ export function measureOf(
 }
 
 /** host.ndjson of a machine that was fast enough and was left as found */
-export const calmHost: readonly HostEvent[] = [
+export const healthyHostEvents: readonly HostEvent[] = [
   { wall: 1000, type: 'started', argv: [], pid: 1 },
   { wall: 1001, type: 'fingerprint', when: 'before', digest: 'a' },
   { wall: 2000, type: 'fingerprint', when: 'after', digest: 'a' },

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { manualChange } from '../../../src/check/manual-changes.ts';
-import { pauseTimeNs } from '../../../src/plan/pause-time.ts';
-import type { PlannedCheck, PlannedStep, WindowEdge } from '../../../src/plan/plan.ts';
+import { describeManualChange } from '../../../src/check/manual-changes.ts';
+import { findPauseTimeNs } from '../../../src/plan/pause-time.ts';
+import type { PlannedCheck, PlannedStep, WindowBoundary } from '../../../src/plan/plan.ts';
 import type { HostEvent } from '../../../src/record/events.ts';
-import { always, calmHost, makeRun, position, S, type Spec } from './make-run.ts';
+import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
 
 const paused: HostEvent = { wall: 1500, type: 'paused' };
 const touched: HostEvent = { wall: 1600, type: 'touched', node: 'r1' };
@@ -17,16 +17,16 @@ const cut: PlannedStep = {
   faults: [],
   describe: '',
 };
-const edge = (of: string, seconds = 0): WindowEdge => ({
+const edge = (of: string, seconds = 0): WindowBoundary => ({
   of,
   edge: 'start',
   offsetNs: seconds * S,
 });
 
 describe('a run with a manual change', () => {
-  function outcome(spec: Spec): readonly [string, string] {
+  function outcome(spec: RunSpec): readonly [string, string] {
     const { run, events } = makeRun({ checks: [always('x <= 1')], ...spec });
-    const result = evaluateRun(run, events, [...calmHost, touched]);
+    const result = evaluateRun(run, events, [...healthyHostEvents, touched]);
     return [result.outcome, result.reason];
   }
 
@@ -39,7 +39,7 @@ describe('a run with a manual change', () => {
 
   it('has no passed check', () => {
     const { run, events } = makeRun({ checks: [always('x <= 1')], signals: { x: [[-1, 1]] } });
-    const { checks } = evaluateRun(run, events, [...calmHost, touched]);
+    const { checks } = evaluateRun(run, events, [...healthyHostEvents, touched]);
     assert.deepEqual(
       checks.map((check) => check.outcome),
       ['inconclusive'],
@@ -53,14 +53,14 @@ describe('a run with a manual change', () => {
 
 describe('a paused run', () => {
   const base = always('x <= 1');
-  const eventually = (of: WindowEdge, seconds: number): PlannedCheck => ({
+  const eventually = (of: WindowBoundary, seconds: number): PlannedCheck => ({
     ...base,
     form: 'eventually',
     of,
     withinNs: seconds * S,
     holdNs: 0,
   });
-  const never = (from: WindowEdge, to: WindowEdge): PlannedCheck => ({
+  const never = (from: WindowBoundary, to: WindowBoundary): PlannedCheck => ({
     ...base,
     form: 'never',
     during: { text: '', from, to },
@@ -98,7 +98,7 @@ describe('a paused run', () => {
         checks,
         plan: { steps: [cut] },
       });
-      const result = evaluateRun({ ...run, pauseAt }, events, [...calmHost, paused]);
+      const result = evaluateRun({ ...run, pauseAt }, events, [...healthyHostEvents, paused]);
       assert.deepEqual(
         [result.verdict, ...result.checks].map(({ outcome }) => outcome),
         expected,
@@ -117,7 +117,7 @@ describe('a paused run', () => {
       checks: [base],
       plan: { steps: [cut], measures },
     });
-    const result = evaluateRun({ ...run, pauseAt: 'cut' }, events, [...calmHost, paused]);
+    const result = evaluateRun({ ...run, pauseAt: 'cut' }, events, [...healthyHostEvents, paused]);
     assert.deepEqual(
       result.measures.map(({ status }) => status),
       ['unknown', 'exact'],
@@ -128,7 +128,7 @@ describe('a paused run', () => {
   for (const [title, pauseAt, check, reason] of cases) {
     it(`${reason === undefined ? 'can' : 'cannot'} pass with a pause ${title}`, () => {
       const { run } = makeRun({ signals: {}, checks: [check], plan: { steps: [cut] } });
-      const text = manualChange({ ...run, pauseAt }, [...calmHost, paused]);
+      const text = describeManualChange({ ...run, pauseAt }, [...healthyHostEvents, paused]);
       if (reason === undefined) assert.equal(text, undefined);
       else assert.match(text ?? '', reason);
     });
@@ -137,23 +137,27 @@ describe('a paused run', () => {
 
 describe('the time of --pause-at', () => {
   it('is a step, a step with an offset, or a time', () => {
-    const times = ['cut', 'cut+1.5s', 'cut + 200ms', '2m'].map((text) => pauseTimeNs([cut], text));
+    const times = ['cut', 'cut+1.5s', 'cut + 200ms', '2m'].map((text) =>
+      findPauseTimeNs([cut], text),
+    );
     assert.deepEqual(times, [20 * S, 21.5 * S, 20.2 * S, 120 * S]);
   });
 
   it('accepts the start and the end of a step', () => {
-    const times = ['cut.start', 'cut.end', 'cut.end + 1s'].map((text) => pauseTimeNs([cut], text));
+    const times = ['cut.start', 'cut.end', 'cut.end + 1s'].map((text) =>
+      findPauseTimeNs([cut], text),
+    );
     assert.deepEqual(times, [20 * S, 60 * S, 61 * S]);
   });
 
   it('accepts the time formats of scenarios and reports', () => {
-    const times = ['4m50s', '1.272 s', 'cut+1m1s'].map((text) => pauseTimeNs([cut], text));
+    const times = ['4m50s', '1.272 s', 'cut+1m1s'].map((text) => findPauseTimeNs([cut], text));
     assert.deepEqual(times, [290 * S, 1.272 * S, 81 * S]);
   });
 
   it('is undefined for any other text', () => {
     for (const text of ['', 'cat', 'cat+1s', 'cut+', 'cut+1', '-1s', '1constructor']) {
-      assert.equal(pauseTimeNs([cut], text), undefined, text);
+      assert.equal(findPauseTimeNs([cut], text), undefined, text);
     }
   });
 });

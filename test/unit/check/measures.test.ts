@@ -1,88 +1,88 @@
 import assert from 'node:assert/strict';
-import { checkContext } from '../../../src/check/evaluate-run.ts';
-import { measure, WARP_NOTE } from '../../../src/check/measures.ts';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateMeasure, WARP_NOTE } from '../../../src/check/measures.ts';
 import type { MeasureResult } from '../../../src/check/result.ts';
 import type { PlannedMeasure } from '../../../src/plan/plan.ts';
-import { during, edge, makeRun, measureOf, type Spec } from './make-run.ts';
+import { during, edge, makeRun, makeMeasure, type RunSpec } from './make-run.ts';
 
-function figure(
+function runMeasure(
   planned: PlannedMeasure,
-  spec: Spec,
+  spec: RunSpec,
   clock: 'real' | 'warp' = 'real',
 ): MeasureResult {
   const { run, events } = makeRun(spec);
-  return measure(planned, checkContext(run, events), clock);
+  return evaluateMeasure(planned, createCheckContext(run, events), clock);
 }
 
-const masters: Spec = {
+const masters: RunSpec = {
   signals: { x: [[-1, 1], [30, 2], [32, 1], [40, 2], [43, 1], [80, 2], [81, 1]] },
   steps: { cut: [20, 60] },
   resolutionMs: 10,
 }; // prettier-ignore
 
-const rtt: Spec = {
+const rtt: RunSpec = {
   signals: { d: [[-1, 10e6], [50, 20e6], [90, 70e6], [99, null]] },
   types: { d: 'duration' },
 }; // prettier-ignore
 
 describe('evaluateMeasure', () => {
-  const cases: readonly [string, PlannedMeasure, Spec, Partial<MeasureResult>][] = [
-    ['time', measureOf('time', 'x > 1', during('cut')), masters, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
-    ['longest', measureOf('longest', 'x > 1'), masters, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
-    ['count of a condition', measureOf('count', 'x > 1'), masters, { value: 3, unit: '', n: 3, resolution: 0 }],
-    ['count of changes', measureOf('count', 'x'), masters, { value: 6 }],
-    ['nothing', measureOf('time', 'x > 5'), masters, { value: 0, n: 0 }],
-    ['value at a moment', measureOf('value', 'x', { text: 'cut.start + 11s', from: edge('cut', 'start', 11), to: edge('cut', 'start', 11) }), masters, { value: 2, n: 1 }],
-    ['value of a condition', measureOf('value', 'x == 1'), masters, { value: true, unit: '' }],
-    ['median by time', measureOf('p50', 'd'), rtt, { value: 10, unit: 'ms', n: 3 }],
-    ['p99 by time', measureOf('p99', 'd'), rtt, { value: 70, unit: 'ms' }],
-    ['a time is exact when the whole window was observed', measureOf('time', 'x > 1'), masters, { status: 'exact' }],
-    ['a time is partial when the signal was unknown for a while', measureOf('time', 'd > 15ms'), rtt, { status: 'partial' }],
-    ['a maximum is partial then too', measureOf('max', 'd'), rtt, { status: 'partial' }],
-    ['min', measureOf('min', 'd'), rtt, { value: 10 }],
-    ['max', measureOf('max', 'd'), rtt, { value: 70 }],
-    ['a difference keeps the unit', measureOf('max', 'd - 5ms'), rtt, { value: 65, unit: 'ms' }],
-    ['a ratio in percent', measureOf('max', 'l'), { signals: { l: [[-1, 0.25]] }, types: { l: 'ratio' } }, { value: 25, unit: '%' }],
+  const cases: readonly [string, PlannedMeasure, RunSpec, Partial<MeasureResult>][] = [
+    ['time', makeMeasure('time', 'x > 1', during('cut')), masters, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
+    ['longest', makeMeasure('longest', 'x > 1'), masters, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
+    ['count of a condition', makeMeasure('count', 'x > 1'), masters, { value: 3, unit: '', n: 3, resolution: 0 }],
+    ['count of changes', makeMeasure('count', 'x'), masters, { value: 6 }],
+    ['nothing', makeMeasure('time', 'x > 5'), masters, { value: 0, n: 0 }],
+    ['value at a moment', makeMeasure('value', 'x', { text: 'cut.start + 11s', from: edge('cut', 'start', 11), to: edge('cut', 'start', 11) }), masters, { value: 2, n: 1 }],
+    ['value of a condition', makeMeasure('value', 'x == 1'), masters, { value: true, unit: '' }],
+    ['median by time', makeMeasure('p50', 'd'), rtt, { value: 10, unit: 'ms', n: 3 }],
+    ['p99 by time', makeMeasure('p99', 'd'), rtt, { value: 70, unit: 'ms' }],
+    ['a time is exact when the whole window was observed', makeMeasure('time', 'x > 1'), masters, { status: 'exact' }],
+    ['a time is partial when the signal was unknown for a while', makeMeasure('time', 'd > 15ms'), rtt, { status: 'partial' }],
+    ['a maximum is partial then too', makeMeasure('max', 'd'), rtt, { status: 'partial' }],
+    ['min', makeMeasure('min', 'd'), rtt, { value: 10 }],
+    ['max', makeMeasure('max', 'd'), rtt, { value: 70 }],
+    ['a difference keeps the unit', makeMeasure('max', 'd - 5ms'), rtt, { value: 65, unit: 'ms' }],
+    ['a ratio in percent', makeMeasure('max', 'l'), { signals: { l: [[-1, 0.25]] }, types: { l: 'ratio' } }, { value: 25, unit: '%' }],
   ]; // prettier-ignore
 
   for (const [name, planned, spec, expected] of cases) {
     it(name, () => {
-      const result = figure(planned, spec);
-      const seen = Object.fromEntries(
+      const result = runMeasure(planned, spec);
+      const actual = Object.fromEntries(
         Object.keys(expected).map((key) => [key, result[key as keyof MeasureResult]]),
       );
-      assert.deepEqual(seen, expected);
+      assert.deepEqual(actual, expected);
     });
   }
 
-  const unknown: readonly [string, PlannedMeasure, Spec, RegExp][] = [
-    ['a signal that was never known', measureOf('time', 'y > 1'), masters, /y had no value in this window/],
-    ['a step that was not injected', measureOf('time', 'x > 1', during('other')), masters, /not injected/],
-    ['an empty window', measureOf('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), masters, /empty/],
-    ['a value that is not known then', measureOf('value', 'd'), rtt, /d had no value at this time/],
-    ['a range without numbers', measureOf('max', 's'), { signals: { s: [[-1, 'full']] }, types: { s: 'state' } }, /no numeric value/],
-    ['a measure that crashes', measureOf('time', 'x > $y'), masters, /internal error/],
+  const unknown: readonly [string, PlannedMeasure, RunSpec, RegExp][] = [
+    ['a signal that was never known', makeMeasure('time', 'y > 1'), masters, /y had no value in this window/],
+    ['a step that was not injected', makeMeasure('time', 'x > 1', during('other')), masters, /not injected/],
+    ['an empty window', makeMeasure('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), masters, /empty/],
+    ['a value that is not known then', makeMeasure('value', 'd'), rtt, /d had no value at this time/],
+    ['a range without numbers', makeMeasure('max', 's'), { signals: { s: [[-1, 'full']] }, types: { s: 'state' } }, /no numeric value/],
+    ['a measure that crashes', makeMeasure('time', 'x > $y'), masters, /internal error/],
   ]; // prettier-ignore
 
   for (const [name, planned, spec, note] of unknown) {
     it(`has no value for ${name}, and gives the reason`, () => {
-      const result = figure(planned, spec);
+      const result = runMeasure(planned, spec);
       assert.equal(result.value, null);
       assert.match(result.notes.join(), note);
     });
   }
 
   it('excludes time without data, and reports its length', () => {
-    const result = figure(measureOf('time', 'd > 15ms'), rtt);
+    const result = runMeasure(makeMeasure('time', 'd > 15ms'), rtt);
     assert.equal(result.value, 49);
     assert.match(result.notes.join(), /no data for 1 s of the window/);
   });
 
   it('adds the warp clock note only to latencies', () => {
-    assert.deepEqual(figure(measureOf('max', 'd', during('run', -1)), rtt, 'warp').notes, [
+    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'warp').notes, [
       WARP_NOTE,
     ]);
-    assert.deepEqual(figure(measureOf('max', 'd', during('run', -1)), rtt, 'real').notes, []);
-    assert.deepEqual(figure(measureOf('time', 'x > 1'), masters, 'warp').notes, []);
+    assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'real').notes, []);
+    assert.deepEqual(runMeasure(makeMeasure('time', 'x > 1'), masters, 'warp').notes, []);
   });
 });

@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../../src/check/log-state.ts';
-import { RECORDS } from '../../../src/record/run-file.ts';
+import { computeLogChecksum } from '../../../src/check/log-state.ts';
+import { PROMISED_RECORDS } from '../../../src/record/run-file.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 /** A run whose checks all hold, with logs as this version writes them. */
-function wholeRun(clock = 'real') {
+function makeCompleteRun(clock = 'real') {
   const old = flakyWanRun(1);
   const checks = old.run.plan.checks.filter(({ name }) => /^adjacency|never loops/.test(name));
-  const run = { ...old.run, clock, records: RECORDS, plan: { ...old.run.plan, checks } };
+  const run = { ...old.run, clock, records: PROMISED_RECORDS, plan: { ...old.run.plan, checks } };
   run.plan.checks = checks.filter(({ name }) => name.startsWith('adjacency'));
   const lines = old.host.trimEnd().split('\n');
   const { wall, wallMs } = JSON.parse(lines.pop());
   lines.splice(3, 0, JSON.stringify({ wall, type: 'late', count: 0, maxMs: 0 }));
   const before = `${lines.join('\n')}\n`;
-  const seal = { events: digestOf(old.events), host: digestOf(before) };
+  const seal = { events: computeLogChecksum(old.events), host: computeLogChecksum(before) };
   const last = JSON.stringify({ wall, type: 'ended', wallMs, ...seal });
   return { run, events: old.events, host: `${before}${last}\n` };
 }
 
-const typesIn = (text) => [
+const getRecordTypes = (text) => [
   ...new Set(
     text
       .trimEnd()
@@ -27,31 +27,34 @@ const typesIn = (text) => [
       .map((line) => JSON.parse(line).type),
   ),
 ];
-const without = (text, type) =>
+const removeRecords = (text, type) =>
   text
     .split('\n')
     .filter((line) => line === '' || JSON.parse(line).type !== type)
     .join('\n');
-const twice = (text, type) =>
+const duplicateRecords = (text, type) =>
   text
     .split('\n')
     .flatMap((line) => (line !== '' && JSON.parse(line).type === type ? [line, line] : [line]))
     .join('\n');
-const outcomeOf = (text) => renderReports(text).result;
+const getResult = (text) => renderReports(text).result;
 
 describe('a run with incomplete logs', () => {
-  const whole = wholeRun();
+  const complete = makeCompleteRun();
 
   it('passes when the logs are complete', () => {
-    const { outcome, reason } = outcomeOf(whole);
+    const { outcome, reason } = getResult(complete);
     assert.equal(outcome, 'pass', reason);
   });
 
   for (const file of ['events', 'host']) {
-    for (const type of typesIn(whole[file])) {
+    for (const type of getRecordTypes(complete[file])) {
       it(`does not pass when '${type}' is missing or duplicated in ${file}.ndjson`, () => {
-        for (const change of [without, twice]) {
-          const { outcome, reason } = outcomeOf({ ...whole, [file]: change(whole[file], type) });
+        for (const change of [removeRecords, duplicateRecords]) {
+          const { outcome, reason } = getResult({
+            ...complete,
+            [file]: change(complete[file], type),
+          });
           assert.notEqual(outcome, 'pass');
           assert.match(
             reason,
@@ -62,28 +65,31 @@ describe('a run with incomplete logs', () => {
     }
 
     it(`does not pass when ${file}.ndjson is truncated at any point`, () => {
-      const lines = whole[file].trimEnd().split('\n');
-      for (const share of [0, 0.2, 0.5, 0.9]) {
-        const text = lines.slice(0, Math.floor(lines.length * share)).join('\n');
+      const lines = complete[file].trimEnd().split('\n');
+      for (const fraction of [0, 0.2, 0.5, 0.9]) {
+        const text = lines.slice(0, Math.floor(lines.length * fraction)).join('\n');
         for (const truncated of [text, text.slice(0, -5)]) {
-          assert.notEqual(outcomeOf({ ...whole, [file]: truncated }).outcome, 'pass');
+          assert.notEqual(getResult({ ...complete, [file]: truncated }).outcome, 'pass');
         }
       }
     });
   }
 
   it('does not blame the engine for a log that was truncated afterward', () => {
-    const events = whole.events.slice(0, -3000);
+    const events = complete.events.slice(0, -3000);
     const reason =
       'the log is truncated: the engine finished events.ndjson, but its end is missing';
-    assert.equal(outcomeOf({ ...whole, events }).reason, reason);
+    assert.equal(getResult({ ...complete, events }).reason, reason);
     const killed = { wall: 1, type: 'engine-ended', code: null, signal: 'SIGKILL' };
     const host = `${JSON.stringify(killed)}\n`;
-    assert.match(outcomeOf({ ...whole, events, host }).reason, /the engine was killed \(SIGKILL\)/);
+    assert.match(
+      getResult({ ...complete, events, host }).reason,
+      /the engine was killed \(SIGKILL\)/,
+    );
   });
 
   it('reports the missing evidence and its cause', () => {
-    const { outcome, reason } = outcomeOf({ ...whole, host: '' });
+    const { outcome, reason } = getResult({ ...complete, host: '' });
     assert.equal(outcome, 'inconclusive');
     assert.match(
       reason,
@@ -92,39 +98,39 @@ describe('a run with incomplete logs', () => {
   });
 
   it('does not pass when no timing data was recorded', () => {
-    const lines = whole.host
+    const lines = complete.host
       .trimEnd()
       .split('\n')
       .filter((line) => !line.includes('"late"'));
     lines.pop();
     const before = `${lines.join('\n')}\n`;
-    const seal = { events: digestOf(whole.events), host: digestOf(before) };
+    const seal = { events: computeLogChecksum(complete.events), host: computeLogChecksum(before) };
     const last = JSON.stringify({ wall: 1, type: 'ended', wallMs: 1, ...seal });
     const host = `${before}${last}\n`;
     assert.match(
-      outcomeOf({ ...whole, host }).reason,
+      getResult({ ...complete, host }).reason,
       /fast enough \(the engine recorded no timing data\)/,
     );
     // the warp clock waits for everybody
-    const warp = { ...whole, run: { ...whole.run, clock: 'warp' }, host };
-    assert.equal(outcomeOf(warp).outcome, 'pass');
+    const warp = { ...complete, run: { ...complete.run, clock: 'warp' }, host };
+    assert.equal(getResult(warp).outcome, 'pass');
   });
 
   it('accepts records that a later cleanup appended', () => {
     const undone = { wall: 1, type: 'undone', by: 'cleanup', what: ['x'], failures: [] };
-    const host = `${whole.host}${JSON.stringify(undone)}\n`;
-    assert.equal(outcomeOf({ ...whole, host }).outcome, 'pass');
+    const host = `${complete.host}${JSON.stringify(undone)}\n`;
+    assert.equal(getResult({ ...complete, host }).outcome, 'pass');
   });
 });
 
 describe('a run from an older version with fewer records', () => {
-  const { run, events, host } = wholeRun();
-  const old = { events, host: without(without(host, 'late'), 'ended') };
+  const { run, events, host } = makeCompleteRun();
+  const old = { events, host: removeRecords(removeRecords(host, 'late'), 'ended') };
   const { records: _, ...oldRun } = run;
   const ended = `${JSON.stringify({ wall: 1, type: 'ended', wallMs: 1 })}\n`;
 
   it('passes without the records that this version did not write', () => {
-    const { outcome, reason } = outcomeOf({ ...old, run: oldRun, host: old.host + ended });
+    const { outcome, reason } = getResult({ ...old, run: oldRun, host: old.host + ended });
     assert.equal(outcome, 'pass', reason);
   });
 
@@ -140,10 +146,10 @@ describe('a run from an older version with fewer records', () => {
     it(`does not pass without '${type}'`, () => {
       const text = {
         run: oldRun,
-        events: without(events, type),
-        host: without(old.host + ended, type),
+        events: removeRecords(events, type),
+        host: removeRecords(old.host + ended, type),
       };
-      assert.notEqual(outcomeOf(text).outcome, 'pass');
+      assert.notEqual(getResult(text).outcome, 'pass');
     });
   }
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { checkContext } from '../../../src/check/evaluate-run.ts';
-import { judgeCheck } from '../../../src/check/checks.ts';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateCheck } from '../../../src/check/checks.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import { always, back, during, edge, makeRun, never, S } from './make-run.ts';
 
 /** The requests of `db` succeed, except for the request at 30 s. */
-function judge(check: PlannedCheck, problem: 'exit' | 'crashed') {
+function runCheck(check: PlannedCheck, problem: 'exit' | 'crashed') {
   const ok = [[-1, true], [30, problem === 'exit' ? false : null], [31, true]] as const; // prettier-ignore
   const { run, events } = makeRun({
     signals: {
@@ -27,12 +27,12 @@ function judge(check: PlannedCheck, problem: 'exit' | 'crashed') {
       },
     ],
   });
-  return judgeCheck(check, checkContext(run, events));
+  return evaluateCheck(check, createCheckContext(run, events));
 }
 
 describe('checks of a probe with failed requests', () => {
   it('show the cause and the last output under a failed check', () => {
-    const { outcome, notes } = judge(always('db.ok'), 'exit');
+    const { outcome, notes } = runCheck(always('db.ok'), 'exit');
     assert.equal(outcome, 'fail');
     assert.deepEqual(notes, ['a request of probe db failed: why; last output: "a\\nb"']);
   });
@@ -44,7 +44,7 @@ describe('checks of a probe with failed requests', () => {
       back('db.ok', edge('cut', 'end'), 2),
     ];
     for (const check of checks) {
-      const { outcome, notes } = judge(check, 'crashed');
+      const { outcome, notes } = runCheck(check, 'crashed');
       assert.equal(outcome, 'inconclusive', check.text);
       assert.match(notes[0], /^a request of probe db has no result: why/);
     }
@@ -57,6 +57,7 @@ describe('checks of a probe with failed requests', () => {
       always('db.ok', { total: 5 }),
       always('db.problem == "none" or db.problem == "crashed"'),
     ];
-    for (const check of checks) assert.equal(judge(check, 'crashed').outcome, 'pass', check.text);
+    for (const check of checks)
+      assert.equal(runCheck(check, 'crashed').outcome, 'pass', check.text);
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import {
-  everKnown,
-  signalHistories,
-  unknownText,
+  wasEverKnown,
+  buildSignalHistories,
+  formatUnknownSignals,
   valueAt,
 } from '../../../src/check/signal-history.ts';
 import type { RunEvent } from '../../../src/record/events.ts';
@@ -26,7 +26,7 @@ const steps = (
   events: RunEvent[],
   signal = 'gw.x',
 ): readonly (readonly [number, SignalValue])[] => {
-  const history = signalHistories(events, new Set(['gw', 'tree'])).get(signal);
+  const history = buildSignalHistories(events, new Set(['gw', 'tree'])).get(signal);
   assert.ok(history);
   return history.fromNs.map((at, i) => [at, history.values[i] ?? null]);
 };
@@ -66,7 +66,7 @@ describe('buildSignalHistories', () => {
 });
 
 describe('valueAt and wasEverKnown', () => {
-  const history = signalHistories([set(2, 7), set(5, null), set(8, 9)], new Set()).get('gw.x');
+  const history = buildSignalHistories([set(2, 7), set(5, null), set(8, 9)], new Set()).get('gw.x');
 
   for (const [at, value] of [[0, null], [2, 7], [4.9, 7], [5, null], [8, 9], [99, 9]] as const) {
     it(`is ${String(value)} at ${String(at)}`, () => {
@@ -76,13 +76,13 @@ describe('valueAt and wasEverKnown', () => {
 
   for (const [from, to, known] of [[0, 1, false], [0, 2, true], [3, 4, true], [5, 7, false], [6, 8, true], [9, 20, true]] as const) {
     it(`was${known ? '' : ' not'} known in ${String(from)}..${String(to)}`, () => {
-      assert.equal(everKnown(history, from, to), known);
+      assert.equal(wasEverKnown(history, from, to), known);
     });
   } // prettier-ignore
 
   it('treats a missing signal as unknown', () => {
     assert.equal(valueAt(undefined, 1), null);
-    assert.equal(everKnown(undefined, 0, 9), false);
+    assert.equal(wasEverKnown(undefined, 0, 9), false);
   });
 });
 
@@ -92,9 +92,9 @@ describe('formatUnknownSignals', () => {
       set(1, 'refused', undefined, 'web.problem'),
       set(1, 'none', undefined, 'db.problem'),
     ];
-    const text = unknownText(
+    const text = formatUnknownSignals(
       ['web.latency', 'db.latency', 'gw.x'],
-      signalHistories(events, new Set()),
+      buildSignalHistories(events, new Set()),
       9,
     );
     const why = 'the last request of web failed: refused';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { judgeCheck } from '../../../src/check/checks.ts';
-import { checkContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateCheck } from '../../../src/check/checks.ts';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import type { CheckResult } from '../../../src/check/result.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import type { RunEvent } from '../../../src/record/events.ts';
@@ -24,7 +24,7 @@ more: [{ t: S, type: 'probe', probe: 'ping', since: 0 } as RunEvent],
       ? { ...event, resolutionNs: S }
       : event,
   );
-  return judgeCheck(check, checkContext(run, declared));
+  return evaluateCheck(check, createCheckContext(run, declared));
 }
 
 describe('a latency check', () => {

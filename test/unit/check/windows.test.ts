@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { runTimes } from '../../../src/check/run-times.ts';
-import { resolveEdge, resolveWindow } from '../../../src/check/windows.ts';
-import { during, edge, makeRun, S, type Spec } from './make-run.ts';
+import { computeRunTimes } from '../../../src/check/run-times.ts';
+import { resolveBoundary, resolveWindow } from '../../../src/check/windows.ts';
+import { during, edge, makeRun, S, type RunSpec } from './make-run.ts';
 
-const times = (spec: Spec) => {
+const times = (spec: RunSpec) => {
   const { run, events } = makeRun(spec);
-  return runTimes(run, events);
+  return computeRunTimes(run, events);
 };
-const usual = times({ steps: { cut: [20, 50] }, endS: 90 });
+const defaultTimes = times({ steps: { cut: [20, 50] }, endS: 90 });
 
 describe('resolveWindow', () => {
   for (const [window, from, to] of [
@@ -19,7 +19,7 @@ describe('resolveWindow', () => {
     [{ text: 'a .. b', from: edge('cut', 'start', 5), to: edge('run', 'end', -1) }, 25, 89],
   ] as const) {
     it(`${window.text} is ${String(from)}..${String(to)} s`, () => {
-      assert.deepEqual(resolveWindow(window, usual), {
+      assert.deepEqual(resolveWindow(window, defaultTimes), {
         found: true,
         fromNs: from * S,
         toNs: to * S,
@@ -28,7 +28,7 @@ describe('resolveWindow', () => {
   }
 
   it('can extend past the end of the run', () => {
-    const window = resolveWindow(during('cut', 60), usual);
+    const window = resolveWindow(during('cut', 60), defaultTimes);
     assert.deepEqual(window, { found: true, fromNs: 20 * S, toNs: 110 * S });
   });
 
@@ -39,7 +39,7 @@ describe('resolveWindow', () => {
     ['a window after the run', { text: 'x', from: edge('run', 'end', 5), to: edge('run', 'end', 9) }, /5 s before the window/],
   ] as const) {
     it(`does not resolve ${name}`, () => {
-      const resolved = resolveWindow(window, usual);
+      const resolved = resolveWindow(window, defaultTimes);
       assert.equal(resolved.found, false);
       assert.match(resolved.why, why);
     });
@@ -55,14 +55,17 @@ describe('resolveWindow', () => {
 
   it('extends an unfinished step past the end of the run', () => {
     const killed = times({ steps: { cut: [20, null] }, endS: 30, reason: 'truncated' });
-    assert.deepEqual(resolveEdge(edge('cut', 'end', 5), killed), { found: true, atNs: Infinity });
+    assert.deepEqual(resolveBoundary(edge('cut', 'end', 5), killed), {
+      found: true,
+      atNs: Infinity,
+    });
     assert.equal(killed.reason, 'truncated');
   });
 
   it('has no recovery window when the run ended before it', () => {
     const cut = times({ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' });
     assert.match(
-      (resolveEdge(edge('recovery', 'start'), cut) as { why: string }).why,
+      (resolveBoundary(edge('recovery', 'start'), cut) as { why: string }).why,
       /before the recovery phase/,
     );
   });
@@ -73,7 +76,7 @@ describe('resolveWindow', () => {
     assert.equal(bursts, undefined);
     const steps = [{ id: 's', position: { file: '', line: 1, column: 1 }, startNs: 10 * S, endNs: 20 * S, active: [], faults: [], describe: '' }];
     const control = { ...run, noFaults: true, plan: { ...run.plan, steps } };
-    const found = resolveWindow(during('s'), runTimes(control, events));
+    const found = resolveWindow(during('s'), computeRunTimes(control, events));
     assert.deepEqual(found, { found: true, fromNs: 10 * S, toNs: 20 * S });
   }); // prettier-ignore
 });
@@ -83,8 +86,8 @@ describe('computeRunTimes', () => {
     const { run, events } = makeRun({ endS: 90 });
     const at = (name: 'start' | 'on' | 'off' | 'end', s: number) =>
       ({ t: s * S, type: 'edge', step: 's', edge: name, scheduled: s * S, from: s * S - 5, to: s * S + 7 }) as const;
-    const played = [...events, at('start', 1), at('on', 1), at('off', 3), at('on', 5), at('off', 6), at('end', 8)];
-    const step = runTimes(run, played).steps.get('s');
+    const allEvents = [...events, at('start', 1), at('on', 1), at('off', 3), at('on', 5), at('off', 6), at('end', 8)];
+    const step = computeRunTimes(run, allEvents).steps.get('s');
     assert.deepEqual(step, {
       id: 's',
       startNs: S - 5,

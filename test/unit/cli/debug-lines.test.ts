@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert';
-import { heldLines, momentText } from '../../../src/cli/debug-lines.ts';
-import { openSteps } from '../../../src/runner/debug/open-steps.ts';
+import { formatDebugSummary, formatDebugMoment } from '../../../src/cli/debug-lines.ts';
+import { findUnfinishedSteps } from '../../../src/runner/debug/open-steps.ts';
 
 const built = { build: { kernel: 'k1', engine: 'e1', root: 'r1' }, versions: {} };
 const target = (moment, stored = {}) => ({
   moment,
-  again: { repeats: { ...built, clock: 'warp', pauseAt: null, ...stored } },
+  rerun: { repeats: { ...built, clock: 'warp', pauseAt: null, ...stored } },
 });
 const replay = (changes) => ({
   isReady: true,
@@ -23,18 +23,18 @@ const comparison = {
 
 describe('the messages of chaos debug', () => {
   it('gives no time since ready for a run that never became ready', () => {
-    assert.equal(momentText(target(beforeReady)), 'the ready timeout');
-    const [line] = heldLines(target(beforeReady), replay({ isReady: false }));
+    assert.equal(formatDebugMoment(target(beforeReady)), 'the ready timeout');
+    const [line] = formatDebugSummary(target(beforeReady), replay({ isReady: false }));
     assert.equal(line, 'The lab did not become ready. It keeps running in real time.');
   });
 
   it('reports that the replay became ready although the stored run did not', () => {
-    assert.match(heldLines(target(beforeReady), replay({}))[0], /became ready this time/);
+    assert.match(formatDebugSummary(target(beforeReady), replay({}))[0], /became ready this time/);
   });
 
   it('shows the first difference and the changed part of the build', () => {
     const stored = { build: { ...built.build, kernel: 'k0' } };
-    assert.deepEqual(heldLines(target(at4s, stored), replay({ comparison })).slice(2), [
+    assert.deepEqual(formatDebugSummary(target(at4s, stored), replay({ comparison })).slice(2), [
       'Events differ from the stored run at 2 s, after 3 equal events:',
       '  stored  {"t":2000000000,"type":"ready"}',
       '  replay  (no more events)',
@@ -50,16 +50,18 @@ describe('the messages of chaos debug', () => {
       { edge: 'row', row: 2 },
       { edge: 'row', row: 3 },
     ];
-    const steps = openSteps(edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })));
+    const steps = findUnfinishedSteps(
+      edges.map((edge) => ({ type: 'edge', step: 'lte', ...edge })),
+    );
     const plan = { steps: [{ id: 'lte', describe: 'delay 40ms to 100ms', active: [{}] }] };
     assert.equal(
-      heldLines(target(at4s), replay({ steps, run: { ...built, plan } }))[1],
+      formatDebugSummary(target(at4s), replay({ steps, run: { ...built, plan } }))[1],
       'Active fault "lte": delay 40ms to 100ms (the trace has stopped at row 3)',
     );
   });
 
   it('does not compare the events of a run on the real clock', () => {
-    const lines = heldLines(target(at4s, { clock: 'real' }), replay({ comparison }));
+    const lines = formatDebugSummary(target(at4s, { clock: 'real' }), replay({ comparison }));
     assert.match(lines.at(-1), /^Events were not compared/);
   });
 });

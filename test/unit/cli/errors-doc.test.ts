@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { exitCodeOf } from '../../../src/cli/exit-code.ts';
+import { exitCodeForError } from '../../../src/cli/exit-code.ts';
 import type { ErrorCode } from '../../../src/errors.ts';
 
 /** The type demands every code: a new one does not compile until it is here, and then needs its line. */
@@ -24,7 +24,7 @@ describe('docs/reference/errors.md', () => {
 
   it('has a line for each error code, with its exit code', () => {
     for (const code of Object.keys(codes) as ErrorCode[]) {
-      assert.equal(rows.get(code), exitCodeOf(code), code);
+      assert.equal(rows.get(code), exitCodeForError(code), code);
     }
   });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { combineExitCodes, exitCodeOf } from '../../../src/cli/exit-code.ts';
+import { combineExitCodes, exitCodeForError } from '../../../src/cli/exit-code.ts';
 
 describe('exit codes', () => {
   it('combines codes by severity: 130 > 143 > 70 > 64 > 3 > 1 > 2 > 69 > 0', () => {
@@ -18,7 +18,7 @@ describe('exit codes', () => {
   });
 
   it('returns 64 for an invalid file and 69 for an unsuitable machine', () => {
-    assert.equal(exitCodeOf('invalid'), 64);
-    assert.equal(exitCodeOf('cannot-run-here'), 69);
+    assert.equal(exitCodeForError('invalid'), 64);
+    assert.equal(exitCodeForError('cannot-run-here'), 69);
   });
 });

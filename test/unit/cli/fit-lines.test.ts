@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { fitLines } from '../../../src/cli/fit-lines.ts';
+import { wrapLines } from '../../../src/cli/fit-lines.ts';
 
 describe('wrapLines', () => {
   it('wraps at word boundaries and aligns with the last column', () => {
     assert.equal(
-      fitLines('expect    two masters in bursts stay within budget\nshort', 30),
+      wrapLines('expect    two masters in bursts stay within budget\nshort', 30),
       [
         'expect    two masters in',
         '          bursts stay within',
@@ -17,7 +17,7 @@ describe('wrapLines', () => {
 
   it('keeps the indentation and does not split a long word', () => {
     assert.equal(
-      fitLines(`    one ${'x'.repeat(20)} two`, 12),
+      wrapLines(`    one ${'x'.repeat(20)} two`, 12),
       `    one\n    ${'x'.repeat(20)}\n    two`,
     );
   });
@@ -25,10 +25,10 @@ describe('wrapLines', () => {
   it('preserves the words and their order, and respects the width', () => {
     const words = fc.array(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 1, maxLength: 40 });
     fc.assert(
-      fc.property(words, fc.integer({ min: 10, max: 60 }), (some, columns) => {
-        const fitted = fitLines(some.join(' '), columns);
-        assert.deepEqual(fitted.split(/\s+/u), some);
-        for (const line of fitted.split('\n')) assert.ok(line.length <= columns, line);
+      fc.property(words, fc.integer({ min: 10, max: 60 }), (input, columns) => {
+        const wrapped = wrapLines(input.join(' '), columns);
+        assert.deepEqual(wrapped.split(/\s+/u), input);
+        for (const line of wrapped.split('\n')) assert.ok(line.length <= columns, line);
       }),
       { seed: 1 },
     );

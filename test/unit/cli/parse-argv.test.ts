@@ -5,14 +5,14 @@ import { runOptions } from '../../../src/cli/run/run-settings.ts';
 import { command as labUp } from '../../../src/cli/command/lab-up.ts';
 import { command as pcap } from '../../../src/cli/command/pcap.ts';
 import { completionScript } from '../../../src/cli/completion/script.ts';
-import { commandText } from '../../../src/cli/help.ts';
+import { formatCommandHelp } from '../../../src/cli/help.ts';
 
 const run = {
   positionals: [{ name: 'file', about: 'scenarios', required: true, many: true }],
   options: runOptions,
 };
 
-const refused: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
+const invalidArguments: readonly (readonly [readonly string[], RegExp, RegExp?])[] = [
   [[], /missing argument FILE/],
   [['x.yml', '--sede', '3'], /unknown option --sede/, /did you mean --seed\?/],
   [['x.yml', '--seed'], /--seed needs a value/],
@@ -47,7 +47,7 @@ describe('a command that runs another program', () => {
 });
 
 describe('parseArgv', () => {
-  for (const [argv, message, hint] of refused) {
+  for (const [argv, message, hint] of invalidArguments) {
     it(`rejects ${argv.join(' ') || '(none)'}`, () => {
       assert.throws(
         () => parseArgv(run, argv),
@@ -97,7 +97,7 @@ describe('one-letter options', () => {
 
   it('shows both spellings in the help and in completion scripts', async () => {
     const table = [{ name: 'pcap', about: '', load: () => Promise.resolve(pcap) }];
-    assert.match(commandText('pcap', pcap), /^ {2}-o, --out FILE /mu);
+    assert.match(formatCommandHelp('pcap', pcap), /^ {2}-o, --out FILE /mu);
     assert.match(await completionScript('bash', table), /words="-o --out /u);
     assert.match(await completionScript('fish', table), / -s o -l out -r /u);
   });

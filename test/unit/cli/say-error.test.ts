@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import type { Io } from '../../../src/cli/io.ts';
-import { sayError } from '../../../src/cli/say-error.ts';
+import { printError } from '../../../src/cli/say-error.ts';
 
-function said(error: unknown): { readonly code: number; readonly text: string } {
+function capture(error: unknown): { readonly code: number; readonly text: string } {
   let text = '';
   const err = (more: string): void => void (text += more);
   const io: Io = { out: err, err, outIsTty: false, errIsTty: false, env: {}, cwd: '/' };
-  return { code: sayError(error, io), text };
+  return { code: printError(error, io), text };
 }
 
 const fileError = (code: string, path?: string): Error =>
@@ -33,12 +33,12 @@ describe('printError', () => {
   ];
   for (const [error, code, text] of cases) {
     it(`does not report a file system error as an internal error: ${text}`, () => {
-      assert.deepEqual(said(error), { code, text: `chaos: ${text}\n` });
+      assert.deepEqual(capture(error), { code, text: `chaos: ${text}\n` });
     });
   }
 
   it('names the process limit that was exceeded', () => {
-    const { code, text } = said(fileError('EMFILE', '/x'));
+    const { code, text } = capture(fileError('EMFILE', '/x'));
     assert.equal(code, EXIT.cannotRunHere);
     assert.match(text, /too many files are open: \/x\n {2}hint: .*ulimit -n/);
   });

@@ -21,10 +21,10 @@ const scripts = workflows.flatMap((workflow) =>
 
 async function load(words) {
   const [name, ...rest] = words;
-  const entry = commands.find((one) => one.name === name);
+  const entry = commands.find((item) => item.name === name);
   assert.ok(entry !== undefined, `chaos ${name}`);
   if ('load' in entry) return [await entry.load(), rest];
-  const leaf = entry.commands.find((one) => one.name === rest[0]);
+  const leaf = entry.commands.find((item) => item.name === rest[0]);
   assert.ok(leaf !== undefined, `chaos ${name} ${rest[0]}`);
   return [await leaf.load(), rest.slice(1)];
 }
@@ -32,7 +32,7 @@ async function load(words) {
 describe('docs/guides/ci.md', () => {
   it('has workflows for hosted and self-hosted GitHub runners, and for GitLab', () => {
     assert.deepEqual(
-      workflows.map((one) => one.jobs?.chaos['runs-on'] ?? one.chaos.image),
+      workflows.map((item) => item.jobs?.chaos['runs-on'] ?? item.chaos.image),
       ['ubuntu-24.04', ['self-hosted', 'linux', 'x64'], 'node:22-bookworm'],
     );
     for (const { jobs } of workflows.slice(0, 2)) {
@@ -49,11 +49,11 @@ describe('docs/guides/ci.md', () => {
     assert.equal(gitlab.chaos.cache.find(({ paths }) => paths.includes(history)).when, 'always');
   });
 
-  const own = scripts.filter((line) => line.startsWith('npx chaos '));
+  const chaosLines = scripts.filter((line) => line.startsWith('npx chaos '));
   it('calls chaos in the workflows', () => {
-    assert.ok(own.length >= 5, scripts.join('\n'));
+    assert.ok(chaosLines.length >= 5, scripts.join('\n'));
   });
-  for (const line of new Set(own)) {
+  for (const line of new Set(chaosLines)) {
     it(`uses only existing commands and options: ${line}`, async () => {
       const words = line.split(' ').slice(2).map((word) => word.replaceAll('"', '')); // prettier-ignore
       const [command, argv] = await load(words);

@@ -8,10 +8,10 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const sources = globSync(['{src,test,scripts}/**/*.{ts,tsx,mjs}'], { cwd: root });
 
 /** `selector.ts`, `wire/rules/selector.ts`; `x-run.ts` is that of any kind. */
-function filesIn(text: string): readonly string[] {
+function findFileNames(text: string): readonly string[] {
   const comments = text.match(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$/gm) ?? [];
-  const named = comments.join('\n').match(/(?<![\w.*{}/-])[\w./-]+\.(ts|tsx|mjs)\b/g) ?? [];
-  return named.filter((file) => file !== 'x-run.ts');
+  const names = comments.join('\n').match(/(?<![\w.*{}/-])[\w./-]+\.(ts|tsx|mjs)\b/g) ?? [];
+  return names.filter((file) => file !== 'x-run.ts');
 }
 
 describe('source comments', () => {
@@ -19,7 +19,7 @@ describe('source comments', () => {
     const missing = sources
       .filter((source) => source.startsWith('src/'))
       .flatMap((source) =>
-        filesIn(readFileSync(join(root, source), 'utf8'))
+        findFileNames(readFileSync(join(root, source), 'utf8'))
           .filter((file) => !sources.some((path) => `/${path}`.endsWith(`/${file}`)))
           .map((file) => `${source}: ${file}`),
       );

@@ -19,13 +19,13 @@ describe('docs/contributing/dependencies.md', () => {
   });
 
   it('names each development dependency', () => {
-    const words: Readonly<Record<string, string>> = {
+    const aliases: Readonly<Record<string, string>> = {
       '@preact/signals': 'signals',
       'typescript-eslint': 'typescript-eslint',
     };
     const missing = Object.keys(devDependencies)
       .filter((name) => !name.startsWith('@types/'))
-      .filter((name) => !page.includes(words[name] ?? name));
+      .filter((name) => !page.includes(aliases[name] ?? name));
     assert.deepEqual(missing, []);
   });
 });

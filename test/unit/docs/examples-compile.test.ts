@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import ts from 'typescript';
-import { examplesOfDocs, root } from './examples.ts';
+import { readDocExamples, root } from './examples.ts';
 
 /** The examples compiled where they say they are, against the real sources, with the project's own options. */
-function compile(files: ReturnType<typeof examplesOfDocs>): readonly ts.Diagnostic[] {
+function compile(files: ReturnType<typeof readDocExamples>): readonly ts.Diagnostic[] {
   const config = ts.readConfigFile(`${root}tsconfig.json`, (path) => ts.sys.readFile(path));
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, root);
   // what other programs import
@@ -30,10 +30,10 @@ function compile(files: ReturnType<typeof examplesOfDocs>): readonly ts.Diagnost
 
 describe('the code in docs/', () => {
   // tests are run instead, by examples-contract.test.ts
-  const files = new Map([...examplesOfDocs()].filter(([path]) => !path.endsWith('.test.ts')));
+  const files = new Map([...readDocExamples()].filter(([path]) => !path.endsWith('.test.ts')));
 
   it('compiles against the real sources', () => {
-    const said = compile(files).map((diagnostic) => {
+    const errors = compile(files).map((diagnostic) => {
       const path = diagnostic.file?.fileName ?? '';
       const message = ts.flattenDiagnosticMessageText(diagnostic.messageText, '\n');
       const { line } = diagnostic.file?.getLineAndCharacterOfPosition(diagnostic.start ?? 0) ?? {
@@ -41,7 +41,7 @@ describe('the code in docs/', () => {
       };
       return `${files.get(path)?.page ?? '?'}: ${path.slice(root.length)}:${line + 1}: ${message}`;
     });
-    assert.deepEqual(said, []);
+    assert.deepEqual(errors, []);
   });
 
   it('does not shadow a real file', () => {
@@ -51,10 +51,10 @@ describe('the code in docs/', () => {
     );
   });
 
-  for (const what of ['a-fault', 'an-observer', 'a-probe', 'a-store', 'a-service', 'a-driver']) {
-    it(`has a page that builds ${what.replace('-', ' ')} from scratch`, () => {
+  for (const topic of ['a-fault', 'an-observer', 'a-probe', 'a-store', 'a-service', 'a-driver']) {
+    it(`has a page that builds ${topic.replace('-', ' ')} from scratch`, () => {
       const pages = [...files.values()].map(({ page }) => page);
-      assert(pages.includes(`docs/contributing/writing-${what}.md`));
+      assert(pages.includes(`docs/contributing/writing-${topic}.md`));
     });
   }
 });

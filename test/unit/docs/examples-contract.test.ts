@@ -2,17 +2,19 @@ import assert from 'node:assert/strict';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { observerKinds } from '../../../src/observe/registry.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
-import { imageNames } from '../../../src/service/registry.ts';
-import type { Image } from '../../../src/service/service.ts';
-import { examplesOfDocs, importWithExamples } from './examples.ts';
+import { listKnownImageNames } from '../../../src/service/registry.ts';
+import type { ImageDefinition } from '../../../src/service/service.ts';
+import { readDocExamples, importWithExamples } from './examples.ts';
 
-type Kinds = Readonly<Record<string, { readonly name: string }>>;
-type Describe = (kind: unknown) => void;
+type KindRegistry = Readonly<Record<string, { readonly name: string }>>;
+type DescribeContract = (kind: unknown) => void;
 
-const tests = [...examplesOfDocs().keys()].filter((path) => path.endsWith('.test.ts'));
+const tests = [...readDocExamples().keys()].filter((path) => path.endsWith('.test.ts'));
 
 /** The registries and their contracts, where the kinds of the guides are among those that ship. */
-const families = await importWithExamples<Record<string, readonly [Kinds, Describe]>>(`
+const families = await importWithExamples<
+  Record<string, readonly [KindRegistry, DescribeContract]>
+>(`
   import { faultKinds } from './src/fault/registry.ts';
   import { observerKinds } from './src/observe/registry.ts';
   import { probeKinds } from './src/probe/registry.ts';
@@ -25,7 +27,7 @@ const families = await importWithExamples<Record<string, readonly [Kinds, Descri
   ${tests.map((path) => `import '${path}';`).join('\n')}
 `);
 
-const shipped: Readonly<Record<string, Kinds>> = {
+const shipped: Readonly<Record<string, KindRegistry>> = {
   fault: faultKinds,
   observer: observerKinds,
   probe: probeKinds,
@@ -43,12 +45,12 @@ describe("the guides' examples, registered as documented", () => {
   }
 
   it('include an image whose names do not conflict with other images', async () => {
-    const { iperf3 } = await importWithExamples<{ iperf3: Image }>(
+    const { iperf3 } = await importWithExamples<{ iperf3: ImageDefinition }>(
       `export * from './src/service/iperf3.ts'`,
     );
     const names = [iperf3.name, ...iperf3.standsFor];
     assert.deepEqual(
-      names.filter((name) => imageNames().includes(name)),
+      names.filter((name) => listKnownImageNames().includes(name)),
       [],
     );
   });

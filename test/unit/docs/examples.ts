@@ -17,14 +17,14 @@ import { globSync } from 'tinyglobby';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-export interface Example {
+export interface DocExample {
   readonly page: string;
   readonly text: string;
 }
 
 /** Code blocks of docs/ that begin with a path, `// src/...ts`, by the path that they have there. */
-export function examplesOfDocs(): ReadonlyMap<string, Example> {
-  const found = new Map<string, Example>();
+export function readDocExamples(): ReadonlyMap<string, DocExample> {
+  const found = new Map<string, DocExample>();
   for (const page of globSync('docs/**/*.md', { cwd: root })) {
     const text = readFileSync(root + page, 'utf8');
     for (const [, path = '', code = ''] of text.matchAll(/```ts\n\/\/ (\S+\.ts)\n([\s\S]*?)```/g)) {
@@ -35,7 +35,10 @@ export function examplesOfDocs(): ReadonlyMap<string, Example> {
 }
 
 /** The lines that guides give for `kinds.ts` of a family, of the kinds whose code they have. */
-function registered(registry: string, examples: ReadonlyMap<string, Example>): readonly string[] {
+function findRegistrationLines(
+  registry: string,
+  examples: ReadonlyMap<string, DocExample>,
+): readonly string[] {
   return [...examples].flatMap(([path, { page }]) =>
     [...readFileSync(root + page, 'utf8').matchAll(/export \{ \w+ \} from '(\.\/.*)';/g)]
       .filter(([, from = '']) => join(dirname(registry), from) === path)
@@ -44,7 +47,7 @@ function registered(registry: string, examples: ReadonlyMap<string, Example>): r
 }
 
 /** The sources with the examples in their places, and registered. */
-function withExamples(examples: ReadonlyMap<string, Example>): Plugin {
+function examplesPlugin(examples: ReadonlyMap<string, DocExample>): Plugin {
   return {
     name: 'examples',
     setup({ onResolve, onLoad }) {
@@ -53,8 +56,12 @@ function withExamples(examples: ReadonlyMap<string, Example>): Plugin {
       );
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const text = examples.get(path)?.text ?? readFileSync(path, 'utf8');
-        const more = path.endsWith('/kinds.ts') ? registered(path, examples) : [];
-        return { contents: [text, ...more].join('\n'), loader: 'ts', resolveDir: dirname(path) };
+        const extraLines = path.endsWith('/kinds.ts') ? findRegistrationLines(path, examples) : [];
+        return {
+          contents: [text, ...extraLines].join('\n'),
+          loader: 'ts',
+          resolveDir: dirname(path),
+        };
       });
     },
   };
@@ -69,7 +76,7 @@ export async function importWithExamples<T>(contents: string): Promise<T> {
     await build({
       stdin: { contents, resolveDir: root, loader: 'ts' },
       ...{ outfile, bundle: true, platform: 'node', format: 'esm' },
-      ...{ plugins: [withExamples(examplesOfDocs())], sourcemap: 'inline', logLevel: 'error' },
+      ...{ plugins: [examplesPlugin(readDocExamples())], sourcemap: 'inline', logLevel: 'error' },
     });
     return (await import(pathToFileURL(outfile).href)) as T;
   } finally {
@@ -78,7 +85,7 @@ export async function importWithExamples<T>(contents: string): Promise<T> {
 }
 
 /** In `directory`, the compiled sources with the faults of the guides among them. */
-export function compiledWithFaults(dist: string, directory: string): void {
+export function writeDistWithExampleFaults(dist: string, directory: string): void {
   for (const name of readdirSync(dist)) {
     if (name !== 'fault') symlinkSync(join(dist, name), join(directory, name));
   }
@@ -86,13 +93,13 @@ export function compiledWithFaults(dist: string, directory: string): void {
   cpSync(join(dist, 'fault'), join(directory, 'fault'), { recursive: true });
   const compiled = (text: string): string =>
     transformSync(text.replaceAll(".ts'", ".js'"), { loader: 'ts' }).code;
-  const examples = examplesOfDocs();
+  const examples = readDocExamples();
   for (const [path, { text }] of examples) {
     const file = join(directory, relative(join(root, 'src'), path).replace(/ts$/, 'js'));
     if (!file.startsWith(join(directory, 'fault'))) continue;
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, compiled(text));
   }
-  const lines = registered(join(root, 'src/fault/kinds.ts'), examples);
+  const lines = findRegistrationLines(join(root, 'src/fault/kinds.ts'), examples);
   appendFileSync(join(directory, 'fault/kinds.js'), `\n${compiled(lines.join('\n'))}`);
 }

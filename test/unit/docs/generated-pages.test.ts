@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { format, resolveConfig } from 'prettier';
-import { faultDocs } from '../../../src/fault/docs.ts';
+import { renderFaultDocs } from '../../../src/fault/docs.ts';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { observerDocs } from '../../../src/observe/docs.ts';
@@ -16,7 +16,7 @@ const lab = readTopology(readFileSync(new URL(labFile, root), 'utf8'), labFile, 
 });
 
 const pages = [
-  { file: 'docs/reference/faults.md', text: faultDocs(), kinds: faultKinds },
+  { file: 'docs/reference/faults.md', text: renderFaultDocs(), kinds: faultKinds },
   { file: 'docs/reference/observers.md', text: observerDocs(lab), kinds: observerKinds },
   { file: 'docs/reference/probes.md', text: probeDocs(lab), kinds: probeKinds },
 ];
@@ -56,7 +56,7 @@ describe('nested parameters', () => {
 
   it('are named by their path', () => {
     assert.match(
-      faultDocs(),
+      renderFaultDocs(),
       /^\| `loss\.burst\.length` \| duration, `20ms` \| mean length of a burst \|$/m,
     );
   });

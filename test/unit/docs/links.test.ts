@@ -9,7 +9,7 @@ const pages = globSync(['*.md', 'docs/**/*.md', 'labs/README.md', 'src/**/*.md']
 const folders = ['bench', 'docs', 'labs', 'scenarios', 'scripts', 'src', 'test'];
 
 /** As GitHub makes them of headings. */
-function anchorsOf(text: string): readonly string[] {
+function headingAnchors(text: string): readonly string[] {
   return [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
@@ -18,23 +18,23 @@ function anchorsOf(text: string): readonly string[] {
   );
 }
 
-function problemOf(page: string, link: string): string | undefined {
+function checkLink(page: string, link: string): string | undefined {
   const [path = '', anchor] = link.split('#');
   const target = path === '' ? join(root, page) : join(dirname(join(root, page)), path);
   if (!existsSync(target)) return `${page}: ${link} does not exist`;
   if (anchor === undefined || statSync(target).isDirectory()) return undefined;
-  const isThere = anchorsOf(readFileSync(target, 'utf8')).includes(anchor);
-  return isThere ? undefined : `${page}: ${link}: no such heading`;
+  const hasAnchor = headingAnchors(readFileSync(target, 'utf8')).includes(anchor);
+  return hasAnchor ? undefined : `${page}: ${link}: no such heading`;
 }
 
 /** `src/wire/room.ts`, `test/lab/{a,b}.test.ts`, `docs/contributing/writing-*.md`; not what a reader is to write. */
-function pathsIn(text: string): readonly string[] {
-  const written = [...text.matchAll(/^```ts\n\/\/ (\S+)$/gm)].map(([, path]) => path);
+function findPaths(text: string): readonly string[] {
+  const examplePaths = [...text.matchAll(/^```ts\n\/\/ (\S+)$/gm)].map(([, path]) => path);
   const prose = text.replaceAll(/^```[\s\S]*?^```/gm, '');
   return [...prose.matchAll(/`([^`\s]+)`/g)]
     .map(([, path = '']) => path)
     .filter((path) => folders.includes(path.split('/')[0] ?? '') && path.includes('/'))
-    .filter((path) => !/[<>…$]/.test(path) && !written.includes(path));
+    .filter((path) => !/[<>…$]/.test(path) && !examplePaths.includes(path));
 }
 
 describe('the documentation', () => {
@@ -44,13 +44,13 @@ describe('the documentation', () => {
     it(`has no broken links: ${page}`, () => {
       const links = [...text.matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => link);
       assert.deepEqual(
-        links.map((link) => problemOf(page, link)).filter((problem) => problem !== undefined),
+        links.map((link) => checkLink(page, link)).filter((problem) => problem !== undefined),
         [],
       );
     });
 
     it(`only names files that exist: ${page}`, () => {
-      const missing = pathsIn(text).filter(
+      const missing = findPaths(text).filter(
         (path) => globSync(path, { cwd: root, expandDirectories: true, dot: true }).length === 0,
       );
       assert.deepEqual(missing, []);

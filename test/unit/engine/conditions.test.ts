@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
-import { waitUntilHeld } from '../../../src/engine/conditions.ts';
+import { waitForConditions } from '../../../src/engine/conditions.ts';
 import type { EventLog } from '../../../src/engine/event-log.ts';
 import { SignalBoard } from '../../../src/engine/signal-board.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 
 /** Waits for `ping.ok`, which is true at first. The test controls the clock and the confirmation. */
-function start(withinNs = 60e9) {
+function startWaiting(withinNs = 60e9) {
   const log = { add: () => undefined } as unknown as EventLog;
   const board = new SignalBoard(log, [
     { path: 'ping.ok', about: '', valueType: 'boolean', unit: '', resolutionNs: 1 },
@@ -21,7 +21,7 @@ function start(withinNs = 60e9) {
     resolve: (): void => undefined,
     reject: (_error: Error): void => undefined,
   };
-  const held = waitUntilHeld({
+  const held = waitForConditions({
     conditions: [{ text: 'ping.ok', expression: parseExpression('ping.ok') }],
     board,
     holdNs: 0,
@@ -37,14 +37,14 @@ function start(withinNs = 60e9) {
 
 describe('waiting for conditions that probes must confirm', () => {
   it('ends only after the confirmation', async () => {
-    const { confirmation, held, state } = start();
+    const { confirmation, held, state } = startWaiting();
     assert.equal(await state(), 'waiting');
     confirmation.resolve();
     assert.equal(await held, 0);
   });
 
   it('waits for the end of an outage that is detected during the confirmation', async () => {
-    const { set, confirmation, held, state } = start();
+    const { set, confirmation, held, state } = startWaiting();
     set(false, 1.5e9);
     confirmation.resolve();
     assert.equal(await state(), 'waiting');
@@ -53,13 +53,13 @@ describe('waiting for conditions that probes must confirm', () => {
   });
 
   it('gives up if the outage is detected after the time limit', async () => {
-    const { set, held } = start(1e9);
+    const { set, held } = startWaiting(1e9);
     set(false, 1.5e9);
     assert.equal(await held, null);
   });
 
   it('passes on an error of the confirmation', async () => {
-    const { confirmation, held } = start();
+    const { confirmation, held } = startWaiting();
     confirmation.reject(new Error('interrupted'));
     await assert.rejects(held, /interrupted/);
   });

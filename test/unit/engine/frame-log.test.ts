@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { Frame } from '../../../src/observe/decode/frame.ts';
+import type { ControlFrame } from '../../../src/observe/decode/frame.ts';
 import type { EventLog } from '../../../src/engine/event-log.ts';
 import type { RunEvent, RunEventBody } from '../../../src/record/events.ts';
 import { FrameLog } from '../../../src/engine/frame-log.ts';
 
-function frame(tNs: number, stage: 'in' | 'out' = 'in'): Frame {
+function frame(tNs: number, stage: 'in' | 'out' = 'in'): ControlFrame {
   return {
     tNs, link: 'dci', direction: 'a>b', stage, sourceMac: '', vlans: [],
     body: { protocol: 'arp', operation: 'request', senderMac: '', senderIp: '', targetIp: '' },

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { spawnHere } from '../../../src/host/commands.ts';
+import { spawnInCurrentNamespaces } from '../../../src/host/commands.ts';
 import type { StartedLab } from '../../../src/lab/lab.ts';
 import { serveLab } from '../../../src/engine/lab-server.ts';
 import type { LabReply } from '../../../src/record/lab-control.ts';
@@ -19,7 +19,7 @@ const lab = {
     },
     spawn: (argv: readonly string[]) => {
       if (name === 'r1') throw new Error('r1 has no processes');
-      return spawnHere({}, argv);
+      return spawnInCurrentNamespaces({}, argv);
     },
   }),
 } as unknown as StartedLab;
@@ -37,7 +37,7 @@ describe('serveLab', () => {
     rmSync(directory, { recursive: true });
   });
 
-  const ask = async (line: string): Promise<string> => {
+  const sendRequest = async (line: string): Promise<string> => {
     const socket = connect(socketPath);
     socket.write(`${line}\n`);
     return text(socket);
@@ -45,35 +45,35 @@ describe('serveLab', () => {
   const error = (message: string): string => `${JSON.stringify({ type: 'error', message })}\n`;
 
   it('replies with an error to a failed request, and keeps serving', async () => {
-    assert.equal(await ask('{"type":"list"}'), error('r1 is gone'));
+    assert.equal(await sendRequest('{"type":"list"}'), error('r1 is gone'));
     const exec = { type: 'exec', node: 'r1', argv: ['true'], terminal: false };
-    assert.equal(await ask(JSON.stringify(exec)), error('r1 has no processes'));
-    assert.match(await ask('no JSON'), /^\{"type":"error","message":"Unexpected token/);
-    assert.equal(await ask('{"type":"list"}'), error('r1 is gone'));
+    assert.equal(await sendRequest(JSON.stringify(exec)), error('r1 has no processes'));
+    assert.match(await sendRequest('no JSON'), /^\{"type":"error","message":"Unexpected token/);
+    assert.equal(await sendRequest('{"type":"list"}'), error('r1 is gone'));
   });
 
   it('returns the complete output when a command exits, and leaves its background process running', async () => {
     // it writes on, to nobody, and must not die of that
     const script = `while sleep 0.01; do echo more || exit; done & seq 1 50000; echo $! >&2; exit 3`;
     const exec = { type: 'exec', node: 'r2', argv: ['sh', '-c', script], terminal: false };
-    const replies = (await ask(JSON.stringify(exec)))
+    const replies = (await sendRequest(JSON.stringify(exec)))
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line) as LabReply);
-    const said = (stream: string): string =>
+    const outputOf = (stream: string): string =>
       replies
         .flatMap((reply) => (reply.type === 'output' && reply.stream === stream ? [reply] : []))
         .map(({ base64 }) => Buffer.from(base64, 'base64').toString())
         .join('');
-    const left = Number(said('stderr'));
+    const backgroundPid = Number(outputOf('stderr'));
     try {
       assert.deepEqual(replies.at(-1), { type: 'exit', code: 3, signal: null });
-      const counted = said('stdout').replaceAll('more\n', '').trimEnd().split('\n');
+      const counted = outputOf('stdout').replaceAll('more\n', '').trimEnd().split('\n');
       assert.deepEqual([counted.length, counted.at(-1)], [50_000, '50000']);
       await sleep(200);
-      process.kill(left, 0); // ESRCH where it does not run
+      process.kill(backgroundPid, 0); // ESRCH where it does not run
     } finally {
-      process.kill(left, 'SIGKILL');
+      process.kill(backgroundPid, 'SIGKILL');
     }
   });
 });

@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
 import type { Plan, PlannedStep } from '../../../src/plan/plan.ts';
-import { plannedInNodes } from '../../../src/engine/planned-in-nodes.ts';
+import { getFaultEnvironment } from '../../../src/engine/planned-in-nodes.ts';
 
-const at = (...nodes: readonly string[]) => ({ directions: [], endpoints: [], nodes });
+const nodeTarget = (...nodes: readonly string[]) => ({ directions: [], endpoints: [], nodes });
 const fault = (kind: string, params: unknown, ...nodes: readonly string[]) => ({
   kind,
   params,
-  target: at(...nodes),
+  target: nodeTarget(...nodes),
 });
 
-function planned(): ReturnType<typeof plannedInNodes> {
-  const live = { key: 'node', signal: 'gw.master', choices: { r3: at('r3') } };
+function createEnvironment(): ReturnType<typeof getFaultEnvironment> {
+  const live = { key: 'node', signal: 'gw.master', choices: { r3: nodeTarget('r3') } };
   const steps = [
     { faults: [{ ...fault('clock-skew', { service: 'bgpd', ahead: 1 }), live }] },
   ] as unknown as readonly PlannedStep[];
-  return plannedInNodes({ plan: { steps } as unknown as Plan });
+  return getFaultEnvironment({ plan: { steps } as unknown as Plan });
 }
 
 describe('getFaultEnvironment', () => {
   it('sets the clock-skew environment in every node that a live target may select', () => {
-    const { environmentOf } = planned();
+    const { environmentOf } = createEnvironment();
     assert.notDeepEqual(environmentOf('r3', 'bgpd'), {});
     assert.deepEqual([environmentOf('r3', 'zebra'), environmentOf('r1', 'bgpd')], [{}, {}]);
   });

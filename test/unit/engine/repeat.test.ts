@@ -17,16 +17,16 @@ describe('repeat', () => {
   async function callsMs(aheadMs: number, bodyMs = 0): Promise<readonly number[]> {
     let timerMs = 0;
     let extraMs = 0;
-    const room = { now: () => (timerMs + extraMs - aheadMs) * MS };
+    const linkNamespace = { now: () => (timerMs + extraMs - aheadMs) * MS };
     const calls: number[] = [];
     const end = new AbortController();
     repeat({
-      room,
+      linkNamespace,
       signal: end.signal,
       periodNs: 100 * MS,
       firstNs: 100 * MS,
       body: () => {
-        calls.push(Math.round(room.now() / MS));
+        calls.push(Math.round(linkNamespace.now() / MS));
         extraMs += bodyMs;
       },
       onFailure: assert.fail,

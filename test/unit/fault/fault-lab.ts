@@ -7,7 +7,7 @@ const octet = (n: number): string => n.toString(16).padStart(2, '0');
  * A lab of nodes (`sw...` are switches) and links `a b`, which are called `a~b`. The n-th port of the m-th node has the
  * address 02:00:00:00:<m>:<n>, m from 0, n from 1.
  */
-export function labOf(names: readonly string[], links: readonly string[]): Topology {
+export function createFaultTopology(names: readonly string[], links: readonly string[]): Topology {
   const used = new Map<string, number>();
   const end = (node: string): { node: string; interface: string; mac: string } => {
     const port = (used.get(node) ?? 0) + 1;
@@ -46,6 +46,6 @@ export function labOf(names: readonly string[], links: readonly string[]): Topol
   };
 }
 
-const star = labOf(['n1', 'n2', 'n3', 'sw'], ['n1 sw', 'n2 sw', 'n3 sw']);
+const star = createFaultTopology(['n1', 'n2', 'n3', 'sw'], ['n1 sw', 'n2 sw', 'n3 sw']);
 
 export const faultLab: { readonly star: Topology } = { star };

@@ -1,5 +1,5 @@
-import { Heeding } from '../../../src/engine/timeline/heeding.ts';
-import type { Heeded } from '../../../src/fault/heeding.ts';
+import { ReactionMonitor } from '../../../src/engine/timeline/heeding.ts';
+import type { ReactionCounts } from '../../../src/fault/heeding.ts';
 import type { NeighborNews } from '../../../src/host/neighbor-listener.ts';
 import type { StartedLab } from '../../../src/lab/lab.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
@@ -8,26 +8,26 @@ import type { WireDirection } from '../../../src/want/want.ts';
 import { lab, S } from '../observe/two-site-lab.ts';
 
 /** A fault from 10 to 16 s, and what is heard meanwhile: `heeded` says whether anybody does as it says. */
-export async function heard(
+export async function createReactionFixture(
   kind: string,
   params: unknown,
-  at: WireDirection = { link: 'fw-b~sw-b', direction: 'a>b' },
+  direction: WireDirection = { link: 'fw-b~sw-b', direction: 'a>b' },
   topology: Topology = lab,
-): Promise<{ heeding: Heeding; heeded: (toS?: number) => Heeded | null }> {
-  const fault = { kind, params, target: { directions: [at], endpoints: [] } };
+): Promise<{ heeding: ReactionMonitor; heeded: (toS?: number) => ReactionCounts | null }> {
+  const fault = { kind, params, target: { directions: [direction], endpoints: [] } };
   const steps = [{ id: 'step', faults: [fault] }] as unknown as readonly PlannedStep[];
-  const heeding = new Heeding();
-  await heeding.prepare({ steps, topology });
-  const heeded = (toS = 16): Heeded | null =>
-    heeding.of('step', at, { fromNs: 10 * S, toNs: toS * S });
-  return { heeding, heeded };
+  const monitor = new ReactionMonitor();
+  await monitor.prepare({ steps, topology });
+  const measure = (toS = 16): ReactionCounts | null =>
+    monitor.measure('step', direction, { fromNs: 10 * S, toNs: toS * S });
+  return { heeding: monitor, heeded: measure };
 }
 
 /** What nodes learn of their neighbours, to be read once. */
-export function neighborsOf(news: Readonly<Record<string, NeighborNews[]>>): StartedLab {
+export function createNeighborLab(updates: Readonly<Record<string, NeighborNews[]>>): StartedLab {
   const node = (name: string): unknown => ({
     inNet: () => ({
-      read: () => ({ news: news[name]?.splice(0) ?? [], isWhole: true }),
+      read: () => ({ news: updates[name]?.splice(0) ?? [], isWhole: true }),
     }),
   });
   return { topology: lab, node } as unknown as StartedLab;

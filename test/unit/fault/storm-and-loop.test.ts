@@ -1,62 +1,75 @@
 import assert from 'node:assert/strict';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { faultKinds } from '../../../src/fault/registry.ts';
-import type { InLab } from '../../../src/fault/fault.ts';
+import type { ResolvedFaultParams } from '../../../src/fault/fault.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
-import type { Refusal } from '../../../src/scenario/refusal.ts';
-import { kinds, errorOf, changed } from '../plan/fixture.ts';
-import { labOf } from './fault-lab.ts';
+import type { ParamRejection } from '../../../src/scenario/refusal.ts';
+import { kinds, getPlanError, replaceInBase } from '../plan/fixture.ts';
+import { createFaultTopology } from './fault-lab.ts';
 
-const ring = labOf(['h1', 'sw1', 'sw2', 'sw3'], ['h1 sw1', 'sw1 sw2', 'sw2 sw3', 'sw1 sw3']);
+const ring = createFaultTopology(
+  ['h1', 'sw1', 'sw2', 'sw3'],
+  ['h1 sw1', 'sw1 sw2', 'sw2 sw3', 'sw1 sw3'],
+);
 
-const faster = (lab: Topology, id: string): Topology => ({
+const withFastLink = (lab: Topology, id: string): Topology => ({
   ...lab,
   links: lab.links.map((link) => (link.id === id ? { ...link, rateBitPerSec: 100e6 } : link)),
 });
 
-function inLab(kind: string, written: object, topology: Topology): InLab<unknown> | Refusal {
+function resolveFault(
+  kind: string,
+  input: object,
+  topology: Topology,
+): ResolvedFaultParams<unknown> | ParamRejection {
   const fault = faultKinds[kind];
   const random = xoroshiro128plus(1);
   const names = { topology, nodes: () => undefined, random, read: () => undefined };
-  const found = fault?.inLab?.(fault.schema.parse(written), names);
+  const found = fault?.inLab?.(fault.schema.parse(input), names);
   assert.ok(found !== undefined);
   return found;
 }
 
-const refusal = (found: InLab<unknown> | Refusal): string =>
+const getError = (found: ResolvedFaultParams<unknown> | ParamRejection): string =>
   'message' in found ? found.message : 'not refused';
 
 describe('storms and loops', () => {
   it('rejects a fault only if frames could loop on a fast link', () => {
     const storm = { rate: '100/s' };
-    assert.equal(refusal(inLab('storm', storm, ring)), 'not refused');
-    assert.equal(refusal(inLab('storm', storm, faster(ring, 'h1~sw1'))), 'not refused');
-    assert.match(refusal(inLab('storm', storm, faster(ring, 'sw1~sw3'))), /may loop on link sw1~sw3, and its rate of 100mbit/); // prettier-ignore
-    assert.match(refusal(inLab('loop', { deaf: 'sw3:eth1' }, faster(ring, 'sw1~sw3'))), /may loop/);
-    const tree = labOf(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
-    const cable = { join: ['sw1:eth1', 'sw2:eth2'] };
-    assert.equal(refusal(inLab('loop', cable, tree)), 'not refused');
+    assert.equal(getError(resolveFault('storm', storm, ring)), 'not refused');
+    assert.equal(
+      getError(resolveFault('storm', storm, withFastLink(ring, 'h1~sw1'))),
+      'not refused',
+    );
+    assert.match(getError(resolveFault('storm', storm, withFastLink(ring, 'sw1~sw3'))), /may loop on link sw1~sw3, and its rate of 100mbit/); // prettier-ignore
     assert.match(
-      refusal(inLab('loop', cable, faster(tree, 'sw2~h2'))),
+      getError(resolveFault('loop', { deaf: 'sw3:eth1' }, withFastLink(ring, 'sw1~sw3'))),
+      /may loop/,
+    );
+    const tree = createFaultTopology(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
+    const cable = { join: ['sw1:eth1', 'sw2:eth2'] };
+    assert.equal(getError(resolveFault('loop', cable, tree)), 'not refused');
+    assert.match(
+      getError(resolveFault('loop', cable, withFastLink(tree, 'sw2~h2'))),
       /sw2~h2, and its rate of 100mbit/,
     );
   });
 
   it('joins two ports in both directions', () => {
-    const tree = labOf(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
-    const found = inLab('loop', { join: ['sw1:eth1', 'sw2:eth2'] }, tree);
+    const tree = createFaultTopology(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
+    const found = resolveFault('loop', { join: ['sw1:eth1', 'sw2:eth2'] }, tree);
     assert.ok('params' in found);
     const loop = faultKinds['loop'];
     assert.ok(loop?.acts === 'wire');
-    const wants = (found.directions ?? []).flatMap((at) => loop.wants(found.params, at, 'f'));
-    assert.deepEqual(wants, [
+    const states = (found.directions ?? []).flatMap((at) => loop.wants(found.params, at, 'f'));
+    assert.deepEqual(states, [
       { kind: 'join', fault: 'f', link: 'h1~sw1', direction: 'b>a', to: { link: 'sw2~h2', direction: 'b>a' } },
       { kind: 'join', fault: 'f', link: 'sw2~h2', direction: 'a>b', to: { link: 'h1~sw1', direction: 'a>b' } },
     ]); // prettier-ignore
   });
 
   it('drops only the BPDUs toward a deaf port', () => {
-    const found = inLab('loop', { deaf: 'sw3:eth1' }, ring);
+    const found = resolveFault('loop', { deaf: 'sw3:eth1' }, ring);
     assert.ok('params' in found);
     const loop = faultKinds['loop'];
     assert.ok(loop?.acts === 'wire');
@@ -67,15 +80,18 @@ describe('storms and loops', () => {
   });
 
   it('rejects invalid ports', () => {
-    const of = (join: string[]): string => refusal(inLab('loop', { join }, ring));
-    assert.equal(of(['sw1:eth2', 'sw2:eth1']), 'sw1:eth2 and sw2:eth1 are already connected by link sw1~sw2'); // prettier-ignore
-    assert.equal(of(['h1:eth1', 'sw2:eth1']), 'h1 is not a switch, so it does not forward frames');
-    assert.equal(of(['sw1:eth9', 'sw2:eth1']), "the lab has no port 'sw1:eth9'");
-    assert.equal(refusal(inLab('mac-flapping', { of: 'h1:eth2' }, ring)), "'h1:eth2' is neither a link endpoint nor a MAC address"); // prettier-ignore
+    const getJoinError = (join: string[]): string => getError(resolveFault('loop', { join }, ring));
+    assert.equal(getJoinError(['sw1:eth2', 'sw2:eth1']), 'sw1:eth2 and sw2:eth1 are already connected by link sw1~sw2'); // prettier-ignore
+    assert.equal(
+      getJoinError(['h1:eth1', 'sw2:eth1']),
+      'h1 is not a switch, so it does not forward frames',
+    );
+    assert.equal(getJoinError(['sw1:eth9', 'sw2:eth1']), "the lab has no port 'sw1:eth9'");
+    assert.equal(getError(resolveFault('mac-flapping', { of: 'h1:eth2' }, ring)), "'h1:eth2' is neither a link endpoint nor a MAC address"); // prettier-ignore
   });
 
   it('resolves an endpoint to its MAC address', () => {
-    const found = inLab('mac-flapping', { of: 'h1:eth1' }, ring);
+    const found = resolveFault('mac-flapping', { of: 'h1:eth1' }, ring);
     assert.deepEqual('params' in found && found.params, {
       of: '02:00:00:00:00:01',
       everyNs: 100e6,
@@ -85,12 +101,12 @@ describe('storms and loops', () => {
   it('rejects a storm that exceeds its time limit, and suggests the fix', () => {
     const storm = faultKinds['storm'];
     assert.ok(storm);
-    const text = changed(
+    const text = replaceInBase(
       'black-hole: { link: dci, toward: west }',
       'storm: { link: dci, toward: west, rate: 1k/s }',
     );
     const options = { kinds: { ...kinds, faults: { ...kinds.faults, storm } } };
-    const [problem] = errorOf(text, options).problems;
+    const [problem] = getPlanError(text, options).problems;
     assert.ok(problem);
     assert.match(problem.message, /storm would be active for 45s/);
     assert.deepEqual(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { changePoints } from '../../../src/history/change-points.ts';
-import { noises } from './noises.ts';
+import { findChangePoints } from '../../../src/history/change-points.ts';
+import { createNoiseSources } from './noises.ts';
 
 const series = (length, next) => Array.from({ length }, next);
 
@@ -9,7 +9,7 @@ describe('findChangePoints', () => {
   it('finds none in a constant or empty series', () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true }), fc.nat(60), (value, length) => {
-        assert.deepEqual(changePoints(series(length, () => value)), []);
+        assert.deepEqual(findChangePoints(series(length, () => value)), []);
       }),
       { seed: 1 },
     );
@@ -27,45 +27,48 @@ describe('findChangePoints', () => {
           distinct.slice(0, i).reduce((sum, [, n]) => sum + n, 0),
         );
         const values = distinct.flatMap(([level, n]) => series(n, () => level));
-        assert.deepEqual(changePoints(values), starts.slice(1));
+        assert.deepEqual(findChangePoints(values), starts.slice(1));
       }),
       { seed: 1 },
     );
   });
 
   it('finds changes in noise to within one batch', () => {
-    const { normal } = noises(3);
+    const { normal } = createNoiseSources(3);
     const values = [0, 9, 3].flatMap((level) => series(15, () => level + normal()));
-    const found = changePoints(values);
+    const found = findChangePoints(values);
     assert.equal(found.length, 2);
     assert.ok(Math.abs(found[0] - 15) <= 1 && Math.abs(found[1] - 30) <= 1, String(found));
   });
 
   it('finds a change in a series of ten batches', () => {
-    const { normal } = noises(7);
-    const found = series(20, () => changePoints([0, 0, 0, 0, 0, 0, 9, 9, 9, 9].map((level) => level + normal()))); // prettier-ignore
+    const { normal } = createNoiseSources(7);
+    const found = series(20, () => findChangePoints([0, 0, 0, 0, 0, 0, 9, 9, 9, 9].map((level) => level + normal()))); // prettier-ignore
     const right = found.filter((cuts) => cuts.length === 1 && cuts[0] === 6);
     assert.ok(right.length >= 18, JSON.stringify(found));
   });
 
   it('finds both ends of a segment between two equal levels', () => {
-    const { normal } = noises(4);
+    const { normal } = createNoiseSources(4);
     const values = [0, 9, 0].flatMap((level) => series(10, () => level + normal()));
-    assert.deepEqual(changePoints(values), [10, 20]);
+    assert.deepEqual(findChangePoints(values), [10, 20]);
   });
 
   it('ignores a single outlier, and finds a change despite it', () => {
-    const { normal } = noises(5);
+    const { normal } = createNoiseSources(5);
     const quiet = series(20, normal);
-    assert.deepEqual(changePoints([...quiet, 1e6, ...quiet]), []);
+    assert.deepEqual(findChangePoints([...quiet, 1e6, ...quiet]), []);
     const moved = quiet.map((value) => value + 6);
-    assert.deepEqual(changePoints([...quiet.slice(0, 5), 1e6, ...quiet.slice(6), ...moved]), [20]);
+    assert.deepEqual(
+      findChangePoints([...quiet.slice(0, 5), 1e6, ...quiet.slice(6), ...moved]),
+      [20],
+    );
   });
 
   it('reports a change in at most one of 30 series of pure noise', () => {
-    for (const [name, next] of Object.entries(noises(6))) {
+    for (const [name, next] of Object.entries(createNoiseSources(6))) {
       for (const length of [6, 12, 30]) {
-        const all = series(300, () => changePoints(series(length, next)));
+        const all = series(300, () => findChangePoints(series(length, next)));
         const alarms = all.filter((found) => found.length > 0).length;
         // 300 series with a rate of 1/30 have more than 18 once in a hundred times
         assert.ok(alarms <= 18, `${name}, ${String(length)} values: ${String(alarms)} of 300`);
@@ -76,8 +79,10 @@ describe('findChangePoints', () => {
   it('gives mirrored results for a reversed series', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 14 }), (values) => {
-        const held = changePoints(values.flatMap((value) => [value, value, value]));
-        const back = changePoints(values.toReversed().flatMap((value) => [value, value, value]));
+        const held = findChangePoints(values.flatMap((value) => [value, value, value]));
+        const back = findChangePoints(
+          values.toReversed().flatMap((value) => [value, value, value]),
+        );
         assert.deepEqual(
           back.toReversed().map((index) => 3 * values.length - index),
           held,

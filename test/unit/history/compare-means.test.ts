@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { compareMeans } from '../../../src/history/compare-means.ts';
 import { chernoffBound, smallestPValue } from '../../../src/history/p-value.ts';
-import { fewFalse } from '../../../src/history/few-false.ts';
-import { noises } from './noises.ts';
+import { benjaminiHochberg } from '../../../src/history/few-false.ts';
+import { createNoiseSources } from './noises.ts';
 
-const near = (value, expected, by) => {
+const assertNear = (value, expected, by) => {
   assert.ok(Math.abs(value - expected) <= by, `${String(value)}, not ${String(expected)}`);
 };
 
@@ -15,12 +15,12 @@ describe('compareMeans', () => {
   it('matches scipy', () => {
     const from = [1.2, 1.9, 0.7, 2.4, 1.1, 1.6, 0.9, 2.2];
     const found = compareMeans(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7]);
-    near(found.difference, 1, 1e-12);
-    near(found.chance, 0.01305, 0.003);
-    near(found.low, 0.28, 0.04);
-    near(found.high, 1.7, 0.04);
+    assertNear(found.difference, 1, 1e-12);
+    assertNear(found.chance, 0.01305, 0.003);
+    assertNear(found.low, 0.28, 0.04);
+    assertNear(found.high, 1.7, 0.04);
     const ties = compareMeans([0, 0, 0, 0, 0, 0, 0, 0, 3, 0], [0, 1, 2, 0, 4, 1, 0, 3, 2, 0]);
-    near(ties.chance, 0.1192, 0.03);
+    assertNear(ties.chance, 0.1192, 0.03);
   });
 
   it('is symmetric', () => {
@@ -28,11 +28,11 @@ describe('compareMeans', () => {
     fc.assert(
       fc.property(values, values, (from, to) => {
         fc.pre(from.length !== to.length);
-        const [there, back] = [compareMeans(from, to), compareMeans(to, from)];
-        assert.equal(back.chance, there.chance);
-        near(back.difference + there.difference, 0, 1e-12);
-        if (Number.isFinite(there.low)) near(back.high + there.low, 0, 1e-12);
-        assert.ok(there.low <= there.high);
+        const [forward, backward] = [compareMeans(from, to), compareMeans(to, from)];
+        assert.equal(backward.chance, forward.chance);
+        assertNear(backward.difference + forward.difference, 0, 1e-12);
+        if (Number.isFinite(forward.low)) assertNear(backward.high + forward.low, 0, 1e-12);
+        assert.ok(forward.low <= forward.high);
       }),
       { seed: 1, numRuns: 40 },
     );
@@ -46,11 +46,11 @@ describe('compareMeans', () => {
   });
 
   it('keeps its false positive rate and its interval coverage', () => {
-    const { normal, count } = noises(8);
+    const { normal, count } = createNoiseSources(8);
     const series = (length, next) => Array.from({ length }, next);
     const [rounds, sizes] = [150, [8, 12]];
     for (const next of [normal, count]) {
-      let [alarms, held] = [0, 0];
+      let [alarms, covered] = [0, 0];
       for (let i = 0; i < rounds; i++) {
         const [from, to] = sizes.map((size) => series(size, next));
         if (compareMeans(from, to).chance <= 0.05) alarms++;
@@ -58,11 +58,11 @@ describe('compareMeans', () => {
           from,
           to.map((value) => value + 2),
         );
-        if (moved.low <= 2 + 1e-9 && 2 - 1e-9 <= moved.high) held++;
+        if (moved.low <= 2 + 1e-9 && 2 - 1e-9 <= moved.high) covered++;
       }
       // 5 % of 150 is 7.5, and more than 15 once in 300 times
       assert.ok(alarms <= 15, `${String(alarms)} alarms`);
-      assert.ok(held >= rounds - 15, `${String(held)} of ${String(rounds)} intervals`);
+      assert.ok(covered >= rounds - 15, `${String(covered)} of ${String(rounds)} intervals`);
     }
   });
 
@@ -75,12 +75,12 @@ describe('compareMeans', () => {
       [[1, 140], [3, 10], 0.0016791],
     ]) {
       const { chance } = compareMeans(failures(...before), failures(...after));
-      near(chance / expected, 1, 1e-3);
+      assertNear(chance / expected, 1, 1e-3);
     }
   });
 
   it('does not mistake the absence of rare outliers for a change', () => {
-    const { normal } = noises(3);
+    const { normal } = createNoiseSources(3);
     const before = Array.from({ length: 1400 }, (_, i) => normal() + (i % 50 === 0 ? 500 : 0));
     assert.ok(compareMeans(before, Array.from({ length: 100 }, normal)).chance > 0.05);
   });
@@ -94,22 +94,22 @@ describe('compareMeans', () => {
   });
 
   it('agrees with the normal distribution for large normal samples', () => {
-    const { normal } = noises(9);
+    const { normal } = createNoiseSources(9);
     const from = Array.from({ length: 5000 }, normal);
     const moved = compareMeans(
       from,
       from.map((value) => value + 0.2),
     );
-    near(moved.difference, 0.2, 1e-9);
-    near(moved.high - moved.low, 2 * 1.96 * Math.sqrt(2 / 5000), 0.003);
+    assertNear(moved.difference, 0.2, 1e-9);
+    assertNear(moved.high - moved.low, 2 * 1.96 * Math.sqrt(2 / 5000), 0.003);
     assert.ok(moved.chance < 1e-5);
     const zeros = from.map(() => 0);
     assert.deepEqual(compareMeans(zeros, zeros), { difference: 0, low: 0, high: 0, chance: 1 });
   });
 
   it('has a minimum p-value that depends on the sample sizes', () => {
-    near(smallestPValue(3, 3), 0.1, 1e-12);
-    near(smallestPValue(10, 10), 2 / 184756, 1e-12);
+    assertNear(smallestPValue(3, 3), 0.1, 1e-12);
+    assertNear(smallestPValue(10, 10), 2 / 184756, 1e-12);
     assert.equal(smallestPValue(1, 1), 1);
   });
 });
@@ -118,7 +118,7 @@ describe('benjaminiHochberg', () => {
   // scipy 1.17: false_discovery_control(chances) <= 0.05
   it('matches scipy', () => {
     const chances = [0.01, 0.001, 0.2, 0.03, 0.025, 0.9, 0.04, 0.5];
-    assert.deepEqual([...fewFalse(chances, 0.05)], [1, 0]);
-    assert.deepEqual([...fewFalse([], 0.05)], []);
+    assert.deepEqual([...benjaminiHochberg(chances, 0.05)], [1, 0]);
+    assert.deepEqual([...benjaminiHochberg([], 0.05)], []);
   });
 });

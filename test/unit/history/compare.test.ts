@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { compareRuns } from '../../../src/history/compare.ts';
-import { comparisonText } from '../../../src/history/compare-text.ts';
-import { madeNight, madeRun } from './made-runs.ts';
-import { noises } from './noises.ts';
+import { renderComparisonText } from '../../../src/history/compare-text.ts';
+import { makeBatchEntries, makeRunEntry } from './made-runs.ts';
+import { createNoiseSources } from './noises.ts';
 
 const compare = (before, after) => compareRuns(before, after, { tolerance: 0.1 });
-const only = ({ scenarios }) => {
+const singleScenario = ({ scenarios }) => {
   assert.equal(scenarios.length, 1);
   return scenarios[0];
 };
 
 describe('compareRuns', () => {
-  const { normal } = noises(11);
+  const { normal } = createNoiseSources(11);
   const usual = () => 10 + normal();
 
   it('reports a significant change and its size', () => {
-    const [measure] = only(
+    const [measure] = singleScenario(
       compare(
-        madeNight('a', 10, usual),
-        madeNight('b', 10, () => 14 + normal()),
+        makeBatchEntries('a', 10, usual),
+        makeBatchEntries('b', 10, () => 14 + normal()),
       ),
     ).measures;
     assert.equal(measure.judged, 'moved');
@@ -28,40 +28,48 @@ describe('compareRuns', () => {
   it('distinguishes an unchanged measure from one that may have changed', () => {
     const calm = () => 10 + normal() / 10;
     assert.equal(
-      only(compare(madeNight('a', 10, calm), madeNight('b', 10, calm))).measures[0].judged,
+      singleScenario(compare(makeBatchEntries('a', 10, calm), makeBatchEntries('b', 10, calm)))
+        .measures[0].judged,
       'steady',
     );
     const wild = () => 10 + 5 * normal();
     assert.equal(
-      only(compare(madeNight('a', 10, wild), madeNight('b', 10, wild))).measures[0].judged,
+      singleScenario(compare(makeBatchEntries('a', 10, wild), makeBatchEntries('b', 10, wild)))
+        .measures[0].judged,
       'open',
     );
   });
 
   it('shows the difference between single runs, and says that more runs are needed', () => {
     const comparison = compare(
-      madeNight('a', 1, () => 1),
-      madeNight('b', 1, () => 9),
+      makeBatchEntries('a', 1, () => 1),
+      makeBatchEntries('b', 1, () => 9),
     );
-    assert.equal(only(comparison).measures[0].judged, 'too-few');
-    const text = comparisonText(comparison);
+    assert.equal(singleScenario(comparison).measures[0].judged, 'too-few');
+    const text = renderComparisonText(comparison);
     assert.match(text, /these values differ, but more runs are needed/);
     assert.match(text, /outage +1 s +9 s +\+8 s/);
   });
 
   it('counts identical runs as one sample', () => {
-    const night = madeNight('a', 3, usual);
-    const again = compare(night, night);
-    assert.equal(only(again).measures[0].judged, 'steady');
-    assert.match(comparisonText(again), /^The runs are identical in 1 scenario/);
+    const batch = makeBatchEntries('a', 3, usual);
+    const again = compare(batch, batch);
+    assert.equal(singleScenario(again).measures[0].judged, 'steady');
+    assert.match(renderComparisonText(again), /^The runs are identical in 1 scenario/);
     // five nights of the same three runs are no fifteen witnesses
-    const nights = Array.from({ length: 5 }, () => night).flat();
-    assert.equal(only(compare(nights, madeNight('b', 10, usual))).measures[0].before.length, 3);
+    const batches = Array.from({ length: 5 }, () => batch).flat();
+    assert.equal(
+      singleScenario(compare(batches, makeBatchEntries('b', 10, usual))).measures[0].before.length,
+      3,
+    );
   });
 
   it('treats inconclusive runs as unknown, never as zero', () => {
-    const spoiled = madeNight('b', 10, () => null, { isAsAsked: false, outcome: 'inconclusive' });
-    const one = only(compare(madeNight('a', 10, usual), spoiled));
+    const spoiled = makeBatchEntries('b', 10, () => null, {
+      isAsAsked: false,
+      outcome: 'inconclusive',
+    });
+    const one = singleScenario(compare(makeBatchEntries('a', 10, usual), spoiled));
     assert.equal(one.after.proofs, 0);
     assert.deepEqual(one.measures[0].after, []);
     assert.equal(one.measures[0].judged, 'unknown');
@@ -74,16 +82,16 @@ describe('compareRuns', () => {
       { name: 'holds', outcome: 'fail' },
       { name: 'too', outcome: 'pass' },
     ];
-    const ended = madeRun({ night: 'b', outcome: 'fail', isAsAsked: false, checks });
-    const [holds, too] = only(compare([madeRun({ checks })], [ended])).checks;
+    const ended = makeRunEntry({ night: 'b', outcome: 'fail', isAsAsked: false, checks });
+    const [holds, too] = singleScenario(compare([makeRunEntry({ checks })], [ended])).checks;
     assert.deepEqual([holds.after.failed, too.after.held], [1, 0]);
   });
 
   it('compares non-numeric values by their frequency', () => {
-    const [leader] = only(
+    const [leader] = singleScenario(
       compare(
-        madeNight('a', 10, () => 'fw-a'),
-        madeNight('b', 10, () => 'fw-b'),
+        makeBatchEntries('a', 10, () => 'fw-a'),
+        makeBatchEntries('b', 10, () => 'fw-b'),
       ),
     ).measures;
     assert.equal(leader.judged, 'moved');
@@ -96,11 +104,11 @@ describe('compareRuns', () => {
     for (let round = 0; round < rounds; round++) {
       const measures = () =>
         Array.from({ length: 20 }, (_, i) => ({ name: `m${i}`, unit: 's', value: normal() }));
-      const night = (name) =>
+      const batch = (name) =>
         Array.from({ length: 10 }, (_, i) =>
-          madeRun({ night: name, seed: i, measures: measures() }),
+          makeRunEntry({ night: name, seed: i, measures: measures() }),
         );
-      const { measures: all } = only(compare(night('a'), night('b')));
+      const { measures: all } = singleScenario(compare(batch('a'), batch('b')));
       if (all.some(({ judged }) => judged === 'moved')) alarms++;
     }
     // 1 % of 40, and more than 3 once in 1,000 times
@@ -109,8 +117,8 @@ describe('compareRuns', () => {
 
   it('lists the scenarios that are on one side only', () => {
     const { onlyBefore, onlyAfter, scenarios } = compare(
-      [madeRun({ scenario: 'old' })],
-      [madeRun({ scenario: 'old', variant: ['loss=10%'] })],
+      [makeRunEntry({ scenario: 'old' })],
+      [makeRunEntry({ scenario: 'old', variant: ['loss=10%'] })],
     );
     assert.deepEqual(scenarios, []);
     assert.deepEqual(onlyBefore, [{ scenario: 'old', variant: [] }]);
@@ -119,13 +127,13 @@ describe('compareRuns', () => {
 
   it('prints within 80 columns and without escape sequences', () => {
     const name = 'blackout-of-users-b[flapping]';
-    const night = (label, level) =>
-      madeNight(label, 10, () => null).map((run) => ({
+    const batch = (label, level) =>
+      makeBatchEntries(label, 10, () => null).map((run) => ({
         ...run,
         measures: [{ name, unit: 's', value: level + normal() }],
         checks: [{ name: 'a\u001b[2J', outcome: 'pass' }],
       }));
-    const text = comparisonText(compare(night('a', 10), night('b', 60)), { isVerbose: true });
+    const text = renderComparisonText(compare(batch('a', 10), batch('b', 60)), { isVerbose: true });
     assert.ok(!text.includes('\u001b'));
     const longest = Math.max(...text.split('\n').map((line) => line.length));
     assert.ok(longest <= 80, text);

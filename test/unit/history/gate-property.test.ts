@@ -3,10 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { runSetOf } from '../../../src/cli/runs-to-compare.ts';
-import { gateOf } from '../../../src/history/gate.ts';
-import { lineOfNotRun, linesOfRun, replaceLines } from '../../../src/runner/history-file.ts';
-import { madeRun } from './made-runs.ts';
+import { selectRuns } from '../../../src/cli/runs-to-compare.ts';
+import { evaluateGate } from '../../../src/history/gate.ts';
+import {
+  serializeNotRun,
+  serializeRun,
+  replaceHistoryLines,
+} from '../../../src/runner/history-file.ts';
+import { makeRunEntry } from './made-runs.ts';
 
 const TOLERANCE = 0.1;
 const SCENARIOS = ['one', 'two'];
@@ -15,14 +19,14 @@ const numRuns = Number(process.env.CHAOS_TEST_SEEDS ?? 0) + 40;
 const seed = Number(process.env.CHAOS_TEST_SEED ?? 1);
 
 /** An older night may have had other values and failures. Its runs repeat whenever a night has the same state. */
-const stateOfNight = fc.record({
+const batchState = fc.record({
   level: fc.constantFrom(1, 1, 1, 2, 10),
   failingSeeds: fc.constantFrom(0, 0, 0, 1, 99),
   build: fc.nat(2),
 });
 
 const histories = fc.record({
-  nights: fc.array(stateOfNight, { minLength: 1, maxLength: 4 }),
+  nights: fc.array(batchState, { minLength: 1, maxLength: 4 }),
   seeds: fc.integer({ min: 1, max: 10 }),
   noise: fc.constantFrom(0, 0.01, 0.1, 0.9),
   better: fc.constantFrom('lower', 'higher', null),
@@ -35,13 +39,13 @@ const histories = fc.record({
   keepsDigest: fc.boolean(),
 });
 
-function nightOf(history, { level, failingSeeds, build }, index) {
+function makeBatch(history, { level, failingSeeds, build }, index) {
   const invokedAt = new Date(Date.UTC(2026, 11, 1 + index, 2)).toISOString();
   return SCENARIOS.flatMap((scenario) =>
     Array.from({ length: history.seeds }, (_, i) => {
       const outcome = i < failingSeeds ? 'fail' : 'pass';
       const value = level * (1 + history.noise * Math.sin(7 * i + 3 * build));
-      return madeRun({
+      return makeRunEntry({
         ...{ night: `n${index}`, scenario, seed: i + 1, invokedAt, startedAt: invokedAt, outcome },
         ...{ clock: history.clock, digest: [scenario, i, level, outcome, build].join() },
         checks: [
@@ -111,9 +115,9 @@ describe('the gate on generated histories', () => {
 
   /** The newest night repeats the one before it, changed by `worsen`. Everything goes through the history file. */
   function gateAfter(history, worsen) {
-    const { nights } = history;
-    const earlier = nights.flatMap((state, i) => nightOf(history, state, i));
-    const newest = nightOf(history, nights.at(-1), nights.length);
+    const { nights: batches } = history;
+    const earlier = batches.flatMap((state, i) => makeBatch(history, state, i));
+    const newest = makeBatch(history, batches.at(-1), batches.length);
     const isTarget = ({ scenario }) => scenario === history.scenario;
     const runs = [
       ...earlier,
@@ -124,14 +128,14 @@ describe('the gate on generated histories', () => {
     const lines = runs.flatMap(({ notRun, ...run }) => {
       const { scenario, variant, seed, invokedAt } = run;
       return notRun
-        ? [lineOfNotRun({ scenario, variant, seed, invokedAt, reason: 'no image' })]
-        : linesOfRun({ run, stamp: '' }, kinds);
+        ? [serializeNotRun({ scenario, variant, seed, invokedAt, reason: 'no image' })]
+        : serializeRun({ run, stamp: '' }, kinds);
     });
-    replaceLines(directory, lines);
+    replaceHistoryLines(directory, lines);
     const [baseline, candidate] = [history.baseline, 'last'].map((night) =>
-      runSetOf(`${directory}@${night}`),
+      selectRuns(`${directory}@${night}`),
     );
-    return gateOf(baseline, candidate, { tolerance: TOLERANCE });
+    return evaluateGate(baseline, candidate, { tolerance: TOLERANCE });
   }
 
   for (const [name, worsen] of Object.entries(WORSENINGS)) {

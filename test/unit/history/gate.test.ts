@@ -1,37 +1,39 @@
 import assert from 'node:assert/strict';
-import { gateOf } from '../../../src/history/gate.ts';
-import { gateText } from '../../../src/history/gate-text.ts';
-import { madeNight, madeRun } from './made-runs.ts';
-import { noises } from './noises.ts';
+import { evaluateGate } from '../../../src/history/gate.ts';
+import { renderGateText } from '../../../src/history/gate-text.ts';
+import { makeBatchEntries, makeRunEntry } from './made-runs.ts';
+import { createNoiseSources } from './noises.ts';
 
-const setOf = (runs) => (Array.isArray(runs) ? { runs, notRun: [], unreadable: [] } : runs);
-const gate = (before, after) => gateOf(setOf(before), setOf(after), { tolerance: 0.1 });
+const toRunSet = (runs) => (Array.isArray(runs) ? { runs, notRun: [], unreadable: [] } : runs);
+const gate = (before, after) => evaluateGate(toRunSet(before), toRunSet(after), { tolerance: 0.1 });
 const onDay = (day, runs) => {
   const invokedAt = `2026-12-${day}T02:00:00.000Z`;
   return runs.map((run) => ({ ...run, invokedAt, startedAt: invokedAt }));
 };
 const failingIn = (count, runs) =>
-  runs.map((run, i) => (i < count ? { ...run, outcome: 'fail', checks: holds('fail') } : run));
-const holds = (outcome) => [{ name: 'holds', outcome }];
+  runs.map((run, i) =>
+    i < count ? { ...run, outcome: 'fail', checks: checksWithOutcome('fail') } : run,
+  );
+const checksWithOutcome = (outcome) => [{ name: 'holds', outcome }];
 
 describe('the gate', () => {
-  const { normal } = noises(21);
+  const { normal } = createNoiseSources(21);
   // The same spread for every night, so that no test depends on the random numbers that others have drawn.
   const at = (level) => (seed) => level + Math.sin(seed);
-  const good = madeNight('a', 10, at(10));
+  const good = makeBatchEntries('a', 10, at(10));
 
   it('passes when nothing is worse', () => {
-    assert.equal(gate(good, madeNight('b', 10, at(10))).outcome, 'nothing-worse');
-    assert.equal(gate(good, madeNight('b', 10, at(4))).outcome, 'nothing-worse');
+    assert.equal(gate(good, makeBatchEntries('b', 10, at(10))).outcome, 'nothing-worse');
+    assert.equal(gate(good, makeBatchEntries('b', 10, at(4))).outcome, 'nothing-worse');
   });
 
   it('fails when a measure gets worse in its declared direction', () => {
-    const found = gate(good, madeNight('b', 10, at(16)));
+    const found = gate(good, makeBatchEntries('b', 10, at(16)));
     assert.equal(found.outcome, 'worse');
-    assert.match(gateText(found), /flaky-wan: outage\n {4}\S+ s → \S+ s \(\+/);
+    assert.match(renderGateText(found), /flaky-wan: outage\n {4}\S+ s → \S+ s \(\+/);
     const better = { better: 'higher' };
     const [old, low, high] = [10, 4, 16].map((level, i) =>
-      madeNight(`h${i}`, 10, at(level), better),
+      makeBatchEntries(`h${i}`, 10, at(level), better),
     );
     assert.equal(gate(old, low).outcome, 'worse');
     assert.equal(gate(old, high).outcome, 'nothing-worse');
@@ -40,45 +42,55 @@ describe('the gate', () => {
   it('accepts a significant change within the tolerance', () => {
     const exact = (level) => (seed) => level + seed / 1000;
     assert.equal(
-      gate(madeNight('a', 10, exact(10)), madeNight('b', 10, exact(10.5))).outcome,
+      gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(10.5))).outcome,
       'nothing-worse',
     );
     assert.equal(
-      gate(madeNight('a', 10, exact(10)), madeNight('b', 10, exact(11.5))).outcome,
+      gate(makeBatchEntries('a', 10, exact(10)), makeBatchEntries('b', 10, exact(11.5))).outcome,
       'worse',
     );
   });
 
   it('is unknown when a measure without a declared direction changes', () => {
-    const nights = (better) =>
-      [10, 16].map((level, i) => madeNight(`n${i}`, 10, at(level), { better }));
-    const found = gate(...nights(null));
+    const batches = (better) =>
+      [10, 16].map((level, i) => makeBatchEntries(`n${i}`, 10, at(level), { better }));
+    const found = gate(...batches(null));
     assert.equal(found.outcome, 'unknown');
     assert.match(found.unknown[0].why, /cannot tell whether this is better or worse/);
-    assert.equal(gate(...nights('neither')).outcome, 'nothing-worse');
+    assert.equal(gate(...batches('neither')).outcome, 'nothing-worse');
   });
 
   it('fails when a check that always passed fails in one run', () => {
-    const failed = madeNight('b', 10, at(10));
-    failed[3] = { ...failed[3], outcome: 'fail', checks: holds('fail') };
+    const failed = makeBatchEntries('b', 10, at(10));
+    failed[3] = { ...failed[3], outcome: 'fail', checks: checksWithOutcome('fail') };
     const { outcome, worse } = gate(good, failed);
     assert.equal(outcome, 'worse');
     assert.equal(worse[0].why, 'failed in 1 of 10 runs, but never in the baseline (10 runs)');
     // what failed before now and then may do so again
-    assert.equal(gate(failed, failingIn(1, madeNight('c', 10, at(10)))).outcome, 'nothing-worse');
-    const known = failed.with(3, { ...failed[3], outcome: 'pass', checks: holds('known') });
+    assert.equal(
+      gate(failed, failingIn(1, makeBatchEntries('c', 10, at(10)))).outcome,
+      'nothing-worse',
+    );
+    const known = failed.with(3, {
+      ...failed[3],
+      outcome: 'pass',
+      checks: checksWithOutcome('known'),
+    });
     assert.equal(gate(good, known).outcome, 'nothing-worse');
   });
 
   it('fails when the cleanup fails', () => {
-    const dirty = madeNight('b', 10, at(10)).with(0, madeRun({ night: 'b', outcome: 'not-clean' }));
+    const dirty = makeBatchEntries('b', 10, at(10)).with(
+      0,
+      makeRunEntry({ night: 'b', outcome: 'not-clean' }),
+    );
     assert.equal(gate(good, dirty).worse[0].what, 'nothing is left behind on the machine');
     assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);
   });
 
   it('fails on a deterministic regression with three seeds, among many other measures', () => {
-    const night = (name, level) =>
-      madeNight(name, 3, (seed) => level + seed / 100).map((run) => ({
+    const batch = (name, level) =>
+      makeBatchEntries(name, 3, (seed) => level + seed / 100).map((run) => ({
         ...run,
         measures: [
           run.measures[0],
@@ -89,33 +101,33 @@ describe('the gate', () => {
           })),
         ],
       }));
-    assert.ok(gate(night('a', 1), night('b', 10)).worse.some(({ what }) => what === 'outage'));
+    assert.ok(gate(batch('a', 1), batch('b', 10)).worse.some(({ what }) => what === 'outage'));
   });
 
   it('fails when a rare failure becomes frequent', () => {
-    const night = (name, count, failures) =>
+    const batch = (name, count, failures) =>
       failingIn(
         failures,
-        madeNight(name, count, () => 1),
+        makeBatchEntries(name, count, () => 1),
       );
     const before = Array.from({ length: 14 }, (_, i) =>
-      onDay(10 + i, night(`a${i}`, 100, 1)),
+      onDay(10 + i, batch(`a${i}`, 100, 1)),
     ).flat();
-    assert.equal(gate(before, night('b', 100, 7)).outcome, 'worse');
-    assert.equal(gate(before, night('b', 100, 3)).outcome, 'unknown');
-    assert.equal(gate(before, night('b', 100, 1)).outcome, 'nothing-worse');
+    assert.equal(gate(before, batch('b', 100, 7)).outcome, 'worse');
+    assert.equal(gate(before, batch('b', 100, 3)).outcome, 'unknown');
+    assert.equal(gate(before, batch('b', 100, 1)).outcome, 'nothing-worse');
   });
 
   it('fails when a fixed failure comes back with the same checksums', () => {
     const bad = failingIn(
       2,
-      madeNight('bad', 2, () => 1),
+      makeBatchEntries('bad', 2, () => 1),
     );
     const before = [
       ...onDay(20, bad),
       ...onDay(
         21,
-        madeNight('good', 2, () => 1),
+        makeBatchEntries('good', 2, () => 1),
       ),
     ];
     const { outcome, worse } = gate(before, onDay(22, bad));
@@ -124,12 +136,12 @@ describe('the gate', () => {
   });
 
   it('keeps failing when a regression has become most of the baseline', () => {
-    const nights = (make) => Array.from({ length: 9 }, (_, i) => onDay(10 + i, make(`n${i}`, i)));
-    const slower = nights((name, i) => madeNight(name, 4, () => (i === 0 ? 1 : 1.2)));
-    const broken = nights((name, i) =>
+    const batches = (make) => Array.from({ length: 9 }, (_, i) => onDay(10 + i, make(`n${i}`, i)));
+    const slower = batches((name, i) => makeBatchEntries(name, 4, () => (i === 0 ? 1 : 1.2)));
+    const broken = batches((name, i) =>
       failingIn(
         i === 0 ? 0 : 4,
-        madeNight(name, 4, () => 1),
+        makeBatchEntries(name, 4, () => 1),
       ),
     );
     for (const all of [slower, broken]) {
@@ -140,27 +152,27 @@ describe('the gate', () => {
   });
 
   it('compares a measure only with runs that define it in the same way', () => {
-    const night = (day, definition, value) =>
+    const batch = (day, definition, value) =>
       onDay(
         day,
-        madeNight(`n${day}`, 4, () => value),
+        makeBatchEntries(`n${day}`, 4, () => value),
       ).map((run) => ({ ...run, measures: [{ ...run.measures[0], definition }] }));
-    const [old, changed, again] = [night(10, 'a', 1), night(11, 'b', 1), night(12, 'b', 1)];
+    const [old, changed, again] = [batch(10, 'a', 1), batch(11, 'b', 1), batch(12, 'b', 1)];
     assert.match(gate(old, changed).unknown[0].why, /its definition changed from 'a' to 'b'/);
-    assert.equal(gate([...night(10, 'a', 0.1), ...changed], again).outcome, 'nothing-worse');
+    assert.equal(gate([...batch(10, 'a', 0.1), ...changed], again).outcome, 'nothing-worse');
   });
 
   it('does not count the tested runs as part of the baseline', () => {
-    const failing = onDay(21, failingIn(1, madeNight('b', 10, at(10))));
+    const failing = onDay(21, failingIn(1, makeBatchEntries('b', 10, at(10))));
     assert.equal(gate([...good, ...failing], failing).outcome, 'worse');
     assert.equal(gate(failing, failing).outcome, 'unknown');
     assert.equal(gate(good, good).outcome, 'nothing-worse');
   });
 
   it('ranks no change above a convergence time, and that above no convergence', () => {
-    const night = (name, status) =>
-      madeNight(name, 4, () => (status ? { value: null, status } : 2));
-    const ordered = [night('a', 'no-change'), night('b'), night('c', 'not-converged')];
+    const batch = (name, status) =>
+      makeBatchEntries(name, 4, () => (status ? { value: null, status } : 2));
+    const ordered = [batch('a', 'no-change'), batch('b'), batch('c', 'not-converged')];
     for (const [i, before] of ordered.entries()) {
       for (const [j, after] of ordered.entries()) {
         assert.equal(gate(before, after).outcome, j > i ? 'worse' : 'nothing-worse', `${i} ${j}`);
@@ -170,7 +182,7 @@ describe('the gate', () => {
 
   it('fails when a condition that should be true becomes false', () => {
     const [yes, no] = [true, false].map((value) =>
-      madeNight(`${value}`, 5, () => value, { better: 'higher' }),
+      makeBatchEntries(`${value}`, 5, () => value, { better: 'higher' }),
     );
     assert.equal(gate(yes, no).outcome, 'worse');
     assert.equal(gate(no, yes).outcome, 'nothing-worse');
@@ -182,15 +194,15 @@ describe('the gate', () => {
     assert.equal(gate(good, [...good, stalled]).outcome, 'unknown');
   });
 
-  const blind = {
+  const insufficientEvidence = {
     'a scenario that did not run': [
-      [...good, madeRun({ scenario: 'other' })],
-      madeNight('b', 10, at(10)),
+      [...good, makeRunEntry({ scenario: 'other' })],
+      makeBatchEntries('b', 10, at(10)),
       /did not run/,
     ],
     'too few runs': [
-      madeNight('a', 2, () => 10),
-      madeNight('b', 2, () => 10),
+      makeBatchEntries('a', 2, () => 10),
+      makeBatchEntries('b', 2, () => 10),
       /too few runs \(2 before, 2 now\).*about 4 seeds are needed/,
     ],
     'fewer seeds than the baseline': [
@@ -199,33 +211,33 @@ describe('the gate', () => {
       /only 9 seeds ran, but the baseline has 10; run at least 10 seeds/,
     ],
     'a noisy measure that looks worse': [
-      madeNight('a', 10, (seed) => 10 + 4 * Math.sin(seed)),
-      madeNight('b', 10, (seed) => 12 + 4 * Math.sin(seed)),
+      makeBatchEntries('a', 10, (seed) => 10 + 4 * Math.sin(seed)),
+      makeBatchEntries('b', 10, (seed) => 12 + 4 * Math.sin(seed)),
       /too few runs to rule out chance; about 4\d seeds are needed/,
     ],
     'a measure that is too noisy to rule out a regression': [
-      madeNight('a', 10, (seed) => 10 + 8 * Math.sin(seed)),
-      madeNight('b', 10, (seed) => 10 + 8 * Math.sin(seed)),
+      makeBatchEntries('a', 10, (seed) => 10 + 8 * Math.sin(seed)),
+      makeBatchEntries('b', 10, (seed) => 10 + 8 * Math.sin(seed)),
       /too few runs .* to rule out a regression of 20 % \(twice the tolerance\)/,
     ],
     'traffic that is no longer rerouted': [
       good,
-      madeNight('b', 10, () => ({ value: null, status: 'no-reroute' })),
+      makeBatchEntries('b', 10, () => ({ value: null, status: 'no-reroute' })),
       /without a reroute in 0 of 10 runs before, and in 10 of 10 now/,
     ],
     'a lower bound': [
       good,
-      madeNight('b', 10, () => ({ value: 0, status: 'partial' })),
+      makeBatchEntries('b', 10, () => ({ value: 0, status: 'partial' })),
       /has a value in 10 of 10 runs before, and in 0 of 10 now; part of its window was not observed in 10 runs/,
     ],
     'a measure that only the baseline lacks': [
-      madeNight('a', 10, () => null),
-      madeNight('b', 10, at(10)),
+      makeBatchEntries('a', 10, () => null),
+      makeBatchEntries('b', 10, at(10)),
       /has a value in 0 of 10 runs before, and in 10 of 10 now/,
     ],
     'a latency of fewer answers': [
       ...[1, 0.2].map((answered) =>
-        madeNight(`n${answered}`, 5, () => 1).map((run) => ({
+        makeBatchEntries(`n${answered}`, 5, () => 1).map((run) => ({
           ...run,
           measures: [{ ...run.measures[0], answered }],
         })),
@@ -233,32 +245,35 @@ describe('the gate', () => {
       /latency counts only answered requests, and fewer were answered: 100 % before, 20 % now/,
     ],
     'a text value that the baseline never had': [
-      madeNight('a', 10, (seed) => (seed > 4 ? 'fw-a' : 'fw-b')),
-      madeNight('b', 10, (seed) => (seed > 4 ? 'fw-a' : 'none')),
+      makeBatchEntries('a', 10, (seed) => (seed > 4 ? 'fw-a' : 'fw-b')),
+      makeBatchEntries('b', 10, (seed) => (seed > 4 ? 'fw-a' : 'none')),
       /never had the value 'none'/,
     ],
     'a new scenario that fails': [
       good,
-      [...good, madeRun({ scenario: 'new', outcome: 'fail', checks: holds('fail') })],
+      [
+        ...good,
+        makeRunEntry({ scenario: 'new', outcome: 'fail', checks: checksWithOutcome('fail') }),
+      ],
       /failed in 1 of 1 run, and the baseline has no runs of this scenario/,
     ],
     'a scenario that the baseline could not run': [
-      { ...setOf(good), notRun: [{ scenario: 'other', variant: [], reason: 'no image' }] },
-      [...good, madeRun({ scenario: 'other' })],
+      { ...toRunSet(good), notRun: [{ scenario: 'other', variant: [], reason: 'no image' }] },
+      [...good, makeRunEntry({ scenario: 'other' })],
       /this scenario could not run in the baseline: no image/,
     ],
     'runs that prove nothing': [
       good,
-      madeNight('b', 10, () => null, {
+      makeBatchEntries('b', 10, () => null, {
         outcome: 'inconclusive',
         isAsAsked: false,
-        checks: holds('inconclusive'),
+        checks: checksWithOutcome('inconclusive'),
       }),
       /no conclusive result in 10 of 10 runs/,
     ],
     'many more runs that prove nothing': [
-      madeNight('a', 30, at(10)),
-      madeNight('b', 30, at(10)).map((run, i) =>
+      makeBatchEntries('a', 30, at(10)),
+      makeBatchEntries('b', 30, at(10)).map((run, i) =>
         i < 15 ? { ...run, outcome: 'inconclusive' } : run,
       ),
       /no conclusive result in 15 of 30 runs/,
@@ -273,9 +288,9 @@ describe('the gate', () => {
       good.map((run) => ({ ...run, digest: '', checks: [] })),
       /missing in 10 of 10 runs/,
     ],
-    'no scenario in common': [[madeRun({ scenario: 'x' })], good, /did not run/],
+    'no scenario in common': [[makeRunEntry({ scenario: 'x' })], good, /did not run/],
   };
-  for (const [name, [before, after, why]] of Object.entries(blind)) {
+  for (const [name, [before, after, why]] of Object.entries(insufficientEvidence)) {
     it(`is unknown for ${name}`, () => {
       const found = gate(before, after);
       assert.equal(found.outcome, 'unknown', JSON.stringify(found));

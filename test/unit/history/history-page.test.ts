@@ -1,35 +1,35 @@
 import assert from 'node:assert/strict';
-import { boardOf, newsOf } from '../../../src/history/board.ts';
-import { indexHtml } from '../../../src/history/index-html.ts';
-import { nightsOf } from '../../../src/history/nights.ts';
-import { linkTo, packHistory, unpackRuns } from '../../../src/history/packed.ts';
-import { runEntry } from '../../../src/history/run-entry.ts';
-import { unrepeatable } from '../../../src/history/unrepeatable.ts';
-import { changeText, whatChanged } from '../../../src/history/what-changed.ts';
-import { changesIn, trendOf } from '../../../src/history/trends.ts';
+import { buildBoard, getRowStatus } from '../../../src/history/board.ts';
+import { renderDashboardHtml } from '../../../src/history/index-html.ts';
+import { groupIntoBatches } from '../../../src/history/nights.ts';
+import { encodePathAsUrl, packHistory, unpackRuns } from '../../../src/history/packed.ts';
+import { toRunEntry } from '../../../src/history/run-entry.ts';
+import { findUnrepeatableRuns } from '../../../src/history/unrepeatable.ts';
+import { formatInputChange, diffRunInputs } from '../../../src/history/what-changed.ts';
+import { detectTrendChanges, buildTrend } from '../../../src/history/trends.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
-import { madeHistory } from './made-history.ts';
+import { makeSampleHistory } from './made-history.ts';
 
-const made = madeHistory();
-const entry = made.runs[0];
+const sampleHistory = makeSampleHistory();
+const entry = sampleHistory.runs[0];
 
 describe('batches', () => {
   const run = (scenario, invokedAt, seed = 1) => {
     return { ...entry, scenario, seed, invokedAt, startedAt: invokedAt, wallMs: 60_000 };
   };
-  const ofScenarios = (runs) => nightsOf(runs).map(({ commands }) => commands.length);
+  const commandsPerBatch = (runs) => groupIntoBatches(runs).map(({ commands }) => commands.length);
 
   it('join commands that divided the scenarios among them', () => {
     const matrix = [run('a', '2026-12-01T01:00:00Z'), run('b', '2026-12-01T01:05:00Z')];
-    assert.deepEqual(ofScenarios(matrix), [2]);
-    assert.deepEqual(ofScenarios([...matrix, run('c', '2026-12-01T09:00:00Z')]), [2, 1]);
+    assert.deepEqual(commandsPerBatch(matrix), [2]);
+    assert.deepEqual(commandsPerBatch([...matrix, run('c', '2026-12-01T09:00:00Z')]), [2, 1]);
   });
 
   it('are separate when a scenario runs again with the same seed', () => {
     const again = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z')];
-    assert.deepEqual(ofScenarios(again), [1, 1]);
-    assert.deepEqual(ofScenarios([again[0], { ...again[1], seed: 2 }]), [2]);
+    assert.deepEqual(commandsPerBatch(again), [1, 1]);
+    assert.deepEqual(commandsPerBatch([again[0], { ...again[1], seed: 2 }]), [2]);
   });
 });
 
@@ -38,29 +38,31 @@ describe('input changes between two runs', () => {
 
   it('are listed by name, with versions where available', () => {
     const after = { ...madeOf, lab: 'other', keepalived: '2.2.9' };
-    const { changes, unknown } = whatChanged(madeOf, after);
-    assert.deepEqual(changes.map(changeText), ['lab file', 'keepalived 2.2.7 → 2.2.9']);
+    const { changes, unknown } = diffRunInputs(madeOf, after);
+    assert.deepEqual(changes.map(formatInputChange), ['lab file', 'keepalived 2.2.7 → 2.2.9']);
     assert.deepEqual(unknown, []);
   });
 
   it('are unknown, never equal, if one run did not record the input', () => {
     const { scenario: _, ...older } = madeOf;
-    assert.deepEqual(whatChanged(older, madeOf).unknown, ['scenario']);
-    assert.deepEqual(whatChanged(older, older).unknown, ['scenario']);
+    assert.deepEqual(diffRunInputs(older, madeOf).unknown, ['scenario']);
+    assert.deepEqual(diffRunInputs(older, older).unknown, ['scenario']);
   });
 
   it('distinguish an added daemon from unrecorded daemon versions', () => {
     const { frr, ...without } = madeOf;
-    assert.deepEqual(whatChanged(without, madeOf).changes.map(changeText), [`frr ${frr} (added)`]);
+    assert.deepEqual(diffRunInputs(without, madeOf).changes.map(formatInputChange), [
+      `frr ${frr} (added)`,
+    ]);
     const { keepalived: _, ...none } = without;
-    assert.deepEqual(whatChanged(none, madeOf).changes, []);
-    assert.deepEqual(whatChanged(none, madeOf).unknown, ['versions of daemons']);
+    assert.deepEqual(diffRunInputs(none, madeOf).changes, []);
+    assert.deepEqual(diffRunInputs(none, madeOf).unknown, ['versions of daemons']);
   });
 });
 
 describe('findUnrepeatableRuns', () => {
   const first = { ...entry, id: '1', digest: 'a' };
-  const found = (run) => unrepeatable([first, run]).get(run)?.id;
+  const found = (run) => findUnrepeatableRuns([first, run]).get(run)?.id;
 
   it('finds a run with the same inputs and a different checksum', () => {
     assert.equal(found({ ...first, digest: 'b' }), '1');
@@ -83,16 +85,16 @@ describe('findUnrepeatableRuns', () => {
 });
 
 describe('the dashboard', () => {
-  const packed = packHistory(made);
+  const packed = packHistory(sampleHistory);
   const runs = unpackRuns(packed);
-  const board = boardOf(runs, packed);
+  const board = buildBoard(runs, packed);
   const last = packed.nights.length - 1;
 
   it('contains every run with its values, batch and link', () => {
-    assert.equal(runs.length, made.runs.length);
+    assert.equal(runs.length, sampleHistory.runs.length);
     assert.equal(packed.nights.length, 14);
     for (const [i, run] of runs.entries()) {
-      const { scenario, seed, measures, answer = '', directory, report } = made.runs[i];
+      const { scenario, seed, measures, answer = '', directory, report } = sampleHistory.runs[i];
       assert.equal(packed.rows[run.row].scenario, scenario);
       assert.deepEqual([run.seed, run.answer], [seed, answer]);
       assert.equal(run.href, report === null ? null : `${directory}/report.html`);
@@ -101,11 +103,11 @@ describe('the dashboard', () => {
   });
 
   it('classifies rows as new failures, still failing, fixed or unknown', () => {
-    const news = [...board].map(([row, cells]) => {
-      const { kind, since } = newsOf(cells, last);
+    const statuses = [...board].map(([row, cells]) => {
+      const { kind, since } = getRowStatus(cells, last);
       return [packed.rows[row].scenario, kind, last - since];
     });
-    assert.deepEqual(Object.fromEntries(news.map(([name, ...said]) => [name, said])), {
+    assert.deepEqual(Object.fromEntries(statuses.map(([name, ...status]) => [name, status])), {
       'flaky-wan': ['good', 0],
       'stp-silent-cut': ['new', 0],
       'stp-carrier-cut': ['unknown', 0],
@@ -119,22 +121,22 @@ describe('the dashboard', () => {
 
   it('never treats a batch without a result as a pass', () => {
     const cells = (...states) => states.map((state, night) => ({ row: 0, night, state }));
-    assert.equal(newsOf(cells('fail', 'unfinished'), 1).kind, 'unknown');
-    const still = newsOf(cells('pass', 'fail', 'not-run', 'fail'), 3);
+    assert.equal(getRowStatus(cells('fail', 'unfinished'), 1).kind, 'unknown');
+    const still = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
     assert.deepEqual([still.kind, still.since], ['still', 1]);
-    assert.equal(newsOf(cells('pass', 'inconclusive', 'fail'), 2).kind, 'new');
-    assert.equal(newsOf(cells('pass'), 1), undefined);
+    assert.equal(getRowStatus(cells('pass', 'inconclusive', 'fail'), 2).kind, 'new');
+    assert.equal(getRowStatus(cells('pass'), 1), undefined);
   });
 
   it('marks a step change, and the inputs that changed with it', () => {
     const row = packed.rows.findIndex(({ scenario }) => scenario === 'flaky-wan');
     const deaf = packed.rows[row].measures.findIndex(({ name }) => name === 'dual-master[deaf]');
-    const points = trendOf(runs.filter((run) => run.row === row), deaf); // prettier-ignore
+    const points = buildTrend(runs.filter((run) => run.row === row), deaf); // prettier-ignore
     assert.equal(points.length, 14);
-    const changes = changesIn(points);
+    const changes = detectTrendChanges(points);
     assert.deepEqual(changes.map(({ index }) => index), [9]); // prettier-ignore
     assert.deepEqual([changes[0].from, changes[0].to].map(Math.round), [42, 12]);
-    assert.deepEqual(changes[0].what.changes.map(changeText), [
+    assert.deepEqual(changes[0].what.changes.map(formatInputChange), [
       'images',
       'keepalived 2.2.7 → 2.2.8',
     ]);
@@ -142,7 +144,7 @@ describe('the dashboard', () => {
 
   it('gives each parameter combination and each control run a separate row', () => {
     const { report } = renderReports(flakyWanRun(1));
-    const control = runEntry({ ...report, run: { ...report.run, noFaults: true } }, 'c', null);
+    const control = toRunEntry({ ...report, run: { ...report.run, noFaults: true } }, 'c', null);
     const swept = { ...control, variant: ['loss=30%'] };
     const { rows } = packHistory({ runs: [{ ...control, variant: [] }, control, swept] });
     assert.deepEqual(rows.map(({ variant }) => variant), [[], ['--no-faults'], ['loss=30%']]); // prettier-ignore
@@ -157,9 +159,9 @@ describe('the dashboard', () => {
   });
 
   it('encodes special characters in links to directories', () => {
-    assert.equal(linkTo('a b/50%?#', 'report.html'), 'a%20b/50%25%3F%23/report.html');
-    assert.equal(linkTo('\ud800', 'x'), '%EF%BF%BD/x');
-    assert.equal(linkTo('', 'report.html'), 'report.html');
+    assert.equal(encodePathAsUrl('a b/50%?#', 'report.html'), 'a%20b/50%25%3F%23/report.html');
+    assert.equal(encodePathAsUrl('\ud800', 'x'), '%EF%BF%BD/x');
+    assert.equal(encodePathAsUrl('', 'report.html'), 'report.html');
   });
 
   it('escapes user-supplied text', () => {
@@ -172,12 +174,12 @@ describe('the dashboard', () => {
       answer: evil,
       directory: 'x"><b>',
     };
-    const html = indexHtml({ runs: [run], tables: [evil] }, { script: '', style: '' });
+    const html = renderDashboardHtml({ runs: [run], tables: [evil] }, { script: '', style: '' });
     assert.equal(html.match(/<script/gu).length, 2);
     assert.doesNotMatch(html, /alert\(1\)<\/script>"|\u001b|<b>/u);
   });
 
   it('renders without any runs', () => {
-    assert.match(indexHtml({ runs: [] }, { script: '', style: '' }), /0 runs/);
+    assert.match(renderDashboardHtml({ runs: [] }, { script: '', style: '' }), /0 runs/);
   });
 });

@@ -1,26 +1,33 @@
 import assert from 'node:assert/strict';
-import { dashboardData, latestCells } from '../../../src/history/dashboard-data.ts';
-import { headlineOf } from '../../../src/history/headline.ts';
-import { latestResults } from '../../../src/history/latest-results.ts';
-import { MOST_RUNS, unpackRuns } from '../../../src/history/packed.ts';
-import { madeRun } from './made-runs.ts';
+import { buildDashboardData, latestCells } from '../../../src/history/dashboard-data.ts';
+import { buildDashboardHeadline } from '../../../src/history/headline.ts';
+import { selectLatestResults } from '../../../src/history/latest-results.ts';
+import { MAX_DASHBOARD_RUNS, unpackRuns } from '../../../src/history/packed.ts';
+import { makeRunEntry } from './made-runs.ts';
 
-const dayOf = (day) => new Date(Date.UTC(2026, 11, day, 2)).toISOString();
+const timestampOnDay = (day) => new Date(Date.UTC(2026, 11, day, 2)).toISOString();
 const run = (day, scenario, outcome, more = {}) =>
-  madeRun({
+  makeRunEntry({
     night: `d${day}`,
-    invokedAt: dayOf(day),
-    startedAt: dayOf(day),
+    invokedAt: timestampOnDay(day),
+    startedAt: timestampOnDay(day),
     scenario,
     outcome,
     ...more,
   });
 const rejected = (day, scenario, more = {}) => ({
-  ...{ scenario, variant: [], seed: null, invokedAt: dayOf(day), reason: 'no such image', ...more },
+  ...{
+    scenario,
+    variant: [],
+    seed: null,
+    invokedAt: timestampOnDay(day),
+    reason: 'no such image',
+    ...more,
+  },
 });
 
 function latest(runs, notRun = [], running = []) {
-  const found = latestResults({ runs, notRun, running });
+  const found = selectLatestResults({ runs, notRun, running });
   return [
     ...found.runs.map(({ id, outcome }) => `${id} ${outcome}`),
     ...found.notRun.map(({ scenario }) => `${scenario} not-run`),
@@ -73,7 +80,7 @@ describe('latest results', () => {
     assert.deepEqual(latest([run(2, 'a', 'pass')], [rejected(1, 'a', { seed: 5 })]), [
       'd2-a-1 pass',
     ]);
-    const resumed = run(1, 'a', 'pass', { startedAt: dayOf(2) });
+    const resumed = run(1, 'a', 'pass', { startedAt: timestampOnDay(2) });
     assert.deepEqual(latest([resumed], [rejected(1, 'a', { seed: 1 })]), ['d1-a-1 pass']);
   });
 
@@ -106,7 +113,7 @@ describe('the dashboard headline', () => {
     const results = states
       .map((text) => text.split(' '))
       .map(([scenario, state]) => ({ scenario, state }));
-    const { text, outcome } = headlineOf(results, running);
+    const { text, outcome } = buildDashboardHeadline(results, running);
     return `${outcome}: ${text}`;
   };
 
@@ -126,9 +133,11 @@ describe('the dashboard headline', () => {
   });
 
   it('keeps a failure that is older than the runs that fit in the page', () => {
-    const passes = Array.from({ length: MOST_RUNS }, (_, seed) => run(2, 'b', 'pass', { seed }));
+    const passes = Array.from({ length: MAX_DASHBOARD_RUNS }, (_, seed) =>
+      run(2, 'b', 'pass', { seed }),
+    );
     const history = { runs: [run(1, 'a', 'fail'), ...passes], notRun: [rejected(3, 'c')] };
-    const data = dashboardData(history, latestResults(history));
+    const data = buildDashboardData(history, selectLatestResults(history));
     const cells = [...latestCells(data, unpackRuns(data)).values()];
     assert.deepEqual(
       cells.map(({ row, night, state, notRun }) => [data.rows[row].scenario, night, state, notRun]),

@@ -1,11 +1,11 @@
-import { runEntry } from '../../../src/history/run-entry.ts';
+import { toRunEntry } from '../../../src/history/run-entry.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
 
 /** Small, quick and the same each time. */
-function dice(seed) {
+function createRandom(seed) {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -15,7 +15,7 @@ function dice(seed) {
   };
 }
 
-const s = (value) => `${value.toFixed(2)} s`;
+const formatSeconds = (value) => `${value.toFixed(2)} s`;
 
 /** name -> what it asks, its measures (level, noise), and its answer */
 const SCENARIOS = {
@@ -26,27 +26,27 @@ const SCENARIOS = {
       'no-master': [0, 0], 'blackout-a[bursts]': [8.4, 1.6], 'blackout-b[bursts]': [181, 9], 'blackout-b[flapping]': [38, 2],
     }, // prettier-ignore
     answer: ([bursts, flaps, deaf]) =>
-      `Both firewalls were master for ${s(deaf)} while site B received nothing, for ${s(flaps)} during flapping, and for ${s(bursts)} during burst loss`,
+      `Both firewalls were master for ${formatSeconds(deaf)} while site B received nothing, for ${formatSeconds(flaps)} during flapping, and for ${formatSeconds(bursts)} during burst loss`,
   },
   'stp-silent-cut': {
     about: 'A link of a ring of switches dies without loss of carrier. How long do users wait?',
     measures: { outage: [21.4, 0.9], 'time-to-forward': [20.1, 0.4], roots: [1, 0] },
-    answer: ([outage]) => `Users waited ${s(outage)} until the blocked port forwarded`,
+    answer: ([outage]) => `Users waited ${formatSeconds(outage)} until the blocked port forwarded`,
   },
   'stp-carrier-cut': {
     about: 'One link of a ring of switches dies with loss of carrier. How long do users wait?',
     measures: { outage: [0.42, 0.03], 'time-to-forward': [0.39, 0.02] },
-    answer: ([outage]) => `Users waited ${s(outage)}: both ends were told at once`,
+    answer: ([outage]) => `Users waited ${formatSeconds(outage)}: both ends were told at once`,
   },
   'vrrp-silent-cut': {
     about: 'The link between two routers is silently dead. Who is master, and when?',
     measures: { takeover: [3.6, 0.05], 'dual-master': [0, 0] },
-    answer: ([takeover]) => `The backup took over after ${s(takeover)}`,
+    answer: ([takeover]) => `The backup took over after ${formatSeconds(takeover)}`,
   },
   'redis-two-masters': {
     about: 'The site of the master is cut off. How many orders are lost?',
     measures: { lost: [812, 60], 'two-masters': [31.2, 1.1], outage: [11.8, 0.7] },
-    answer: ([lost, two]) => `${lost.toFixed(0)} acknowledged orders were lost, while there were two masters for ${s(two)}`,
+    answer: ([lost, two]) => `${lost.toFixed(0)} acknowledged orders were lost, while there were two masters for ${formatSeconds(two)}`,
   },
   'postgres-two-primaries': {
     about: 'Somebody promotes the standby, and the old primary still runs. How many orders are lost?',
@@ -56,7 +56,7 @@ const SCENARIOS = {
   'floating-ip': {
     about: 'The link on which two nodes hear each other is cut. Is the address active twice?',
     measures: { 'active-twice': [24.9, 0.2] },
-    answer: ([twice]) => `The address was active twice for ${s(twice)}`,
+    answer: ([twice]) => `The address was active twice for ${formatSeconds(twice)}`,
   },
   'vxlan-storm': {
     about: 'A loop over an overlay. Who loses what?',
@@ -71,8 +71,12 @@ const UNITS = { lost: '', roots: '', amplification: '', 'loss-of-users': '%' };
  * Nights as a lab of real daemons has them: made of a report, with figures of its kind. In the last one a scenario fails for
  * the first time, one still does, one is fixed, one could not run, one was killed, and one run does not repeat.
  */
-export function madeHistory({ nights = 14, seeds = 2, scenarios = Object.keys(SCENARIOS) } = {}) {
-  const random = dice(1);
+export function makeSampleHistory({
+  nights = 14,
+  seeds = 2,
+  scenarios = Object.keys(SCENARIOS),
+} = {}) {
+  const random = createRandom(1);
   const runs = [];
   const last = nights - 1;
   for (let night = 0; night < nights; night++) {
@@ -82,7 +86,7 @@ export function madeHistory({ nights = 14, seeds = 2, scenarios = Object.keys(SC
       const { about, measures, answer } = SCENARIOS[name] ?? SCENARIOS['stp-silent-cut'];
       for (let seed = 1; seed <= seeds * (name === 'flaky-wan' ? 3 : 1); seed++) {
         if (name === 'floating-ip' && night === last) continue;
-        const entry = runEntry(
+        const entry = toRunEntry(
           report,
           `${invokedAt.slice(0, 10)}/${name}-${String(seed)}`,
           'report.html',
@@ -100,7 +104,7 @@ export function madeHistory({ nights = 14, seeds = 2, scenarios = Object.keys(SC
           (name === 'vxlan-storm' && random() < 0.06);
         const isKilled = name === 'postgres-two-primaries' && night === last && seed === 2;
         const outcome = isKilled ? 'unfinished' : isFailing ? 'fail' : 'pass';
-        const says = answer(found.map(({ value }) => value));
+        const answerText = answer(found.map(({ value }) => value));
         const judgement = isFailing
           ? 'Failed: "users are served within 20 s". Recovered after 21.9 s (limit 20 s).'
           : 'All 4 checks passed';
@@ -111,7 +115,7 @@ export function madeHistory({ nights = 14, seeds = 2, scenarios = Object.keys(SC
           ...{ outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000 },
           ...(isKilled
             ? { report: null, reason: 'it was killed before its end', answer: undefined }
-            : { answer: says, reason: `${says}. ${judgement}` }),
+            : { answer: answerText, reason: `${answerText}. ${judgement}` }),
           checks: [{ name: 'users are served within 20 s', outcome: isFailing ? 'fail' : 'pass' }],
           measures: isKilled ? [] : found,
           digest: name === 'stp-carrier-cut' && night === last && seed === 1 ? 'another' : name,

@@ -2,7 +2,7 @@ import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import { mersenne } from 'pure-rand/generator/mersenne';
 
 /** Sources of noise as nightly figures have it: bell-shaped, with wild values, two outcomes, rare ones, small counts. */
-export function noises(seed) {
+export function createNoiseSources(seed) {
   const random = mersenne(seed);
   const uniform = () => uniformFloat64(random);
   return {

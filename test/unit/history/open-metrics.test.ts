@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { openMetrics } from '../../../src/history/open-metrics.ts';
-import { madeNight, madeRun } from './made-runs.ts';
+import { renderOpenMetrics } from '../../../src/history/open-metrics.ts';
+import { makeBatchEntries, makeRunEntry } from './made-runs.ts';
 
 // the grammar of OpenMetrics 1.0, as far as gauges go
 const NAME = '[a-zA-Z_:][a-zA-Z0-9_:]*';
@@ -11,7 +11,7 @@ const SAMPLE = new RegExp(
 const META = new RegExp(`^# (TYPE|UNIT|HELP) (${NAME}) (.+)$`);
 
 /** Every sample with its labels, of a text that keeps to the format. */
-function parsed(text) {
+function parseMetrics(text) {
   assert.ok(`\n${text}`.endsWith('\n# EOF\n'));
   const samples = new Map();
   const families = new Set();
@@ -26,9 +26,9 @@ function parsed(text) {
       assert.equal(name, family);
       if (kind === 'UNIT') assert.ok(name.endsWith(`_${value}`));
     } else {
-      const [, of, labels = '', number] = SAMPLE.exec(line) ?? assert.fail(line);
-      assert.equal(of, family);
-      const key = `${of}{${labels}}`;
+      const [, metric, labels = '', number] = SAMPLE.exec(line) ?? assert.fail(line);
+      assert.equal(metric, family);
+      const key = `${metric}{${labels}}`;
       assert.ok(!samples.has(key), `${key} appears twice`);
       samples.set(key, Number(number));
     }
@@ -40,11 +40,11 @@ describe('OpenMetrics', () => {
   it('reports the values of the latest batch in base units', () => {
     const [monday, tuesday] = ['2026-12-20', '2026-12-21'].map((day, i) => {
       const at = `${day}T02:00:00.000Z`;
-      return madeNight(day, 4, (seed) => seed + 10 * i, { invokedAt: at, startedAt: at });
+      return makeBatchEntries(day, 4, (seed) => seed + 10 * i, { invokedAt: at, startedAt: at });
     });
     tuesday[0] = { ...tuesday[0], measures: [{ name: 'outage', unit: 's', value: null }] };
     tuesday[1] = { ...tuesday[1], outcome: 'fail', checks: [{ name: 'holds', outcome: 'fail' }] };
-    const samples = parsed(openMetrics({ runs: [...monday, ...tuesday] }));
+    const samples = parseMetrics(renderOpenMetrics({ runs: [...monday, ...tuesday] }));
     const of = 'scenario="flaky-wan",variant=""';
     assert.equal(samples.get(`chaos_measure_seconds{${of},measure="outage",statistic="mean"}`), 13);
     assert.equal(samples.get(`chaos_measure_seconds{${of},measure="outage",statistic="min"}`), 12);
@@ -58,9 +58,11 @@ describe('OpenMetrics', () => {
   const later = '2026-12-21T02:00:00.000Z';
 
   it('keeps a scenario that the last command did not run', () => {
-    const rerun = madeRun({ night: 'b', invokedAt: later, startedAt: later });
-    const samples = parsed(
-      openMetrics({ runs: [madeRun(), madeRun({ scenario: 'other', outcome: 'fail' }), rerun] }),
+    const rerun = makeRunEntry({ night: 'b', invokedAt: later, startedAt: later });
+    const samples = parseMetrics(
+      renderOpenMetrics({
+        runs: [makeRunEntry(), makeRunEntry({ scenario: 'other', outcome: 'fail' }), rerun],
+      }),
     );
     assert.equal(samples.get('chaos_runs{scenario="other",variant="",outcome="fail"}'), 1);
     assert.equal(samples.get('chaos_runs{scenario="flaky-wan",variant="",outcome="pass"}'), 1);
@@ -78,7 +80,9 @@ describe('OpenMetrics', () => {
       invokedAt: later,
       reason: 'r',
     };
-    const samples = parsed(openMetrics({ runs: madeNight('a', 2, () => 1), notRun: [rejected] }));
+    const samples = parseMetrics(
+      renderOpenMetrics({ runs: makeBatchEntries('a', 2, () => 1), notRun: [rejected] }),
+    );
     const of = 'scenario="flaky-wan",variant=""';
     assert.equal(samples.get(`chaos_runs{${of},outcome="pass"}`), 0);
     assert.equal(samples.get(`chaos_runs{${of},outcome="not-run"}`), 1);
@@ -93,13 +97,13 @@ describe('OpenMetrics', () => {
       { name: 'rate', unit: 'kbit/s', value: 1e-9 },
       { name: 'leader', unit: '', value: 'fw-a' },
     ];
-    const run = madeRun({
+    const run = makeRunEntry({
       scenario: name,
       variant: ['loss=10%'],
       measures,
       checks: [{ name, outcome: 'pass' }],
     });
-    const samples = [...parsed(openMetrics({ runs: [run] }))];
+    const samples = [...parseMetrics(renderOpenMetrics({ runs: [run] }))];
     const ratios = samples.filter(([key]) => key.startsWith('chaos_measure_ratio{'));
     assert.deepEqual(
       ratios.map(([, value]) => value),
@@ -109,17 +113,17 @@ describe('OpenMetrics', () => {
   });
 
   it('has the same series after a hundred batches as after one', () => {
-    const nights = Array.from({ length: 100 }, (_, i) => {
+    const batches = Array.from({ length: 100 }, (_, i) => {
       const at = new Date(Date.UTC(2026, 0, i + 1)).toISOString();
-      return madeNight(`n${i}`, 3, (seed) => seed, { invokedAt: at, startedAt: at });
+      return makeBatchEntries(`n${i}`, 3, (seed) => seed, { invokedAt: at, startedAt: at });
     });
-    const [one, all] = [nights.slice(0, 1), nights].map((some) =>
-      parsed(openMetrics({ runs: some.flat() })),
+    const [one, all] = [batches.slice(0, 1), batches].map((some) =>
+      parseMetrics(renderOpenMetrics({ runs: some.flat() })),
     );
     assert.deepEqual([...all.keys()], [...one.keys()]);
   });
 
   it('contains only the EOF marker if there are no runs', () => {
-    assert.equal(parsed(openMetrics({ runs: [] })).size, 0);
+    assert.equal(parseMetrics(renderOpenMetrics({ runs: [] })).size, 0);
   });
 });

@@ -2,26 +2,34 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { comparisonText } from '../../../src/history/compare-text.ts';
-import { comparisonHtml } from '../../../src/history/comparison-page/comparison-html.ts';
-import { comparedText, gateText } from '../../../src/history/gate-text.ts';
+import { renderComparisonText } from '../../../src/history/compare-text.ts';
+import { renderComparisonHtml } from '../../../src/history/comparison-page/comparison-html.ts';
+import { formatComparedSets, renderGateText } from '../../../src/history/gate-text.ts';
 import { compareRuns } from '../../../src/history/compare.ts';
-import { middleText } from '../../../src/history/compare-words.ts';
-import { gateOf, type Gate } from '../../../src/history/gate.ts';
-import { openMetrics } from '../../../src/history/open-metrics.ts';
+import { formatMeanOrCounts } from '../../../src/history/compare-words.ts';
+import { evaluateGate, type GateResult } from '../../../src/history/gate.ts';
+import { renderOpenMetrics } from '../../../src/history/open-metrics.ts';
 import { packHistory } from '../../../src/history/packed.ts';
-import { runEntry, type EntryCheck, type RunEntry } from '../../../src/history/run-entry.ts';
+import { toRunEntry, type EntryCheck, type RunEntry } from '../../../src/history/run-entry.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { appendLines, HISTORY_FILE, linesOfRun } from '../../../src/runner/history-file.ts';
+import {
+  appendHistoryLines,
+  HISTORY_FILE,
+  serializeRun,
+} from '../../../src/runner/history-file.ts';
 import { readHistory } from '../../../src/runner/read-history.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
-import { madeRun } from './made-runs.ts';
+import { makeRunEntry } from './made-runs.ts';
 
-type Outcome = EntryCheck['outcome'];
-const OUTCOMES: readonly Outcome[] = ['pass', 'fail', 'inconclusive', 'known'];
+type EntryCheckOutcome = EntryCheck['outcome'];
+const OUTCOMES: readonly EntryCheckOutcome[] = ['pass', 'fail', 'inconclusive', 'known'];
 const options = { tolerance: 0.1 };
 
-function check(name: string, outcome: Outcome = 'pass', ...formerly: string[]): EntryCheck {
+function check(
+  name: string,
+  outcome: EntryCheckOutcome = 'pass',
+  ...formerly: string[]
+): EntryCheck {
   return { name, outcome, ...(formerly.length > 0 && { formerly }) };
 }
 
@@ -32,12 +40,19 @@ function runOn(
 ): RunEntry {
   const at = `2026-12-${String(day)}T02:00:00.000Z`;
   const outcome = checks.some((one) => one.outcome === 'fail') ? 'fail' : 'pass';
-  return madeRun({ night: String(day), invokedAt: at, startedAt: at, outcome, checks, ...change });
+  return makeRunEntry({
+    night: String(day),
+    invokedAt: at,
+    startedAt: at,
+    outcome,
+    checks,
+    ...change,
+  });
 }
 
-function gate(before: readonly RunEntry[], after: readonly RunEntry[]): Gate {
+function gate(before: readonly RunEntry[], after: readonly RunEntry[]): GateResult {
   const rest = { notRun: [], unreadable: [] };
-  return gateOf({ runs: before, ...rest }, { runs: after, ...rest }, options);
+  return evaluateGate({ runs: before, ...rest }, { runs: after, ...rest }, options);
 }
 
 describe('renamed checks', () => {
@@ -70,7 +85,7 @@ describe('renamed checks', () => {
     );
     for (const naming of [...names('new'), ...names('old')]) {
       for (const results of outcomes) {
-        const gateWith = (used: readonly string[]): Gate => {
+        const gateWith = (used: readonly string[]): GateResult => {
           const runs = used.map((name, i) =>
             runOn(10 + i, [check(name, results[i], ...(name === 'new' ? ['old'] : []))]),
           );
@@ -125,7 +140,9 @@ describe('renamed checks', () => {
   });
 
   it('have one name in the metrics', () => {
-    const text = openMetrics({ runs: [runOn(10, [check('old', 'fail')], { seed: 2 }), renamed] });
+    const text = renderOpenMetrics({
+      runs: [runOn(10, [check('old', 'fail')], { seed: 2 }), renamed],
+    });
     assert.match(text, /check="new",outcome="fail"\} 1/);
     assert.doesNotMatch(text, /check="old"/);
   });
@@ -137,7 +154,7 @@ describe('renamed checks', () => {
       formerly: [`old ${String(i)}`],
     }));
     const run = { ...source.run, plan: { ...source.run.plan, checks } };
-    const entry = runEntry(renderReports({ ...source, run }).report, '', null);
+    const entry = toRunEntry(renderReports({ ...source, run }).report, '', null);
     assert.deepEqual(entry.checks.find(({ name }) => name === checks[0].name)?.formerly, ['old 0']);
   });
 
@@ -146,7 +163,7 @@ describe('renamed checks', () => {
     try {
       writeFileSync(join(directory, HISTORY_FILE), OLD_HISTORY);
       const failing = runOn(11, [check('settled'), check('new', 'fail', 'old')]);
-      appendLines(directory, linesOfRun({ run: failing, stamp: '' }, new Set()));
+      appendHistoryLines(directory, serializeRun({ run: failing, stamp: '' }, new Set()));
       const [before, after] = readHistory(directory);
       assert.deepEqual(after.checks, failing.checks);
       const { worse, unknown } = gate([before], [after]);
@@ -164,7 +181,7 @@ describe('the text of gate and compare', () => {
 
   it('counts the checks that still fail when the gate passes, and lists the matched names', () => {
     assert.equal(
-      gateText(gate([failing], [renamed])),
+      renderGateText(gate([failing], [renamed])),
       'PASS   nothing is worse than the baseline (1 check still fails, as in the baseline)\n\n' +
         'still failing, as in the baseline:\n~ flaky-wan: c\n    failed in 1 run → failed in 1 run\n\n' +
         matched,
@@ -172,7 +189,9 @@ describe('the text of gate and compare', () => {
   });
 
   it('shows a check that passed and is now an expected failure', () => {
-    const text = gateText(gate([runOn(10, [check('b')])], [runOn(11, [check('c', 'known', 'b')])]));
+    const text = renderGateText(
+      gate([runOn(10, [check('b')])], [runOn(11, [check('c', 'known', 'b')])]),
+    );
     assert.match(text, /^PASS .* \(1 expected failure\)\n/);
     assert.match(text, /~ flaky-wan: c\n +passed in 1 run → failed as expected in 1 run/);
   });
@@ -180,20 +199,23 @@ describe('the text of gate and compare', () => {
   it('does not list a regression as still failing', () => {
     const found = gate([runOn(10, [check('b')])], [renamed]);
     assert.deepEqual([found.outcome, found.stillFailing], ['worse', []]);
-    assert.ok(gateText(found).endsWith(matched));
+    assert.ok(renderGateText(found).endsWith(matched));
   });
 
   it('lists the matched names in a comparison that has no other finding', () => {
     const comparison = compareRuns([failing], [renamed], options);
-    assert.ok(comparisonText(comparison).endsWith(matched));
+    assert.ok(renderComparisonText(comparison).endsWith(matched));
     const place = { name: '', path: '' };
-    const html = comparisonHtml({ comparison, before: place, after: place, style: '' });
+    const html = renderComparisonHtml({ comparison, before: place, after: place, style: '' });
     assert.match(html, /matched through “formerly”<\/dt><dd>flaky-wan: .*b.* → .*c/);
   });
 
   it('lists no former name that the compared runs do not have', () => {
     const later = runOn(12, [check('c', 'pass', 'b')]);
-    assert.equal(gateText(gate([renamed], [later])), 'PASS   nothing is worse than the baseline\n');
+    assert.equal(
+      renderGateText(gate([renamed], [later])),
+      'PASS   nothing is worse than the baseline\n',
+    );
   });
 
   it('suggests formerly for a missing check only if another check has appeared', () => {
@@ -216,13 +238,13 @@ describe('the text of gate and compare', () => {
   });
 
   it('counts the runs that had each text value', () => {
-    assert.equal(middleText(['a', 'b', 'a'], ''), 'a in 2 of 3, b in 1 of 3');
+    assert.equal(formatMeanOrCounts(['a', 'b', 'a'], ''), 'a in 2 of 3, b in 1 of 3');
   });
 
   it('names a scenario that ran on one side only', () => {
     const before = [failing, runOn(10, [], { scenario: 'other' })];
-    assert.match(gateText(gate(before, [renamed])), /^\? scenario other$/m);
-    const text = comparisonText(compareRuns(before, [renamed], options));
+    assert.match(renderGateText(gate(before, [renamed])), /^\? scenario other$/m);
+    const text = renderComparisonText(compareRuns(before, [renamed], options));
     assert.match(text, /^only in the earlier runs: other$/m);
   });
 });
@@ -239,7 +261,10 @@ describe('a baseline that contains the tested runs', () => {
 
   it('is pointed out if it has a single batch', () => {
     const only = { runs: [first], notRun: [], unreadable: [] };
-    assert.match(comparedText(only, only), /\(includes 1 tested run with no other baseline\)/);
+    assert.match(
+      formatComparedSets(only, only),
+      /\(includes 1 tested run with no other baseline\)/,
+    );
   });
 
   it('passes with a new scenario next to one that has a baseline', () => {
@@ -259,7 +284,7 @@ describe('a baseline that contains the tested runs', () => {
   it('is counted without them', () => {
     const rest = { notRun: [], unreadable: [] };
     assert.match(
-      comparedText({ runs: [first, second], ...rest }, { runs: [second], ...rest }),
+      formatComparedSets({ runs: [first, second], ...rest }, { runs: [second], ...rest }),
       /^baseline {2}1 run, the newest from 2026-12-10 02:00 UTC \(1 run from the tested commands left out\)$/m,
     );
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { axisTicks } from '../../../src/history/trend-axis.ts';
-import { measureText } from '../../../src/report/figures.ts';
+import { formatMeasure } from '../../../src/report/figures.ts';
 
 describe('the y axis of a trend', () => {
   it('has round values', () => {
@@ -16,7 +16,7 @@ describe('the y axis of a trend', () => {
     for (const min of [0, 0.0004, 0.39, 1, 42, 181, 1430]) {
       for (const max of [1e-3, 0.1, 7, 900].map((range) => min + range)) {
         const ticks = axisTicks(min, max);
-        const labels = new Set(ticks.map((value) => measureText({ value, unit: 's' })));
+        const labels = new Set(ticks.map((value) => formatMeasure({ value, unit: 's' })));
         assert.ok(ticks[0] <= min + 1e-9 && ticks[ticks.length - 1] >= max - 1e-9, String(ticks));
         assert.ok(
           labels.size === ticks.length && labels.size >= 2 && labels.size <= 4,

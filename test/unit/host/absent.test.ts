@@ -3,22 +3,22 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { exists, ifThere } from '../../../src/host/absent.ts';
-import { scratch } from '../../scratch.ts';
+import { exists, readOrDefault } from '../../../src/host/absent.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const failing = (code) => () => {
   throw Object.assign(new Error(code), { code });
 };
 
 describe('missing files and processes', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('returns the fallback only for errors that mean missing or inaccessible', () => {
     for (const code of ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM']) {
-      assert.equal(ifThere('nothing', failing(code)), 'nothing');
+      assert.equal(readOrDefault('nothing', failing(code)), 'nothing');
     }
     for (const code of ['EMFILE', 'ENFILE', 'ENOMEM', 'EIO', 'ELOOP', 'EISDIR']) {
-      assert.throws(() => ifThere('nothing', failing(code)), { code });
+      assert.throws(() => readOrDefault('nothing', failing(code)), { code });
     }
   });
 
@@ -48,10 +48,10 @@ describe('missing files and processes', () => {
       const all = [() => readProcess(process.pid), () => argvOf(process.pid), () => namesIn('/')];
       process.stdout.write(all.map(said).join());`;
     const argv = ['--import', 'tsx', '--input-type=module', '-e', program];
-    const said = execFileSync(process.execPath, argv, {
+    const output = execFileSync(process.execPath, argv, {
       encoding: 'utf8',
       cwd: join(import.meta.dirname, '../../..'),
     });
-    assert.equal(said, 'EMFILE,EMFILE,EMFILE');
+    assert.equal(output, 'EMFILE,EMFILE,EMFILE');
   });
 });

@@ -2,19 +2,23 @@ import assert from 'node:assert/strict';
 import { chownSync, mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { cacheOf, ownCache, SHARED_CACHE } from '../../../src/host/cache-directory.ts';
-import { scratch } from '../../scratch.ts';
+import {
+  cacheDirectory,
+  userCacheDirectory,
+  SHARED_CACHE,
+} from '../../../src/host/cache-directory.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('the cache directory', () => {
-  const base = scratch();
+  const base = useTempDirectory();
   const isRoot = process.getuid?.() === 0;
 
   it('uses XDG_CACHE_HOME if it is an absolute path', () => {
-    const given = join(base.path(), 'not', 'yet');
-    assert.equal(cacheOf({ XDG_CACHE_HOME: given }), join(given, 'chaos'));
-    const otherwise = isRoot ? SHARED_CACHE : join(homedir(), '.cache', 'chaos');
-    assert.equal(cacheOf({ XDG_CACHE_HOME: 'cache' }), otherwise);
-    assert.equal(cacheOf({}), otherwise);
+    const cacheHome = join(base.path(), 'not', 'yet');
+    assert.equal(cacheDirectory({ XDG_CACHE_HOME: cacheHome }), join(cacheHome, 'chaos'));
+    const fallback = isRoot ? SHARED_CACHE : join(homedir(), '.cache', 'chaos');
+    assert.equal(cacheDirectory({ XDG_CACHE_HOME: 'cache' }), fallback);
+    assert.equal(cacheDirectory({}), fallback);
   });
 
   it("ignores another user's directory when running as root", function () {
@@ -23,11 +27,11 @@ describe('the cache directory', () => {
     mkdirSync(home);
     chownSync(home, 65534, 65534);
     const environment = { XDG_CACHE_HOME: join(home, '.cache') };
-    assert.equal(cacheOf(environment), SHARED_CACHE);
+    assert.equal(cacheDirectory(environment), SHARED_CACHE);
     const { HOME } = process.env;
     process.env['HOME'] = home;
     try {
-      assert.ok(!ownCache(environment).startsWith(home));
+      assert.ok(!userCacheDirectory(environment).startsWith(home));
     } finally {
       process.env['HOME'] = HOME;
     }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { BPF, assemble } from '../../../src/host/classic-bpf.ts';
-import { CONTROL_TRAFFIC, SNAP_BYTES } from '../../../src/host/packet-capture.ts';
+import { BPF, assembleBpf } from '../../../src/host/classic-bpf.ts';
+import { CONTROL_TRAFFIC_FILTER, SNAP_BYTES } from '../../../src/host/packet-capture.ts';
 import { arp, bpdu, ether, ipv4, ipv6, ospf, tcp, udp } from '../../lab/wire/frames.ts';
 
 /** What the kernel's interpreter does with such a program; a load beyond the frame ends it with 0. */
-function run(program: Buffer, frame: Buffer): number {
+function interpret(program: Buffer, frame: Buffer): number {
   let [a, x] = [0, 0];
   for (let at = 0; ; at++) {
     const code = program.readUInt16LE(8 * at);
@@ -80,25 +80,25 @@ function tagged(frame: Buffer, ...types: readonly number[]): Buffer {
 }
 
 describe('the control traffic filter', () => {
-  const program = assemble(CONTROL_TRAFFIC);
+  const program = assembleBpf(CONTROL_TRAFFIC_FILTER);
   it('gives the same result with VLAN and QinQ tags', () => {
-    for (const [name, frame, taken] of FRAMES) {
+    for (const [name, frame, isAccepted] of FRAMES) {
       for (const tags of [[0x8100], [0x88a8], [0x88a8, 0x8100], [0x8100, 0x8100]]) {
-        const found = run(program, tagged(frame, ...tags));
-        assert.equal(found, taken ? SNAP_BYTES : 0, `${name} in ${tags.join()}`);
+        const found = interpret(program, tagged(frame, ...tags));
+        assert.equal(found, isAccepted ? SNAP_BYTES : 0, `${name} in ${tags.join()}`);
       }
     }
   });
-  for (const [name, frame, taken] of FRAMES) {
-    it(`${taken ? 'accepts' : 'ignores'} ${name}`, () => {
-      assert.equal(run(program, frame), taken ? SNAP_BYTES : 0);
+  for (const [name, frame, isAccepted] of FRAMES) {
+    it(`${isAccepted ? 'accepts' : 'ignores'} ${name}`, () => {
+      assert.equal(interpret(program, frame), isAccepted ? SNAP_BYTES : 0);
     });
   }
 });
 
 describe('assembleBpf', () => {
   it('resolves labels to jump offsets', () => {
-    const program = assemble([
+    const program = assembleBpf([
       { code: BPF.JUMP_EQUAL, k: 7, yes: 'end', no: '' },
       { code: BPF.RETURN, k: 1 },
       { label: 'end' },
@@ -109,7 +109,7 @@ describe('assembleBpf', () => {
 
   it('rejects a jump to an unknown or earlier label', () => {
     const step = { code: BPF.JUMP_EQUAL, k: 0, yes: 'back' };
-    assert.throws(() => assemble([step]), /cannot jump to 'back'/);
-    assert.throws(() => assemble([{ label: 'back' }, step]), /cannot jump to 'back'/);
+    assert.throws(() => assembleBpf([step]), /cannot jump to 'back'/);
+    assert.throws(() => assembleBpf([{ label: 'back' }, step]), /cannot jump to 'back'/);
   });
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeTrustedKeys } from '../../../src/host/debian-keyring.ts';
-import { scratch } from '../../scratch.ts';
+import { createTrustedKeysDirectory } from '../../../src/host/debian-keyring.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 /** https://ftp-master.debian.org/keys.html */
 const PUBLISHED = {
@@ -36,11 +36,11 @@ function fingerprints(file: Buffer): readonly string[] {
 }
 
 describe('the bundled Debian keyring', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('contains exactly the keys that Debian has published', () => {
     const keys = join(directory.path(), 'keys');
-    makeTrustedKeys(keys);
+    createTrustedKeysDirectory(keys);
     const found = fingerprints(readFileSync(join(keys, 'chaos.gpg')));
     assert.deepEqual([...found].sort(), Object.values(PUBLISHED).sort());
   });

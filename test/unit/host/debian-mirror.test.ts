@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { debianMirror, sourceLine } from '../../../src/host/debian-mirror.ts';
+import { resolveDebianMirror, formatAptSource } from '../../../src/host/debian-mirror.ts';
 
 const TIME = '20240102T030405Z';
-const line = (environment, suite, time?) => sourceLine(debianMirror(environment), suite, time);
+const line = (environment, suite, time?) =>
+  formatAptSource(resolveDebianMirror(environment), suite, time);
 
 describe('the Debian mirror settings', () => {
   it('have one variable for each archive', () => {
@@ -36,7 +37,9 @@ describe('the Debian mirror settings', () => {
       'http://a\ndeb',
     ]) {
       for (const name of ['MIRROR', 'SECURITY_MIRROR', 'SNAPSHOT']) {
-        assert.throws(() => debianMirror({ [`CHAOS_DEBIAN_${name}`]: value }), { code: 'invalid' });
+        assert.throws(() => resolveDebianMirror({ [`CHAOS_DEBIAN_${name}`]: value }), {
+          code: 'invalid',
+        });
       }
     }
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { groupsAbove } from '../../../src/host/group-limits.ts';
+import { cgroupAncestry } from '../../../src/host/group-limits.ts';
 
 const V2 = '42 32 0:39 / /sys/fs/cgroup rw,relatime - cgroup2 cgroup2 rw';
 const V1 = [
@@ -25,9 +25,9 @@ describe('cgroupAncestry', () => {
   for (const [what, groups, mounts, expected, below] of cases)
     it(what, () => {
       const paths = expected.map((path) => `/sys/fs/cgroup${below}${path}`);
-      assert.deepEqual(groupsAbove('memory', groups, mounts), paths);
+      assert.deepEqual(cgroupAncestry('memory', groups, mounts), paths);
     });
 
   it('returns nothing when no cgroup is mounted', () =>
-    assert.deepEqual(groupsAbove('pids', '0::/', '1 1 0:1 / / rw - ext4 /dev/vda rw'), []));
+    assert.deepEqual(cgroupAncestry('pids', '0::/', '1 1 0:1 / / rw - ext4 /dev/vda rw'), []));
 });

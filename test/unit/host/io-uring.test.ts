@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { monotonicNs } from '../../../src/host/clock.ts';
-import { openEventFd, ringEventFd } from '../../../src/host/epoll.ts';
+import { openEventFd, signalEventFd } from '../../../src/host/epoll.ts';
 import { IoUring } from '../../../src/host/io-uring.ts';
-import { addressOf, attempt, libc } from '../../../src/host/libc.ts';
+import { bufferAddress, libcUnchecked, libc } from '../../../src/host/libc.ts';
 
 const AF_INET = 2;
 const UDP = 2 | 0o2004000;
 const EMSGSIZE = 90;
 
 /** undefined where the kernel has none, forbids it, or is older than 6.5 */
-function open(): IoUring | undefined {
+function tryOpenRing(): IoUring | undefined {
   try {
     return new IoUring(64);
   } catch {
@@ -40,7 +40,7 @@ describe('IoUring', () => {
   let other: IoUring;
 
   beforeEach(function () {
-    const [first, second] = [open(), open()];
+    const [first, second] = [tryOpenRing(), tryOpenRing()];
     if (first === undefined || second === undefined) {
       this.skip();
     } else {
@@ -57,7 +57,7 @@ describe('IoUring', () => {
   it('completes a poll when the descriptor is readable', () => {
     const event = openEventFd();
     ring.poll(event, 7);
-    ringEventFd(event);
+    signalEventFd(event);
     const seen: number[] = [];
     ring.wait(({ tag }) => seen.push(tag));
     assert.deepEqual(seen, [7]);
@@ -76,21 +76,21 @@ describe('IoUring', () => {
     const waits = timespecs(times);
     const data = Buffer.from('0123456789');
     for (let k = 0; k < 5; k++) {
-      ring.waitUntil(Number(addressOf(waits)) + 16 * k, 100);
-      ring.send(send, Number(addressOf(data)) + 2 * k, 2, 0, k);
+      ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);
+      ring.send(send, Number(bufferAddress(data)) + 2 * k, 2, 0, k);
     }
-    ring.tell(other, 42);
+    ring.notify(other, 42);
     ring.submit();
-    const told: number[] = [];
-    while (told.length === 0) other.wait(({ tag }) => told.push(tag));
-    assert.deepEqual(told, [42]);
+    const notifications: number[] = [];
+    while (notifications.length === 0) other.wait(({ tag }) => notifications.push(tag));
+    assert.deepEqual(notifications, [42]);
     assert.ok(monotonicNs() >= (times.at(-1) ?? 0), 'does not finish early');
-    const own: number[] = [];
-    ring.take(({ tag }) => own.push(tag));
-    assert.deepEqual(own, [], 'successful requests produce no completion');
+    const ownCompletions: number[] = [];
+    ring.take(({ tag }) => ownCompletions.push(tag));
+    assert.deepEqual(ownCompletions, [], 'successful requests produce no completion');
     const got: string[] = [];
     const buffer = Buffer.alloc(16);
-    for (let length; (length = attempt.recv(receive, buffer, 16, 0)) > 0;) {
+    for (let length; (length = libcUnchecked.recv(receive, buffer, 16, 0)) > 0;) {
       got.push(buffer.toString('utf8', 0, length));
     }
     assert.deepEqual(got, ['01', '23', '45', '67', '89']);
@@ -109,10 +109,10 @@ describe('IoUring', () => {
     // no datagram is so long
     const data = Buffer.alloc(70_000);
     for (const [k, length] of [1, data.length, 1].entries()) {
-      ring.waitUntil(Number(addressOf(waits)) + 16 * k, 100);
-      ring.send(send, Number(addressOf(data)), length, 0, k);
+      ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);
+      ring.send(send, Number(bufferAddress(data)), length, 0, k);
     }
-    ring.tell(other, 1);
+    ring.notify(other, 1);
     ring.submit();
     const ends: number[] = [];
     while (ends.length === 0) other.wait(({ tag }) => ends.push(tag));

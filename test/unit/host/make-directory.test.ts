@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../../src/host/make-directory.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('makeDirectory', () => {
-  const base = scratch();
+  const base = useTempDirectory();
 
   it('creates missing parents and accepts an existing directory', () => {
     makeDirectory(join(base.path(), 'a/b/c'), 0o700);

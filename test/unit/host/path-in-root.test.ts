@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathInRoot } from '../../../src/host/path-in-root.ts';
+import { resolveInRoot } from '../../../src/host/path-in-root.ts';
 
 describe('resolveInRoot', () => {
   let root = '';
@@ -19,19 +19,19 @@ describe('resolveInRoot', () => {
   });
 
   it('resolves symlinks as a process inside the root would', () => {
-    assert.equal(pathInRoot(root, '/etc/frr/frr.conf'), `${root}/etc/frr/frr.conf`);
-    assert.equal(pathInRoot(root, '/var/run/x'), `${root}/run/x`);
-    assert.equal(pathInRoot(root, '/var/conf/./frr//x'), `${root}/etc/frr/x`);
-    assert.equal(pathInRoot(root, '/'), root);
+    assert.equal(resolveInRoot(root, '/etc/frr/frr.conf'), `${root}/etc/frr/frr.conf`);
+    assert.equal(resolveInRoot(root, '/var/run/x'), `${root}/run/x`);
+    assert.equal(resolveInRoot(root, '/var/conf/./frr//x'), `${root}/etc/frr/x`);
+    assert.equal(resolveInRoot(root, '/'), root);
   });
 
   it('never escapes the root', () => {
-    assert.equal(pathInRoot(root, '/etc/out'), `${root}/etc/passwd`);
-    assert.equal(pathInRoot(root, '/../../etc'), `${root}/etc`);
+    assert.equal(resolveInRoot(root, '/etc/out'), `${root}/etc/passwd`);
+    assert.equal(resolveInRoot(root, '/../../etc'), `${root}/etc`);
   });
 
   it('keeps missing components unchanged and rejects a symlink loop', () => {
-    assert.equal(pathInRoot(root, '/new/dir/file'), `${root}/new/dir/file`);
-    assert.throws(() => pathInRoot(root, '/loop/x'), /too many symbolic links/);
+    assert.equal(resolveInRoot(root, '/new/dir/file'), `${root}/new/dir/file`);
+    assert.throws(() => resolveInRoot(root, '/loop/x'), /too many symbolic links/);
   });
 });

@@ -3,11 +3,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import {
-  argvOf,
-  handles,
-  processesBeside,
-  processesIn,
-  standsStill,
+  readArgv,
+  handlesSignal,
+  processesSharingNetns,
+  processesInNetns,
+  isSuspended,
 } from '../../../src/host/processes.ts';
 
 describe('process information from /proc', () => {
@@ -16,13 +16,13 @@ describe('process information from /proc', () => {
     const child = spawn('cat', ['-', '/a b', '']);
     try {
       // the kernel tells of a new program before it has put its arguments down
-      while (argvOf(child.pid ?? 0).length === 0) await new Promise(setImmediate);
-      assert.deepEqual(argvOf(child.pid ?? 0), ['cat', '-', '/a b', '']);
+      while (readArgv(child.pid ?? 0).length === 0) await new Promise(setImmediate);
+      assert.deepEqual(readArgv(child.pid ?? 0), ['cat', '-', '/a b', '']);
     } finally {
       child.kill('SIGKILL');
       await once(child, 'exit');
     }
-    assert.deepEqual(argvOf(child.pid ?? 0), []);
+    assert.deepEqual(readArgv(child.pid ?? 0), []);
   });
 
   it('distinguishes a stopped process from a sleeping one', async () => {
@@ -30,16 +30,16 @@ describe('process information from /proc', () => {
     const pid = child.pid ?? 0;
     try {
       await once(child, 'spawn');
-      assert.equal(standsStill(pid), false);
+      assert.equal(isSuspended(pid), false);
       child.kill('SIGSTOP');
-      while (!standsStill(pid)) await new Promise(setImmediate);
+      while (!isSuspended(pid)) await new Promise(setImmediate);
       child.kill('SIGCONT');
-      while (standsStill(pid)) await new Promise(setImmediate);
+      while (isSuspended(pid)) await new Promise(setImmediate);
     } finally {
       child.kill('SIGKILL');
       await once(child, 'exit');
     }
-    assert.equal(standsStill(pid), false);
+    assert.equal(isSuspended(pid), false);
   });
 
   it('finds the processes in a network namespace by pid or by descriptor', async () => {
@@ -47,7 +47,7 @@ describe('process information from /proc', () => {
     const fd = openSync('/proc/self/ns/net', 'r');
     try {
       await once(child, 'spawn');
-      for (const found of [processesBeside(process.pid), processesIn(fd)]) {
+      for (const found of [processesSharingNetns(process.pid), processesInNetns(fd)]) {
         const pids = found.map(({ pid }) => pid);
         assert.ok(pids.includes(child.pid ?? 0) && !pids.includes(process.pid));
       }
@@ -56,7 +56,7 @@ describe('process information from /proc', () => {
       child.kill('SIGKILL');
       await once(child, 'exit');
     }
-    assert.throws(() => processesBeside(child.pid ?? 0), { code: 'ENOENT' });
+    assert.throws(() => processesSharingNetns(child.pid ?? 0), { code: 'ENOENT' });
   });
 });
 
@@ -67,12 +67,12 @@ describe('handlesSignal', () => {
     const child = spawn(process.execPath, ['-e', program], { stdio: ['ignore', 'pipe', 'ignore'] });
     try {
       await once(child.stdout, 'data');
-      assert.equal(handles(child.pid, 'SIGUSR2'), true);
-      assert.equal(handles(child.pid, 'SIGHUP'), false);
+      assert.equal(handlesSignal(child.pid, 'SIGUSR2'), true);
+      assert.equal(handlesSignal(child.pid, 'SIGHUP'), false);
     } finally {
       child.kill('SIGKILL');
       await once(child, 'exit');
     }
-    assert.equal(handles(child.pid, 'SIGUSR2'), false);
+    assert.equal(handlesSignal(child.pid, 'SIGUSR2'), false);
   });
 });

@@ -10,7 +10,7 @@ import {
   priorityBands,
   tokenBucket,
 } from '../../../src/host/qdisc.ts';
-import { decodeAddress, ipv6Text } from '../../../src/host/rtnetlink-address.ts';
+import { decodeAddress, formatIpv6Bytes } from '../../../src/host/rtnetlink-address.ts';
 import { createVeth, decodeLink, setLinkUp } from '../../../src/host/rtnetlink-link.ts';
 import { assignNsid } from '../../../src/host/rtnetlink-namespace.ts';
 import * as captured from './netlink-messages.ts';
@@ -18,41 +18,44 @@ import * as captured from './netlink-messages.ts';
 const IFLA_LINKINFO = 18;
 const IFLA_NET_NS_FD = 28;
 
-function only(bytes: Buffer): NetlinkMessage {
+function decodeSingle(bytes: Buffer): NetlinkMessage {
   const [first, ...rest] = [...decodeMessages(bytes, bytes.length)];
   assert.ok(first !== undefined && rest.length === 0);
   return first;
 }
 
 /** Our request as the kernel would see it. */
-function encoded(request: NetlinkRequest): NetlinkMessage {
-  return only(encodeMessage(request, 1));
+function roundTrip(request: NetlinkRequest): NetlinkMessage {
+  return decodeSingle(encodeMessage(request, 1));
 }
 
 /** Attributes as hex by type: their order has no meaning. */
-function attributesOf(body: Buffer, start: number, without: readonly number[] = []): unknown {
+function attributesAsHex(body: Buffer, start: number, without: readonly number[] = []): unknown {
   const found = [...decodeAttributes(body, start)].filter(([type]) => !without.includes(type));
   return Object.fromEntries(found.map(([type, payload]) => [type, payload.toString('hex')]));
 }
 
-const PLACE = { device: 1001, handle: classId(1, 0), parent: TC_ROOT };
+const LOCATION = { device: 1001, handle: classId(1, 0), parent: TC_ROOT };
 
 describe('rtnetlink requests, compared with iproute2', () => {
   it('creates a veth pair', () => {
     const end = { netnsFd: 9, mtu: 9500 };
-    const ours = encoded(
+    const ours = roundTrip(
       createVeth(
         { ...end, name: 'eth1', index: 1000, mac: 'aa:c1:ab:00:00:01' },
         { ...end, name: 'w1a', index: 1001, mac: '06:ca:05:00:03:e9' },
       ),
     );
-    const theirs = only(captured.createVeth);
+    const theirs = decodeSingle(captured.createVeth);
     assert.equal(ours.type, theirs.type);
     // they ask for an acknowledgement in the same place
     assert.equal(ours.flags | 4, theirs.flags);
     assert.deepEqual(ours.body.subarray(0, 16), theirs.body.subarray(0, 16));
     const without = [IFLA_LINKINFO, IFLA_NET_NS_FD];
-    assert.deepEqual(attributesOf(ours.body, 16, without), attributesOf(theirs.body, 16, without));
+    assert.deepEqual(
+      attributesAsHex(ours.body, 16, without),
+      attributesAsHex(theirs.body, 16, without),
+    );
     const [peer, theirPeer] = [ours, theirs].map(({ body }) => {
       const info = decodeAttributes(decodeAttributes(body, 16).get(IFLA_LINKINFO) ?? body);
       assert.match(info.get(1)?.toString() ?? '', /^veth\0?$/);
@@ -61,32 +64,34 @@ describe('rtnetlink requests, compared with iproute2', () => {
     assert.ok(peer !== undefined && theirPeer !== undefined);
     assert.deepEqual(peer.subarray(0, 16), theirPeer.subarray(0, 16));
     assert.deepEqual(
-      attributesOf(peer, 16, [IFLA_NET_NS_FD]),
-      attributesOf(theirPeer, 16, [IFLA_NET_NS_FD]),
+      attributesAsHex(peer, 16, [IFLA_NET_NS_FD]),
+      attributesAsHex(theirPeer, 16, [IFLA_NET_NS_FD]),
     );
   });
 
   it('sets a link down', () => {
-    const ours = encoded(setLinkUp(1001, false, 'w1a'));
-    assert.deepEqual(ours.body, only(captured.linkDown).body);
-    assert.equal(ours.type, only(captured.linkDown).type);
+    const ours = roundTrip(setLinkUp(1001, false, 'w1a'));
+    assert.deepEqual(ours.body, decodeSingle(captured.linkDown).body);
+    assert.equal(ours.type, decodeSingle(captured.linkDown).type);
   });
 
   it('assigns a namespace ID', () => {
-    const theirs = only(captured.assignNsid);
-    const ours = encoded(assignNsid(6, 7));
+    const theirs = decodeSingle(captured.assignNsid);
+    const ours = roundTrip(assignNsid(6, 7));
     assert.equal(ours.type, theirs.type);
-    assert.deepEqual(attributesOf(ours.body, 4), attributesOf(theirs.body, 4));
+    assert.deepEqual(attributesAsHex(ours.body, 4), attributesAsHex(theirs.body, 4));
   });
 
   it('adds pfifo and prio qdiscs', () => {
     const fifo = { device: 1001, handle: classId(0x20, 0), parent: classId(1, 1) };
     assert.deepEqual(
-      encoded(addQdisc(fifo, packetFifo(1000))).body,
-      only(captured.packetFifo).body,
+      roundTrip(addQdisc(fifo, packetFifo(1000))).body,
+      decodeSingle(captured.packetFifo).body,
     );
-    const bands = encoded(addQdisc({ ...PLACE, handle: classId(0xca05, 0) }, priorityBands(16)));
-    const theirs = only(captured.priorityBands);
+    const bands = roundTrip(
+      addQdisc({ ...LOCATION, handle: classId(0xca05, 0) }, priorityBands(16)),
+    );
+    const theirs = decodeSingle(captured.priorityBands);
     assert.deepEqual(bands.body.subarray(0, 20), theirs.body.subarray(0, 20));
     const [our, their] = [bands, theirs].map(({ body }) => decodeAttributes(body, 20).get(2));
     // iproute2 appends an empty attribute
@@ -95,9 +100,10 @@ describe('rtnetlink requests, compared with iproute2', () => {
 
   it('adds a token bucket with the same rate, limit and burst', () => {
     const bucket = tokenBucket({ rateBitPerSec: 100e6, burstBytes: 12500, queueBytes: 5000 });
-    const [ours, theirs] = [encoded(addQdisc(PLACE, bucket)), only(captured.tokenBucket)].map(
-      ({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body),
-    );
+    const [ours, theirs] = [
+      roundTrip(addQdisc(LOCATION, bucket)),
+      decodeSingle(captured.tokenBucket),
+    ].map(({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body));
     assert.deepEqual(ours?.get(6), theirs?.get(6), 'burst');
     const [parameters, theirParameters] = [ours?.get(1), theirs?.get(1)];
     assert.equal(parameters?.length, theirParameters?.length);
@@ -117,7 +123,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
 
 describe('rtnetlink messages from the kernel', () => {
   it("decodes a bridge port from the link's own message", () => {
-    assert.deepEqual(decodeLink(only(captured.portLink)), {
+    assert.deepEqual(decodeLink(decodeSingle(captured.portLink)), {
       index: 1000,
       removed: false,
       fromBridge: false,
@@ -132,32 +138,32 @@ describe('rtnetlink messages from the kernel', () => {
   });
 
   it("decodes a bridge's message about its port", () => {
-    const port = decodeLink(only(captured.bridgeSaysPort));
+    const port = decodeLink(decodeSingle(captured.bridgePortAdded));
     assert.deepEqual(
       [port.fromBridge, port.removed, port.name, port.master, port.portState],
       [true, false, 'eth1', 2, 3],
     );
-    const gone = decodeLink(only(captured.bridgeSaysNoPort));
+    const gone = decodeLink(decodeSingle(captured.bridgePortRemoved));
     assert.deepEqual([gone.fromBridge, gone.removed, gone.index], [true, true, 1000]);
   });
 
   it('decodes a link that is not a bridge port', () => {
-    const link = decodeLink(only(captured.freeLink));
+    const link = decodeLink(decodeSingle(captured.freeLink));
     assert.deepEqual([link.master, link.portState, link.fromBridge], [0, null, false]);
   });
 
   it('decodes addresses', () => {
-    assert.deepEqual(decodeAddress(only(captured.address4)), {
+    assert.deepEqual(decodeAddress(decodeSingle(captured.address4)), {
       index: 2,
       present: true,
       address: '10.0.0.1/24',
     });
-    assert.equal(decodeAddress(only(captured.address6)).address, 'fe80::5/64');
+    assert.equal(decodeAddress(decodeSingle(captured.address6)).address, 'fe80::5/64');
   });
 
   it('decodes a qdisc and its counters', () => {
-    const state = decodeQdisc(only(captured.qdiscTbf));
-    assert.deepEqual(state.place, PLACE);
+    const state = decodeQdisc(decodeSingle(captured.qdiscTbf));
+    assert.deepEqual(state.place, LOCATION);
     assert.equal(state.kind, 'tbf');
     assert.deepEqual([state.drops, state.queuePackets], [0, 0]);
   });
@@ -182,7 +188,7 @@ const IPV6 = [
 describe('formatIpv6Bytes', () => {
   for (const [hex, text] of IPV6) {
     it(text, () => {
-      assert.equal(ipv6Text(Buffer.from(hex, 'hex')), text);
+      assert.equal(formatIpv6Bytes(Buffer.from(hex, 'hex')), text);
     });
   }
 });

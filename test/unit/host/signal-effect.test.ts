@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { signalEffect } from '../../../src/host/signal-effect.ts';
+import { predictSignalEffect } from '../../../src/host/signal-effect.ts';
 
 /** What a shell that has done `set-up` does at a signal. */
-async function effectOf(setUp, signal) {
+async function predictForShell(setUp, signal) {
   const child = spawn('bash', ['--norc', '-c', `${setUp}; echo ready; read -r`]);
   try {
     await once(child.stdout, 'data');
-    return signalEffect(child.pid, signal);
+    return predictSignalEffect(child.pid, signal);
   } finally {
     child.kill('SIGKILL');
   }
@@ -24,7 +24,7 @@ describe('predictSignalEffect', () => {
     ["trap '' TERM", 'SIGKILL', 'ends'],
   ]) {
     it(`returns '${effect}' for ${signal} after ${setUp}`, async () => {
-      assert.equal(await effectOf(setUp, signal), effect);
+      assert.equal(await predictForShell(setUp, signal), effect);
     });
   }
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { StampConverter, monotonicNs } from '../../../src/host/clock.ts';
+import { TimestampConverter, monotonicNs } from '../../../src/host/clock.ts';
 import { DatagramReceiver } from '../../../src/host/datagram-receiver.ts';
 import {
   DeadlineTimer,
@@ -7,7 +7,7 @@ import {
   Epoll,
   clearEventFd,
   openEventFd,
-  ringEventFd,
+  signalEventFd,
 } from '../../../src/host/epoll.ts';
 import { lastErrno, libc } from '../../../src/host/libc.ts';
 
@@ -16,7 +16,7 @@ const UDP = 2 | 0o2004000;
 const EAGAIN = 11;
 
 /** A pair of UDP sockets on the loopback interface, the second with time stamps. */
-function pair(): { send: number; receive: number } {
+function openSocketPair(): { send: number; receive: number } {
   const address = Buffer.alloc(16);
   address.writeUInt16LE(AF_INET, 0);
   address.set([127, 0, 0, 1], 4);
@@ -32,8 +32,8 @@ function pair(): { send: number; receive: number } {
 
 describe('DatagramReceiver', () => {
   it('receives a batch with lengths, data and timestamps', () => {
-    const { send, receive } = pair();
-    const clock = new StampConverter(0);
+    const { send, receive } = openSocketPair();
+    const clock = new TimestampConverter(0);
     const receiver = new DatagramReceiver({ batch: 4, dataBytes: 16, nameBytes: 16 });
     const before = monotonicNs();
     for (let k = 0; k < 6; k++) libc.send(send, Buffer.from(`packet ${String(k)}`), 8, 0);
@@ -47,7 +47,7 @@ describe('DatagramReceiver', () => {
         `packet ${String(k)}`,
       );
       assert.equal(receiver.names.readUInt16LE(receiver.nameOffset(k)), AF_INET);
-      const tNs = clock.labNs(receiver.control, receiver.stampOffset(k));
+      const tNs = clock.toLabNs(receiver.control, receiver.timestampOffset(k));
       // the clocks are some 100 ns apart at most where they were compared
       assert.ok(tNs > before - 1e5 && tNs < after + 1e5, `${String(before)} ${String(tNs)}`);
     }
@@ -59,7 +59,7 @@ describe('DatagramReceiver', () => {
   });
 
   it('truncates a long datagram', () => {
-    const { send, receive } = pair();
+    const { send, receive } = openSocketPair();
     const receiver = new DatagramReceiver({ batch: 2, dataBytes: 4, nameBytes: 0 });
     libc.send(send, Buffer.from('abcdefgh'), 8, 0);
     libc.send(send, Buffer.from('ij'), 2, 0);
@@ -84,7 +84,7 @@ describe('Epoll', () => {
       while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
       return fds;
     };
-    ringEventFd(event);
+    signalEventFd(event);
     assert.deepEqual(woken(), [event]);
     clearEventFd(event);
     for (let k = 0; k < 3; k++) {
@@ -97,7 +97,7 @@ describe('Epoll', () => {
     assert.deepEqual(woken(), [timer.fd], 'fires immediately for a past deadline');
     timer.arm(monotonicNs() + 1e6);
     timer.disarm();
-    ringEventFd(event);
+    signalEventFd(event);
     assert.deepEqual(woken(), [event]);
     for (const fd of [event]) libc.close(fd);
     timer.close();
@@ -114,9 +114,9 @@ describe('Epoll', () => {
       while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
       return fds;
     };
-    ringEventFd(once);
+    signalEventFd(once);
     assert.deepEqual(woken(), [once]);
-    ringEventFd(other);
+    signalEventFd(other);
     assert.deepEqual(woken(), [other]);
     epoll.change(once, EPOLL.IN + EPOLL.ONESHOT);
     assert.deepEqual(woken().sort(), [once, other].sort());

@@ -4,16 +4,16 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatProblem } from '../../../src/errors.ts';
 import { decodeText } from '../../../src/host/decode-text.ts';
-import { fileError } from '../../../src/host/file-error.ts';
-import { readTextFile, readTextFileIfAny } from '../../../src/host/text-file.ts';
-import { scratch } from '../../scratch.ts';
+import { toFileError } from '../../../src/host/file-error.ts';
+import { readTextFile, readTextFileIfExists } from '../../../src/host/text-file.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const TEXT = 'name: Zürich\r\ncost: 5 €\n';
 
 /** `text` in an encoding that Buffer has no name for. */
 const bigEndian = (text) => Buffer.from(text, 'utf16le').swap16();
 
-const problemsOf = (bytes) => {
+const decodeProblems = (bytes) => {
   try {
     decodeText(bytes, 'a.yml');
   } catch (error) {
@@ -42,7 +42,7 @@ describe('decodeText', () => {
     assert.equal(decodeText(Buffer.from('a\uFFFDb'), 'a'), 'a\uFFFDb');
   });
 
-  for (const [what, bytes, says] of [
+  for (const [what, bytes, expected] of [
     [
       'a code page',
       Buffer.from('a: b\nname: Zürich', 'latin1'),
@@ -72,14 +72,14 @@ describe('decodeText', () => {
     ],
   ] as const) {
     it(`rejects ${what} with a specific message`, () => {
-      const [said = ''] = problemsOf(bytes);
-      assert.match(said, says);
+      const [problem = ''] = decodeProblems(bytes);
+      assert.match(problem, expected);
     });
   }
 });
 
 describe('readTextFile', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (name) => join(directory.path(), name);
 
   it('names the path and the reason when it is not a readable file', () => {
@@ -109,7 +109,7 @@ describe('readTextFile', () => {
   });
 
   it('returns undefined for a missing optional file', () => {
-    assert.equal(readTextFileIfAny(at('none')), undefined);
+    assert.equal(readTextFileIfExists(at('none')), undefined);
   });
 
   it('enforces the size limit', () => {
@@ -119,11 +119,11 @@ describe('readTextFile', () => {
 
   it('reports a permission error with different codes for reading and writing', () => {
     const cause = Object.assign(new Error('EACCES'), { code: 'EACCES', path: '/x' });
-    const read = fileError(cause, { does: 'read', what: 'the lab' });
+    const read = toFileError(cause, { operation: 'read', what: 'the lab' });
     assert.deepEqual(
       [read?.code, read?.message],
       ['not-found', 'the lab /x is not accessible: permission denied'],
     );
-    assert.equal(fileError(cause, { does: 'write' })?.code, 'cannot-run-here');
+    assert.equal(toFileError(cause, { operation: 'write' })?.code, 'cannot-run-here');
   });
 });

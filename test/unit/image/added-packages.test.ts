@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import {
-  differencesOf,
-  isMadeOf,
-  nameWith,
-  packagesBeside,
-  recipeWith,
+  findLockDifferences,
+  matchesAddedPackages,
+  extendedImageName,
+  packagesNotInImage,
+  extendedImageRecipe,
 } from '../../../src/image/added-packages.ts';
 
 const haproxy = { version: '2.6.12-1', sha256: 'a'.repeat(64) };
@@ -16,41 +16,49 @@ const below = {
   packages: {},
   config: {},
 };
-const wanted = { below, packages: ['haproxy'] };
+const request = { below, packages: ['haproxy'] };
 const added = { haproxy, lua };
-const tree = { ...below, name: 'x', recipe: recipeWith(wanted, added), added };
+const manifest = { ...below, name: 'x', recipe: extendedImageRecipe(request, added), added };
 
 describe('images with added packages', () => {
   it('omits packages that the image or the base already has', () => {
-    assert.deepEqual(packagesBeside('keepalived', ['curl', 'haproxy', 'keepalived']), ['haproxy']);
+    assert.deepEqual(packagesNotInImage('keepalived', ['curl', 'haproxy', 'keepalived']), [
+      'haproxy',
+    ]);
   });
 
   it('names the image after its packages, and shortens a long name', () => {
-    assert.equal(nameWith(wanted), 'keepalived+haproxy');
+    assert.equal(extendedImageName(request), 'keepalived+haproxy');
     const many = Array.from({ length: 50 }, (_, n) => `package-${n}`);
-    const [one, other] = [many, [...many, 'zsh']].map((packages) => nameWith({ below, packages }));
+    const [one, other] = [many, [...many, 'zsh']].map((packages) =>
+      extendedImageName({ below, packages }),
+    );
     assert.ok(one.length < 100);
     assert.notEqual(one, other);
   });
 
   it('does not match a different lower image, package list or package file', () => {
-    assert.ok(isMadeOf(tree, wanted, {}));
-    assert.ok(!isMadeOf(tree, { ...wanted, packages: ['haproxy', 'zsh'] }, {}));
-    assert.ok(!isMadeOf(tree, { ...wanted, below: { ...below, layers: ['1', '3'] } }, {}));
-    assert.ok(!isMadeOf(tree, { ...wanted, below: { ...below, release: 'trixie' } }, {}));
-    assert.ok(!isMadeOf({ ...tree, added: { haproxy } }, wanted, {}));
-    assert.ok(!isMadeOf(below, wanted, {}));
+    assert.ok(matchesAddedPackages(manifest, request, {}));
+    assert.ok(!matchesAddedPackages(manifest, { ...request, packages: ['haproxy', 'zsh'] }, {}));
+    assert.ok(
+      !matchesAddedPackages(manifest, { ...request, below: { ...below, layers: ['1', '3'] } }, {}),
+    );
+    assert.ok(
+      !matchesAddedPackages(manifest, { ...request, below: { ...below, release: 'trixie' } }, {}),
+    );
+    assert.ok(!matchesAddedPackages({ ...manifest, added: { haproxy } }, request, {}));
+    assert.ok(!matchesAddedPackages(below, request, {}));
   });
 
   it('matches only if it has no other version of a locked package', () => {
-    assert.ok(isMadeOf(tree, wanted, { haproxy, zsh: lua }));
+    assert.ok(matchesAddedPackages(manifest, request, { haproxy, zsh: lua }));
     const newer = { ...haproxy, version: '2.6.12-2' };
-    assert.ok(!isMadeOf(tree, wanted, { haproxy: newer }));
-    assert.deepEqual(differencesOf(added, { haproxy: newer, lua }), [
+    assert.ok(!matchesAddedPackages(manifest, request, { haproxy: newer }));
+    assert.deepEqual(findLockDifferences(added, { haproxy: newer, lua }), [
       { name: 'haproxy', locked: newer, found: haproxy },
     ]);
     const tampered = { ...lua, sha256: 'c'.repeat(64) };
-    assert.deepEqual(differencesOf(added, { lua: tampered }), [
+    assert.deepEqual(findLockDifferences(added, { lua: tampered }), [
       { name: 'lua', locked: tampered, found: lua },
     ]);
   });

@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 import { readLabOrScenario } from '../../../src/cli/lab/lab-or-scenario.ts';
-import { packagesBeside } from '../../../src/image/added-packages.ts';
-import { ownVersion } from '../../../src/image/known-images.ts';
+import { packagesNotInImage } from '../../../src/image/added-packages.ts';
+import { builtInImageVersion } from '../../../src/image/known-images.ts';
 import {
-  lockedIn,
+  getLockedPackages,
   readLabLock,
-  withAdded,
+  addToLabLock,
   withGuessedTimes,
   writeLabLock,
 } from '../../../src/image/lab-lock.ts';
-import { ownImageOf } from '../../../src/image/resolve.ts';
-import { scratch } from '../../scratch.ts';
+import { resolveBuiltInImage } from '../../../src/image/resolve.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -27,9 +27,9 @@ describe('bundled lab locks', function () {
       const lock = readLabLock(topology.file);
       if (existsSync(topology.file)) assert.equal(lock.file, undefined);
       for (const node of topology.nodes.filter(({ packages }) => packages !== undefined)) {
-        const { name, release } = ownImageOf(node, ownVersion);
-        for (const added of packagesBeside(name, node.packages)) {
-          const locked = lockedIn(lock, release)[added];
+        const { name, release } = resolveBuiltInImage(node, builtInImageVersion);
+        for (const added of packagesNotInImage(name, node.packages)) {
+          const locked = getLockedPackages(lock, release)[added];
           assert.ok(locked?.lockedAt, `run: chaos lab lock ${topology.file}`);
           assert.equal(locked.isReplaceable, true);
         }
@@ -39,9 +39,9 @@ describe('bundled lab locks', function () {
 });
 
 describe('user lab locks', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const one = { version: '1', sha256: 'a'.repeat(64) };
-  const treeWith = (added) => ({
+  const manifestWith = (added) => ({
     name: 'x',
     layers: [],
     release: 'bookworm',
@@ -53,11 +53,15 @@ describe('user lab locks', () => {
   it('keeps the time of each package, and guesses it for entries without one', () => {
     const lab = join(path(), 'a.clab.yml');
     writeFileSync(lab, '');
-    const undated = withAdded(readLabLock(lab), treeWith({ old: one }));
-    const lock = withAdded(undated, treeWith({ old: one, fresh: one }), Date.UTC(2024, 0, 2));
+    const undated = addToLabLock(readLabLock(lab), manifestWith({ old: one }));
+    const lock = addToLabLock(
+      undated,
+      manifestWith({ old: one, fresh: one }),
+      Date.UTC(2024, 0, 2),
+    );
     writeLabLock(lock, () => undefined);
     utimesSync(lock.file, 86_400, 86_400);
-    assert.deepEqual(lockedIn(withGuessedTimes(readLabLock(lab)), 'bookworm'), {
+    assert.deepEqual(getLockedPackages(withGuessedTimes(readLabLock(lab)), 'bookworm'), {
       old: { ...one, lockedAt: '19700102T000000Z' },
       fresh: { ...one, lockedAt: '20240102T000000Z' },
     });
@@ -66,9 +70,9 @@ describe('user lab locks', () => {
   it('does not stop a run if it cannot be written, but fails chaos lab lock', () => {
     const lock = { file: join(path(), 'a.lock.json'), packages: {} };
     mkdirSync(lock.file);
-    const said = [];
-    writeLabLock(lock, (line) => said.push(line));
-    assert.match(said.join(), /cannot write .* not locked/);
+    const messages = [];
+    writeLabLock(lock, (line) => messages.push(line));
+    assert.match(messages.join(), /cannot write .* not locked/);
     assert.throws(() => writeLabLock(lock, () => undefined, true), { code: 'cannot-run-here' });
     assert.deepEqual(readdirSync(path()), ['a.lock.json']);
   });

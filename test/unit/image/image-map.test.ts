@@ -11,7 +11,7 @@ describe('ImageMap', () => {
   it('rejects a name that no node uses, and suggests a similar one', () => {
     const images = new ImageMap({ 'frr-shh': 'frr' });
     images.map('frr-ssh');
-    const refused = { code: 'usage', message: /uses the image 'frr-shh'/, hint: /frr-ssh/ };
-    assert.throws(() => images.requireUsed('a.clab.yml'), refused);
+    const expected = { code: 'usage', message: /uses the image 'frr-shh'/, hint: /frr-ssh/ };
+    assert.throws(() => images.requireUsed('a.clab.yml'), expected);
   });
 });

@@ -3,21 +3,21 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../../src/errors.ts';
 import {
-  lockedIn,
-  lockFileOf,
-  lockOfTrees,
+  getLockedPackages,
+  packageLockPathFor,
+  lockFromManifests,
   readLabLock,
-  withAdded,
+  addToLabLock,
   writeLabLock,
 } from '../../../src/image/lab-lock.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const haproxy = { version: '2.6.12-1+deb12u4', sha256: 'a'.repeat(64) };
 const zsh = { version: '1:5.9-4~x', sha256: 'b'.repeat(64) };
-const tree = { name: 'x', layers: ['1'], release: 'bookworm', packages: {}, config: {} };
+const manifest = { name: 'x', layers: ['1'], release: 'bookworm', packages: {}, config: {} };
 
 describe('lab package lock', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   let lab = '';
   let file = '';
   let locked = {};
@@ -25,36 +25,36 @@ describe('lab package lock', () => {
     lab = join(path(), 'pair.clab.yml');
     file = join(path(), 'pair.clab.lock.json');
     writeFileSync(lab, 'name: pair\n');
-    locked = withAdded({ file, packages: {} }, { ...tree, added: { zsh, haproxy } });
+    locked = addToLabLock({ file, packages: {} }, { ...manifest, added: { zsh, haproxy } });
   });
 
   it('is next to the lab file, and absent for a piped lab', () => {
-    assert.equal(lockFileOf(lab), file);
-    assert.equal(lockFileOf('-'), undefined);
-    assert.equal(lockFileOf(join(path(), 'gone.yml')), undefined);
+    assert.equal(packageLockPathFor(lab), file);
+    assert.equal(packageLockPathFor('-'), undefined);
+    assert.equal(packageLockPathFor(join(path(), 'gone.yml')), undefined);
   });
 
   it('survives writing and reading, and leaves no temporary file', () => {
     assert.deepEqual(readLabLock(lab), { file, packages: {} });
-    const said = [];
-    writeLabLock(locked, (line) => said.push(line));
-    assert.match(said.join(), /locked the package versions in .*pair\.clab\.lock\.json/);
+    const messages = [];
+    writeLabLock(locked, (line) => messages.push(line));
+    assert.match(messages.join(), /locked the package versions in .*pair\.clab\.lock\.json/);
     const read = readLabLock(lab);
     assert.deepEqual(read, locked);
-    assert.deepEqual(Object.keys(lockedIn(read, 'bookworm')), ['haproxy', 'zsh']);
-    assert.deepEqual(lockedIn(read, 'trixie'), {});
+    assert.deepEqual(Object.keys(getLockedPackages(read, 'bookworm')), ['haproxy', 'zsh']);
+    assert.deepEqual(getLockedPackages(read, 'trixie'), {});
     assert.deepEqual(readdirSync(path()).sort(), ['pair.clab.lock.json', 'pair.clab.yml']);
   });
 
   it('is unchanged if all packages are already locked', () => {
-    assert.equal(withAdded(locked, { ...tree, added: { zsh } }), locked);
-    assert.equal(withAdded(locked, tree), locked);
+    assert.equal(addToLabLock(locked, { ...manifest, added: { zsh } }), locked);
+    assert.equal(addToLabLock(locked, manifest), locked);
   });
 
   it('rejects an invalid file and reports the position', () => {
     writeLabLock(locked, () => undefined);
     const text = readFileSync(file, 'utf8');
-    const wrong = [
+    const invalidTexts = [
       [text.replace(haproxy.sha256, 'a'), /^expected a SHA-256 digest/],
       [
         text.replace(haproxy.version, String.raw`1\nPin: release *`),
@@ -63,7 +63,7 @@ describe('lab package lock', () => {
       [text.replace('chaos.packages/1', 'chaos.packages/2'), /^expected chaos\.packages\/1$/],
       [text.replace('"haproxy"', '<<<<<<< HEAD\n"haproxy"'), /./],
     ];
-    for (const [changed, says] of wrong) {
+    for (const [changed, pattern] of invalidTexts) {
       assert.notEqual(changed, text);
       writeFileSync(file, changed);
       assert.throws(
@@ -71,7 +71,7 @@ describe('lab package lock', () => {
         (error) => {
           assert.ok(error instanceof ChaosError);
           assert.equal(error.code, 'invalid');
-          assert.match(error.problems[0]?.message ?? '', says);
+          assert.match(error.problems[0]?.message ?? '', pattern);
           assert.ok((error.problems[0]?.position.line ?? 0) > 1);
           return true;
         },
@@ -80,8 +80,12 @@ describe('lab package lock', () => {
   });
 
   it('can be derived from the images of a run', () => {
-    const lock = lockOfTrees([{ ...tree, added: { zsh } }, tree, { ...tree, added: { haproxy } }]);
-    assert.deepEqual(lockedIn(lock, 'bookworm'), { zsh, haproxy });
+    const lock = lockFromManifests([
+      { ...manifest, added: { zsh } },
+      manifest,
+      { ...manifest, added: { haproxy } },
+    ]);
+    assert.deepEqual(getLockedPackages(lock, 'bookworm'), { zsh, haproxy });
     assert.equal(lock.file, undefined);
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { takeLibraryPath } from '../../../src/image/library-path.ts';
-import { scratch } from '../../scratch.ts';
+import { removeRunpath } from '../../../src/image/library-path.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const NEEDED = 1;
 const STRINGS = 5;
@@ -11,7 +11,7 @@ const DEBUG = 21;
 const LOADED_AT = 0x10000;
 
 /** A program of nothing but its headers, a dynamic section and the strings of that, loaded at another address than 0. */
-function program(entries: readonly (readonly [number, number])[], strings: string): Buffer {
+function createElf(entries: readonly (readonly [number, number])[], strings: string): Buffer {
   const file = Buffer.alloc(0x400);
   file.write('\x7fELF\x02\x01', 0, 'latin1');
   file.writeBigUInt64LE(64n, 32);
@@ -36,7 +36,7 @@ function program(entries: readonly (readonly [number, number])[], strings: strin
 const STRINGS_AT = [STRINGS, LOADED_AT + 0x300] as const;
 
 describe('removeRunpath', () => {
-  const work = scratch();
+  const work = useTempDirectory();
   const write = (file: Buffer): string => {
     const path = join(work.path(), 'program');
     writeFileSync(path, file);
@@ -45,24 +45,24 @@ describe('removeRunpath', () => {
 
   it('removes only the RUNPATH entry', () => {
     const strings = '\0libfrr.so.0\0/usr/lib/frr\0';
-    const path = write(program([[NEEDED, 1], [RUNPATH, 13], STRINGS_AT, [DEBUG, 7]], strings));
-    assert.equal(takeLibraryPath(path), '/usr/lib/frr');
-    const left = readFileSync(path);
-    const expected = program([[NEEDED, 1], STRINGS_AT, [DEBUG, 7], [0, 0]], strings);
+    const path = write(createElf([[NEEDED, 1], [RUNPATH, 13], STRINGS_AT, [DEBUG, 7]], strings));
+    assert.equal(removeRunpath(path), '/usr/lib/frr');
+    const actual = readFileSync(path);
+    const expected = createElf([[NEEDED, 1], STRINGS_AT, [DEBUG, 7], [0, 0]], strings);
     expected.writeBigUInt64LE(16n * 5n, 120 + 32);
-    assert.deepEqual(left, expected);
-    assert.equal(takeLibraryPath(path), undefined);
+    assert.deepEqual(actual, expected);
+    assert.equal(removeRunpath(path), undefined);
   });
 
   it('keeps a RUNPATH that uses $ORIGIN', () => {
-    const file = program([[RUNPATH, 1], STRINGS_AT], '\0$ORIGIN/../lib\0');
+    const file = createElf([[RUNPATH, 1], STRINGS_AT], '\0$ORIGIN/../lib\0');
     const path = write(file);
-    assert.equal(takeLibraryPath(path), undefined);
+    assert.equal(removeRunpath(path), undefined);
     assert.deepEqual(readFileSync(path), file);
   });
 
   it('ignores files that are not ELF', () => {
-    assert.equal(takeLibraryPath(write(Buffer.from('#!/bin/sh\n'))), undefined);
-    assert.equal(takeLibraryPath(write(Buffer.alloc(0))), undefined);
+    assert.equal(removeRunpath(write(Buffer.from('#!/bin/sh\n'))), undefined);
+    assert.equal(removeRunpath(write(Buffer.alloc(0))), undefined);
   });
 });

@@ -5,10 +5,10 @@ import {
   makeManDirectories,
   removeEmptyManDirectories,
 } from '../../../src/image/man-directories.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('man directories for added packages', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('keeps a directory in which a package script created a link', () => {
     const root = directory.path();

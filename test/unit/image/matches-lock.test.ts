@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { STATUS } from '../../../src/image/dpkg-status.ts';
-import { epochMsOf, lockTimes } from '../../../src/image/lock-times.ts';
-import { lockFile, packageLock } from '../../../src/image/package-lock.ts';
+import { DPKG_STATUS_PATH } from '../../../src/image/dpkg-status.ts';
+import { parseSnapshotTime, readLockTimes } from '../../../src/image/lock-times.ts';
+import { lockFileName, getPackageLock } from '../../../src/image/package-lock.ts';
 import { RECIPES } from '../../../src/image/recipes.ts';
-import { fileOfTree, usableTreesIn } from '../../../src/image/store.ts';
+import { manifestFileName, listUsableImagesIn } from '../../../src/image/store.ts';
 import { RELEASES } from '../../../src/service/release.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('stored images in snapshot mode', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
   function store(name: string, version: string): void {
-    const tree = { name, layers: [name], release: 'bookworm', packages: {}, config: {} };
+    const manifest = { name, layers: [name], release: 'bookworm', packages: {}, config: {} };
     const files = {
-      [join('images', fileOfTree(tree))]: JSON.stringify(tree),
-      [join('layers', name, STATUS)]: `Package: libexpat1\nVersion: ${version}\n`,
+      [join('images', manifestFileName(manifest))]: JSON.stringify(manifest),
+      [join('layers', name, DPKG_STATUS_PATH)]: `Package: libexpat1\nVersion: ${version}\n`,
     };
     for (const [file, text] of Object.entries(files)) {
       mkdirSync(dirname(join(path(), file)), { recursive: true });
@@ -25,9 +25,9 @@ describe('stored images in snapshot mode', () => {
   }
 
   it('skips an image in which a locked version was replaced', () => {
-    store('bird', packageLock('bookworm').packages.libexpat1.version);
+    store('bird', getPackageLock('bookworm').packages.libexpat1.version);
     store('frr', '99');
-    const usable = (environment) => usableTreesIn(path(), environment).map(({ name }) => name);
+    const usable = (environment) => listUsableImagesIn(path(), environment).map(({ name }) => name);
     assert.deepEqual(usable({}), ['bird', 'frr']);
     assert.deepEqual(usable({ CHAOS_DEBIAN_SNAPSHOT: 'http://127.0.0.1:1' }), ['bird']);
   });
@@ -35,8 +35,10 @@ describe('stored images in snapshot mode', () => {
   it('has a snapshot time for every built-in lock', () => {
     const files = readdirSync(new URL('../../../src/image', import.meta.url));
     for (const release of RELEASES) {
-      const images = Object.keys(RECIPES).filter((name) => files.includes(lockFile(release, name)));
-      const times = lockTimes(release, images).filter((time) => epochMsOf(time) > 0);
+      const images = Object.keys(RECIPES).filter((name) =>
+        files.includes(lockFileName(release, name)),
+      );
+      const times = readLockTimes(release, images).filter((time) => parseSnapshotTime(time) > 0);
       assert.equal(times.length, images.length + 1);
     }
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { configOf } from '../../../src/image/oci-config.ts';
+import { toImageConfig } from '../../../src/image/oci-config.ts';
 
 describe('toImageConfig', () => {
   it('converts an OCI configuration', () => {
@@ -7,7 +7,7 @@ describe('toImageConfig', () => {
       ...{ Entrypoint: ['/init'], Cmd: ['-v', ''], Env: ['A=b=c', 'EMPTY=', 'BARE'] },
       ...{ User: 'box:7', WorkingDir: '/srv' },
     };
-    assert.deepEqual(configOf({ config }), {
+    assert.deepEqual(toImageConfig({ config }), {
       ...{ entrypoint: ['/init'], cmd: ['-v', ''], env: { A: 'b=c', EMPTY: '', BARE: '' } },
       ...{ user: 'box:7', workingDirectory: '/srv' },
     });
@@ -15,7 +15,7 @@ describe('toImageConfig', () => {
 
   it('omits empty values', () => {
     const config = { Entrypoint: null, Cmd: [], Env: null, User: '', WorkingDir: '' };
-    assert.deepEqual(configOf({ config }), {});
-    assert.deepEqual(configOf({}), {});
+    assert.deepEqual(toImageConfig({ config }), {});
+    assert.deepEqual(toImageConfig({}), {});
   });
 });

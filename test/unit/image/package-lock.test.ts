@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import {
   compareWithLock,
-  packageLock,
-  preferencesOf,
+  getPackageLock,
+  formatAptPreferences,
   type PackageLock,
 } from '../../../src/image/package-lock.ts';
 import { RECIPES } from '../../../src/image/recipes.ts';
@@ -16,18 +16,24 @@ const file = 'keepalived_1%3a2.2.7-1+b2_amd64.deb';
 
 describe('package lock', () => {
   it('accepts the locked file', () => {
-    assert.deepEqual(compareWithLock([{ file, sha256: 'aa' }], lock), { others: [], wrong: [] });
+    assert.deepEqual(compareWithLock([{ file, sha256: 'aa' }], lock), {
+      otherVersions: [],
+      checksumMismatches: [],
+    });
   });
 
   it('rejects a different file with the locked version', () => {
-    const { others, wrong } = compareWithLock([{ file, sha256: 'bb' }], lock);
+    const { otherVersions: others, checksumMismatches: wrong } = compareWithLock(
+      [{ file, sha256: 'bb' }],
+      lock,
+    );
     assert.deepEqual(others, []);
     assert.deepEqual(wrong, ['keepalived 1:2.2.7-1+b2: sha256 bb, locked aa']);
   });
 
   it('reports different versions and unlocked packages', () => {
     const files = ['keepalived_1%3a2.2.8-1_amd64.deb', 'constructor_1_all.deb'];
-    const { others, wrong } = compareWithLock(
+    const { otherVersions: others, checksumMismatches: wrong } = compareWithLock(
       files.map((name) => ({ file: name, sha256: 'aa' })),
       lock,
     );
@@ -37,14 +43,14 @@ describe('package lock', () => {
 
   it('pins its versions for apt', () => {
     const expected = 'Package: keepalived\nPin: version 1:2.2.7-1+b2\nPin-Priority: 1001\n';
-    assert.equal(preferencesOf({ keepalived: '1:2.2.7-1+b2' }), expected);
+    assert.equal(formatAptPreferences({ keepalived: '1:2.2.7-1+b2' }), expected);
   });
 
   for (const release of RELEASES) {
     it(`locks every package of the built-in images for ${release}`, function () {
       if (process.arch !== 'x64') this.skip();
       const missing = Object.entries(RECIPES).flatMap(([image, recipe]) => {
-        const { packages } = packageLock(release, image);
+        const { packages } = getPackageLock(release, image);
         return recipe.packages.filter((name) => !Object.hasOwn(packages, name));
       });
       assert.deepEqual(missing, []);

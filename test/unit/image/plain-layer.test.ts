@@ -2,30 +2,30 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { attributeNames } from '../../../src/host/file-attributes.ts';
+import { listXattrs } from '../../../src/host/file-attributes.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
 import {
   ATTRIBUTES_FILE,
-  attributesText,
+  formatAttributes,
   isWhiteout,
   parseAttributes,
-  walk,
+  walkDirectory,
   type FileAttributes,
 } from '../../../src/image/layer-files.ts';
 import { makePlain } from '../../../src/image/make-plain.ts';
-import { oldLayers } from '../../../src/image/renew.ts';
-import { anyTree, writeTree } from '../../layer-tree.ts';
-import { scratch } from '../../scratch.ts';
+import { findLegacyLayers } from '../../../src/image/renew.ts';
+import { arbitraryFileTree, writeFileTree } from '../../layer-tree.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const isRoot = process.getuid?.() === 0;
 
 describe('plain layers', () => {
-  const work = scratch();
-  let made = 0;
+  const work = useTempDirectory();
+  let counter = 0;
 
   it('includes every chunk of a large file in the digest', () => {
     const digests = [0, 1 << 20, (3 << 20) - 1].map((changed) => {
-      const root = join(work.path(), String(made++));
+      const root = join(work.path(), String(counter++));
       mkdirSync(root);
       const file = Buffer.alloc(3 << 20);
       file[changed] = 1;
@@ -37,17 +37,17 @@ describe('plain layers', () => {
 
   it('keeps the digest of any file tree', () => {
     const types = ['directory', 'file', 'link', 'same file', 'pipe', 'whiteout'] as const;
-    const tree = anyTree(isRoot ? [...types, 'device'] : types);
+    const tree = arbitraryFileTree(isRoot ? [...types, 'device'] : types);
     fc.assert(
       fc.property(tree, (files) => {
-        const root = join(work.path(), String(made++));
-        writeTree(root, files);
+        const root = join(work.path(), String(counter++));
+        writeFileTree(root, files);
         const digest = layerDigest(root);
         makePlain(root, isRoot);
         assert.equal(layerDigest(root), digest);
         makePlain(root, isRoot);
         assert.equal(layerDigest(root), digest);
-        for (const [path, stats] of walk(root)) assertPlain(path, stats);
+        for (const [path, stats] of walkDirectory(root)) assertPlain(path, stats);
       }),
       { numRuns: 60, seed: 1 },
     );
@@ -60,7 +60,7 @@ describe('plain layers', () => {
     if (isWhiteout(stats)) return;
     assert(stats.isFile() || stats.isDirectory(), path);
     assert.equal(stats.mode & 0o444, 0o444, path);
-    assert.deepEqual(attributeNames(path), [], path);
+    assert.deepEqual(listXattrs(path), [], path);
   };
 
   it('detects layers that are not plain or are writable by other users', () => {
@@ -71,7 +71,7 @@ describe('plain layers', () => {
     }
     chmodSync(join(layers, 'open'), 0o777);
     writeFileSync(join(layers, 'no directory'), '');
-    assert.deepEqual(oldLayers(layers).toSorted(), ['no directory', 'old', 'open']);
+    assert.deepEqual(findLegacyLayers(layers).toSorted(), ['no directory', 'old', 'open']);
   });
 });
 
@@ -100,23 +100,23 @@ describe(`${ATTRIBUTES_FILE}`, () => {
     fc.assert(
       fc.property(list, (entries) => {
         const listed = new Map(entries);
-        assert.deepEqual(new Map(parseAttributes(attributesText(listed))), listed);
+        assert.deepEqual(new Map(parseAttributes(formatAttributes(listed))), listed);
       }),
       { seed: 1 },
     );
   });
 
-  const right = { mode: '100755', uid: 0, gid: 0 };
-  const wrong: Readonly<Record<string, unknown>> = {
-    'a path that climbs': { 'a/../../b': right },
-    'an absolute path': { '/etc/passwd': right },
-    'a mode that is a number': { a: { ...right, mode: 755 } },
-    'an owner who is none': { a: { ...right, uid: -1 } },
-    'a capability in words': { a: { ...right, capability: 'all' } },
-    'what nobody knows': { a: { ...right, wish: 1 } },
+  const valid = { mode: '100755', uid: 0, gid: 0 };
+  const invalid: Readonly<Record<string, unknown>> = {
+    'a path that climbs': { 'a/../../b': valid },
+    'an absolute path': { '/etc/passwd': valid },
+    'a mode that is a number': { a: { ...valid, mode: 755 } },
+    'an owner who is none': { a: { ...valid, uid: -1 } },
+    'a capability in words': { a: { ...valid, capability: 'all' } },
+    'what nobody knows': { a: { ...valid, wish: 1 } },
     'nothing for a file': { a: null },
   };
-  for (const [what, value] of Object.entries(wrong)) {
+  for (const [what, value] of Object.entries(invalid)) {
     it(`rejects ${what}`, () => {
       assert.throws(() => parseAttributes(JSON.stringify(value)), /invalid entry/);
     });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { OwnName } from '../../../src/image/recipes.ts';
+import type { BuiltInImageName } from '../../../src/image/recipes.ts';
 import {
-  ownImageOf,
-  ownImageOfContainer,
+  resolveBuiltInImage,
+  resolveContainerImage,
   upstreamVersion,
   versionNotices,
 } from '../../../src/image/resolve.ts';
@@ -14,7 +14,7 @@ const versions: Readonly<Record<string, string>> = {
   'keepalived@bookworm': '2.2.7',
   'keepalived@trixie': '2.3.3',
 };
-const versionOf = ({ name, release }: OwnName): string | undefined =>
+const lookUpVersion = ({ name, release }: BuiltInImageName): string | undefined =>
   versions[`${name}@${release}`];
 
 const node = (image: string, mappedImage: string) => ({
@@ -39,13 +39,13 @@ describe('built-in image resolution', () => {
   ] as const;
   for (const [image, mapped, name, release] of cases) {
     it(`resolves ${image || 'none'} to ${name} from ${release}`, () => {
-      assert.deepEqual(ownImageOf(node(image, mapped), versionOf), { name, release });
+      assert.deepEqual(resolveBuiltInImage(node(image, mapped), lookUpVersion), { name, release });
     });
   }
 
   it('returns undefined for a pulled image', () => {
     const pulled = { ...node('frrouting/frr:10.2.1', ''), foreign: {} };
-    assert.equal(ownImageOf(pulled, versionOf), undefined);
+    assert.equal(resolveBuiltInImage(pulled, lookUpVersion), undefined);
   });
 
   it('reports each version difference once', () => {
@@ -62,7 +62,7 @@ describe('built-in image resolution', () => {
     ];
     const topology = { name: 'l', file: 'l', nodes, links: [], notHonoured: [] } as Topology;
     assert.deepEqual(
-      versionNotices(topology, versionOf).map(({ message }) => message),
+      versionNotices(topology, lookUpVersion).map(({ message }) => message),
       [
         'frrouting/frr:10.2.1: using the built-in image "frr" 10.3 from Debian trixie instead of 10.2.1',
         'frrouting/frr:8.40: using the built-in image "frr" 8.4.4 from Debian bookworm instead of 8.40',
@@ -75,11 +75,11 @@ describe('built-in image resolution', () => {
   it('uses the default release for a container unless another is named, and suggests the closer one', () => {
     const nodes = [node('frrouting/frr:10.2.1', 'frr'), node('frr@trixie', 'frr')];
     assert.deepEqual(
-      nodes.map((one) => ownImageOfContainer(one)?.release),
+      nodes.map((one) => resolveContainerImage(one)?.release),
       ['bookworm', 'trixie'],
     );
     const topology = { name: 'l', file: 'l', nodes, links: [], notHonoured: [] } as Topology;
-    const notices = versionNotices(topology, versionOf, 'containerlab');
+    const notices = versionNotices(topology, lookUpVersion, 'containerlab');
     assert.deepEqual(
       notices.map(({ driver, message }) => [driver, message]),
       [

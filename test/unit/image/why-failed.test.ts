@@ -1,37 +1,40 @@
 import assert from 'node:assert/strict';
-import { textOf, whyFailed } from '../../../src/image/why-failed.ts';
+import { failureOutput, explainImageFailure } from '../../../src/image/why-failed.ts';
 
 describe('explainImageFailure', () => {
   it("extracts the message from skopeo's log", () => {
-    const said =
+    const stderr =
       'time="2026-12-18T16:09:13Z" level=warning msg="old"\n' +
       'time="2026-12-18T16:09:13Z" level=fatal msg="Get \\"http://x/\\": connection refused"\n';
-    const { reason, hint } = whyFailed(said);
+    const { reason, hint } = explainImageFailure(stderr);
     assert.equal(reason, 'Get "http://x/": connection refused');
     assert.match(hint ?? '', /chaos images import/);
   });
 
   it('reports a missing program', () => {
-    const said = 'Command failed with ENOENT: umoci unpack\nspawn umoci ENOENT';
-    assert.deepEqual(whyFailed(said), {
+    const stderr = 'Command failed with ENOENT: umoci unpack\nspawn umoci ENOENT';
+    assert.deepEqual(explainImageFailure(stderr), {
       reason: 'umoci is not installed',
       hint: 'apt-get install --no-install-recommends umoci',
     });
   });
 
   it('suggests export and import if apt is missing', () => {
-    assert.match(whyFailed('spawn apt-config ENOENT').hint ?? '', /images export .* images import/);
+    assert.match(
+      explainImageFailure('spawn apt-config ENOENT').hint ?? '',
+      /images export .* images import/,
+    );
   });
 
   it('suggests docker save if skopeo is too old for Docker', () => {
-    const said =
+    const stderr =
       'time="2026-12-18T16:09:13Z" level=fatal msg="Error response from daemon: client version 1.22 is too old. Minimum supported API version is 1.44"\n';
-    assert.match(whyFailed(said).hint ?? '', /docker save .* chaos images import/);
+    assert.match(explainImageFailure(stderr).hint ?? '', /docker save .* chaos images import/);
   });
 
   it("suggests installing Debian's keys", () => {
-    const said = "E: The following signatures couldn't be verified: NO_PUBKEY 6ED0E7B82643E131\n";
-    assert.match(whyFailed(said).hint ?? '', /install .* debian-archive-keyring/);
+    const stderr = "E: The following signatures couldn't be verified: NO_PUBKEY 6ED0E7B82643E131\n";
+    assert.match(explainImageFailure(stderr).hint ?? '', /install .* debian-archive-keyring/);
   });
 
   it('shows the errors of dpkg, which apt-get prints on its standard output', () => {
@@ -49,11 +52,11 @@ describe('explainImageFailure', () => {
       'Processing triggers for libc-bin (2.36-9) ...',
     ];
     const stderr = 'E: Sub-process /usr/bin/dpkg returned an error code (1)\n';
-    const { reason } = whyFailed(textOf({ stdout: stdout.join('\r\n'), stderr }));
+    const { reason } = explainImageFailure(failureOutput({ stdout: stdout.join('\r\n'), stderr }));
     assert.deepEqual(reason.split('\n  '), [stderr.trimEnd(), ...stdout.slice(2, 5)]);
   });
 
   it('gives no hint for an unknown error', () => {
-    assert.deepEqual(whyFailed('E: one\nE: two\n'), { reason: 'E: one\n  E: two' });
+    assert.deepEqual(explainImageFailure('E: one\nE: two\n'), { reason: 'E: one\n  E: two' });
   });
 });

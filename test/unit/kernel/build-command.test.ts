@@ -2,13 +2,13 @@ import { strict as assert } from 'node:assert';
 import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildCommand } from '../../../src/kernel/build-command.ts';
+import { runBuildCommand } from '../../../src/kernel/build-command.ts';
 
 describe('runBuildCommand', () => {
   let cwd = '';
   let lock = -1;
   const run = (script: string): Promise<void> =>
-    buildCommand(['sh', '-c', script], { cwd, lock, log: join(cwd, 'log') });
+    runBuildCommand(['sh', '-c', script], { cwd, lock, log: join(cwd, 'log') });
 
   beforeEach(() => {
     cwd = mkdtempSync(join(tmpdir(), 'build-command-'));

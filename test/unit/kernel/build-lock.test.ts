@@ -2,24 +2,24 @@ import { strict as assert } from 'node:assert';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lockDirectory } from '../../../src/kernel/build-lock.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('kernel build lock', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('makes the second caller wait, and reports the holder', async () => {
     const first = await lockDirectory(directory.path(), () =>
       assert.fail('the lock should be free'),
     );
-    let waitsFor = '';
-    let told = (): void => undefined;
-    const waiting = new Promise<void>((resolve) => (told = resolve));
+    let holderPid = '';
+    let notify = (): void => undefined;
+    const waiting = new Promise<void>((resolve) => (notify = resolve));
     const second = lockDirectory(directory.path(), (holder) => {
-      waitsFor = holder;
-      told();
+      holderPid = holder;
+      notify();
     });
     await waiting;
-    assert.equal(waitsFor, String(process.pid));
+    assert.equal(holderPid, String(process.pid));
     first.release();
     (await second).release();
   });
@@ -30,9 +30,9 @@ describe('kernel build lock', () => {
     );
     const step = spawn('sleep', ['1000'], { stdio: ['ignore', 'ignore', 'ignore', lock.fd] });
     lock.release();
-    let told = (): void => undefined;
-    const waiting = new Promise<void>((resolve) => (told = resolve));
-    const next = lockDirectory(directory.path(), () => told());
+    let notify = (): void => undefined;
+    const waiting = new Promise<void>((resolve) => (notify = resolve));
+    const next = lockDirectory(directory.path(), () => notify());
     await waiting;
     step.kill('SIGKILL');
     await once(step, 'exit');

@@ -1,59 +1,61 @@
 import { strict as assert } from 'node:assert';
-import { BuildPace } from '../../../src/kernel/build-pace.ts';
+import { BuildTimeEstimator } from '../../../src/kernel/build-pace.ts';
 
 const MINUTE_MS = 60_000;
 
 /** A build whose share costs `costMs` of CPU in all, at so many processors' worth a minute; what it says at each minute. */
-function estimates(costMs: number, processors: readonly number[]): readonly number[] {
-  const pace = new BuildPace();
+function simulateEstimates(costMs: number, processors: readonly number[]): readonly number[] {
+  const estimator = new BuildTimeEstimator();
   let cpuMs = 5000;
-  const said: number[] = [];
+  const estimatesMin: number[] = [];
   processors.forEach((speed, minute) => {
     for (let second = 0; second < 60; second++) {
-      pace.add({
+      estimator.add({
         atMs: minute * MINUTE_MS + second * 1000,
         cpuMs,
-        share: (cpuMs - 5000) / costMs,
+        fraction: (cpuMs - 5000) / costMs,
       });
       cpuMs += speed * 1000;
     }
-    said.push((pace.leftMs ?? NaN) / MINUTE_MS);
+    estimatesMin.push((estimator.remainingMs ?? NaN) / MINUTE_MS);
   });
-  return said;
+  return estimatesMin;
 }
 
 describe('BuildTimeEstimator', () => {
   it('estimates the remaining time at a constant speed', () => {
-    const said = estimates(20 * MINUTE_MS, [2, 2, 2, 2, 2]);
-    said.forEach((left, minute) => assert(Math.abs(left - (9 - minute)) < 0.1, String(said)));
+    const estimatesMin = simulateEstimates(20 * MINUTE_MS, [2, 2, 2, 2, 2]);
+    estimatesMin.forEach((expectedMin, minute) =>
+      assert(Math.abs(expectedMin - (9 - minute)) < 0.1, String(estimatesMin)),
+    );
   });
 
   it('adapts within a minute when the machine load changes', () => {
-    const said = estimates(20 * MINUTE_MS, [2, 2, 1, 1, 2, 2]);
+    const estimatesMin = simulateEstimates(20 * MINUTE_MS, [2, 2, 1, 1, 2, 2]);
     // 20 minutes of CPU: after 2, 2, 1, 1, 2 and 2 of them are left
-    [9, 8, 15, 14, 6, 5].forEach((left, i) =>
-      assert(Math.abs((said[i] ?? NaN) - left) < 0.5, String(said)),
+    [9, 8, 15, 14, 6, 5].forEach((expectedMin, i) =>
+      assert(Math.abs((estimatesMin[i] ?? NaN) - expectedMin) < 0.5, String(estimatesMin)),
     );
   });
 
   it('ignores progress inherited from a killed build', () => {
-    const pace = new BuildPace();
+    const estimator = new BuildTimeEstimator();
     for (let second = 0; second <= 60; second++) {
-      pace.add({ atMs: second * 1000, cpuMs: second * 2000, share: 0.5 + second / 600 });
+      estimator.add({ atMs: second * 1000, cpuMs: second * 2000, fraction: 0.5 + second / 600 });
     }
     // a tenth took a minute
-    assert(Math.abs((pace.leftMs ?? NaN) - 4 * MINUTE_MS) < 1);
+    assert(Math.abs((estimator.remainingMs ?? NaN) - 4 * MINUTE_MS) < 1);
   });
 
   it('has no estimate without enough data', () => {
-    const pace = new BuildPace();
-    assert.equal(pace.leftMs, undefined);
-    pace.add({ atMs: 0, cpuMs: 0, share: 0 });
-    pace.add({ atMs: 1000, cpuMs: 2000, share: 0.001 });
-    assert.equal(pace.leftMs, undefined);
+    const estimator = new BuildTimeEstimator();
+    assert.equal(estimator.remainingMs, undefined);
+    estimator.add({ atMs: 0, cpuMs: 0, fraction: 0 });
+    estimator.add({ atMs: 1000, cpuMs: 2000, fraction: 0.001 });
+    assert.equal(estimator.remainingMs, undefined);
     // it is stopped
-    const stopped = new BuildPace();
-    for (const atMs of [0, 1000]) stopped.add({ atMs, cpuMs: 5000, share: atMs / 10_000 });
-    assert.equal(stopped.leftMs, undefined);
+    const stopped = new BuildTimeEstimator();
+    for (const atMs of [0, 1000]) stopped.add({ atMs, cpuMs: 5000, fraction: atMs / 10_000 });
+    assert.equal(stopped.remainingMs, undefined);
   });
 });

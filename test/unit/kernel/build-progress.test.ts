@@ -5,35 +5,38 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   awaitBuild,
-  buildIn,
+  readBuildProgress,
   BuildReporter,
   type BuildListener,
 } from '../../../src/kernel/build-progress.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
-const nobody: BuildListener = { progress: () => undefined };
+const silentListener: BuildListener = { progress: () => undefined };
 
 describe('kernel build progress file', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const file = (): string => join(directory.path(), 'progress.json');
 
   it('is world-readable during the build, and removed afterwards', () => {
-    const said: string[] = [];
+    const reported: string[] = [];
     const umask = process.umask(0o077);
     try {
       using build = new BuildReporter(directory.path(), 'r', {
-        progress: (line) => said.push(line),
+        progress: (line) => reported.push(line),
       });
       build.progress('compiling');
-      const seen = buildIn(directory.path());
-      assert.deepEqual([seen?.doing, seen?.recipe, seen?.pid], ['compiling', 'r', process.pid]);
+      const progress = readBuildProgress(directory.path());
+      assert.deepEqual(
+        [progress?.doing, progress?.recipe, progress?.pid],
+        ['compiling', 'r', process.pid],
+      );
       assert.equal(statSync(file()).mode & 0o777, 0o644);
     } finally {
       process.umask(umask);
     }
-    assert.deepEqual(said, ['compiling']);
+    assert.deepEqual(reported, ['compiling']);
     assert(!existsSync(file()));
-    assert.equal(buildIn(directory.path()), undefined);
+    assert.equal(readBuildProgress(directory.path()), undefined);
   });
 
   it('is ignored after the build was killed', async () => {
@@ -41,9 +44,16 @@ describe('kernel build progress file', () => {
     const stat = readFileSync(`/proc/${build.pid}/stat`, 'utf8');
     const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
     const schema = 'chaos.kernel-progress/1';
-    const left = { schema, recipe: 'r', pid: build.pid, startTicks, doing: 'compiling', beat: 7 };
-    writeFileSync(file(), JSON.stringify(left));
-    assert.equal(buildIn(directory.path())?.beat, 7);
+    const leftover = {
+      schema,
+      recipe: 'r',
+      pid: build.pid,
+      startTicks,
+      doing: 'compiling',
+      beat: 7,
+    };
+    writeFileSync(file(), JSON.stringify(leftover));
+    assert.equal(readBuildProgress(directory.path())?.beat, 7);
     const lines: string[] = [];
     const waited = awaitBuild(directory.path(), { progress: (line) => lines.push(line) });
     build.kill('SIGKILL');
@@ -51,8 +61,8 @@ describe('kernel build progress file', () => {
     assert.equal(await waited, 'ended');
     assert.deepEqual(lines, ['compiling']);
     // another process has its pid
-    writeFileSync(file(), JSON.stringify({ ...left, pid: process.pid }));
-    assert.equal(buildIn(directory.path()), undefined);
-    assert.equal(await awaitBuild(directory.path(), nobody), 'ended');
+    writeFileSync(file(), JSON.stringify({ ...leftover, pid: process.pid }));
+    assert.equal(readBuildProgress(directory.path()), undefined);
+    assert.equal(await awaitBuild(directory.path(), silentListener), 'ended');
   });
 });

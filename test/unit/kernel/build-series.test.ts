@@ -3,12 +3,12 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChaosError } from '../../../src/errors.ts';
-import { buildFirstSeries, type SeriesWork } from '../../../src/kernel/build-series.ts';
-import { failureSummary, type BuildStage } from '../../../src/kernel/series-failure.ts';
-import { KERNEL_SERIES, seriesNamed, seriesToBuild } from '../../../src/kernel/series.ts';
+import { buildFirstSeries, type SeriesWorkspace } from '../../../src/kernel/build-series.ts';
+import { summarizeSeriesFailure, type BuildStage } from '../../../src/kernel/series-failure.ts';
+import { KERNEL_SERIES, requireSeries, seriesToBuild } from '../../../src/kernel/series.ts';
 
 const STAGES = ['download', 'patch', 'compile', 'boot'] as const;
-const stepsOf = (series: string, count = 4): string[] =>
+const stepNames = (series: string, count = 4): string[] =>
   STAGES.slice(0, count).map((stage) => `${stage} ${series}`);
 const broken = (message: string): Error => new ChaosError('cannot-run-here', message);
 const interrupted = new ChaosError('interrupted', 'Ctrl-C');
@@ -28,7 +28,7 @@ describe('the kernel build over several series', () => {
   ): Promise<readonly string[]> {
     steps = [];
     progress = [];
-    const step = (stage: BuildStage) => (work: SeriesWork) => {
+    const step = (stage: BuildStage) => (work: SeriesWorkspace) => {
       const name = `${stage} ${work.series.name}`;
       steps.push(name);
       for (const path of [work.log, join(work.out, 'object')]) appendFileSync(path, `${name}\n`);
@@ -45,13 +45,14 @@ describe('the kernel build over several series', () => {
           boot: step('boot'),
         },
       },
-      ({ version, failures }) => Promise.resolve([version, ...failures.map(failureSummary)]),
+      ({ version, failures }) =>
+        Promise.resolve([version, ...failures.map(summarizeSeriesFailure)]),
     );
   }
 
   it('builds only the first series if it works', async () => {
     assert.deepEqual(await build(), ['7.3.1-1']);
-    assert.deepEqual(steps, stepsOf('7.3'));
+    assert.deepEqual(steps, stepNames('7.3'));
     assert.deepEqual(readdirSync(cache), []);
   });
 
@@ -71,7 +72,7 @@ describe('the kernel build over several series', () => {
       const reason = `Linux 7.3 ${texts[index] ?? ''}: the cause`;
       const result = await build({ [`${stage} 7.3`]: broken('the cause\ndetails') });
       assert.deepEqual(result, ['6.12.1-1', reason]);
-      assert.deepEqual(steps, [...stepsOf('7.3', index + 1), ...stepsOf('6.12')]);
+      assert.deepEqual(steps, [...stepNames('7.3', index + 1), ...stepNames('6.12')]);
       assert.deepEqual(progress, [reason, 'trying Linux 6.12 instead']);
       assert.deepEqual(readdirSync(cache), ['failed-7.3.log']);
       assert.ok(readFileSync(join(cache, 'failed-7.3.log'), 'utf8').endsWith(`${stage} 7.3\n`));
@@ -79,10 +80,10 @@ describe('the kernel build over several series', () => {
 
     it(`does not count an interruption of the ${stage} step as a failure`, async () => {
       await assert.rejects(build({ [`${stage} 7.3`]: interrupted }), interrupted);
-      assert.deepEqual(steps, stepsOf('7.3', index + 1));
+      assert.deepEqual(steps, stepNames('7.3', index + 1));
       assert.deepEqual(await build(), ['7.3.1-1']);
       // A partly patched tree is unpacked again, a complete one is kept.
-      assert.deepEqual(steps, stepsOf('7.3').slice(index < 2 ? 0 : 2));
+      assert.deepEqual(steps, stepNames('7.3').slice(index < 2 ? 0 : 2));
     });
   }
 
@@ -114,9 +115,9 @@ describe('the kernel build over several series', () => {
 
   it('tries a failed series again if the user asks for it, and does not fall back', async () => {
     await assert.rejects(build({ 'boot 7.3': broken('panic'), 'compile 6.12': interrupted }));
-    const only = [seriesNamed('7.3', '--series')];
+    const only = [requireSeries('7.3', '--series')];
     await assert.rejects(build({ 'boot 7.3': broken('again') }, only), /did not boot: again/);
-    assert.deepEqual(steps, stepsOf('7.3'));
+    assert.deepEqual(steps, stepNames('7.3'));
     assert.deepEqual(readdirSync(join(cache, 'build')), ['recipe-6.12']);
   });
 });

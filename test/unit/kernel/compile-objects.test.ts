@@ -3,15 +3,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  definesFor,
-  objectCommands,
-  wordsOf,
+  definesHeaderMacro,
+  parseObjectCommands,
+  collectIdentifiers,
   writeObjectMakefile,
 } from '../../../src/kernel/compile-objects.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 /** What `make -n` prints for one file, but for the traps in the middle. */
-function dryLine(target: string, command: string): string {
+function dryRunLine(target: string, command: string): string {
   const directory = target.replace(/[^/]+$/, '');
   const name = target.slice(directory.length);
   const quoted = command.replaceAll("'", `'\\''`);
@@ -20,18 +20,18 @@ function dryLine(target: string, command: string): string {
 }
 
 describe('kernel object compilation', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('reads commands from a dry run, and skips build tools and link steps', () => {
     const command = `gcc -Wp,-MMD,fs/.pipe.o.d -DKBUILD_MODNAME='"pipe"' -c -o fs/pipe.o /tree/fs/pipe.c`;
     const lines = [
       ':',
-      dryLine('fs/pipe.o', command),
-      dryLine('fs/made.o', 'gcc -c -o fs/made.o fs/made.c'),
-      dryLine('scripts/kallsyms.o', 'gcc -c -o x.o /tree/x.c').replace('  CC  ', '  HOSTCC'),
+      dryRunLine('fs/pipe.o', command),
+      dryRunLine('fs/made.o', 'gcc -c -o fs/made.o fs/made.c'),
+      dryRunLine('scripts/kallsyms.o', 'gcc -c -o x.o /tree/x.c').replace('  CC  ', '  HOSTCC'),
       "set -e;  echo '  AR      fs/built-in.a'; ar cDPrST fs/built-in.a fs/pipe.o",
     ];
-    assert.deepEqual(objectCommands(lines), [
+    assert.deepEqual(parseObjectCommands(lines), [
       { target: 'fs/pipe.o', source: '/tree/fs/pipe.c', command },
     ]);
   });
@@ -53,18 +53,18 @@ describe('kernel object compilation', () => {
       );
       return at(`f${k}.c`);
     });
-    const commandOf = (k: number): string =>
+    const commandFor = (k: number): string =>
       `gcc -I${at('include')} -O1 -Wall -Wp,-MMD,d/.f${k}.o.d -DNAME='"$(pound)a"' -DKBUILD_BASENAME='"f${k}"' -c -o d/f${k}.o ${sources[k]}`;
-    const objects = objectCommands(numbers.map((k) => dryLine(`d/f${k}.o`, commandOf(k))));
+    const objects = parseObjectCommands(numbers.map((k) => dryRunLine(`d/f${k}.o`, commandFor(k))));
     assert.equal(objects.length, 24);
     const makefile = at('objects.mk');
     writeObjectMakefile(makefile, objects, { out: at(''), headers: '#include <first.h>\n' });
     const text = readFileSync(makefile, 'utf8');
     assert.equal(text.split('.gch\n').length - 1, 23);
-    const made = spawnSync('make', ['-f', makefile], { cwd: at(''), encoding: 'utf8' });
-    assert.equal(made.status, 0, made.stderr);
+    const result = spawnSync('make', ['-f', makefile], { cwd: at(''), encoding: 'utf8' });
+    assert.equal(result.status, 0, result.stderr);
     for (const k of numbers) {
-      const plain = commandOf(k)
+      const plain = commandFor(k)
         .replace(`d/.f${k}.o.d`, at('x.d'))
         .replace(`-o d/f${k}.o`, `-o ${at('plain.o')}`)
         .replace('$(pound)', '#');
@@ -72,7 +72,7 @@ describe('kernel object compilation', () => {
       assert.deepEqual(readFileSync(at(`d/f${k}.o`)), readFileSync(at('plain.o')));
       assert.equal(
         readFileSync(at(`d/.f${k}.o.cmd`), 'utf8'),
-        `savedcmd_d/f${k}.o := ${commandOf(k)}\n`,
+        `savedcmd_d/f${k}.o := ${commandFor(k)}\n`,
       );
     }
   });
@@ -80,18 +80,18 @@ describe('kernel object compilation', () => {
   it('leaves objects that fail to compile to kbuild', () => {
     const source = join(directory.path(), 'bad.c');
     writeFileSync(source, '#include "made-later.h"\n');
-    const objects = objectCommands([dryLine('bad.o', `gcc -c -o bad.o ${source}`)]);
+    const objects = parseObjectCommands([dryRunLine('bad.o', `gcc -c -o bad.o ${source}`)]);
     const makefile = join(directory.path(), 'objects.mk');
     writeObjectMakefile(makefile, objects, { out: directory.path(), headers: '' });
-    const made = spawnSync('make', ['-f', makefile], { cwd: directory.path(), encoding: 'utf8' });
-    assert.equal(made.status, 0, made.stderr);
+    const result = spawnSync('make', ['-f', makefile], { cwd: directory.path(), encoding: 'utf8' });
+    assert.equal(result.status, 0, result.stderr);
     assert.throws(() => readFileSync(join(directory.path(), 'bad.o')), { code: 'ENOENT' });
   });
 
   it('detects files that define a macro used by a header', () => {
-    const headers = wordsOf(['/* TRACE */ #ifdef OTHER // ALSO\n#endif', 'pr_fmt(x)']);
+    const headers = collectIdentifiers(['/* TRACE */ #ifdef OTHER // ALSO\n#endif', 'pr_fmt(x)']);
     assert.deepEqual([...headers], ['ifdef', 'OTHER', 'endif', 'pr_fmt', 'x']);
-    const defines = (source: string): boolean => definesFor(headers, source);
+    const defines = (source: string): boolean => definesHeaderMacro(headers, source);
     assert.equal(defines('#include <a.h>\n#define OTHER\n'), false);
     assert.equal(defines('#define pr_fmt(fmt) "x: " fmt\n#include <a.h>\n'), false);
     assert.equal(defines('#define TRACE\n#include <a.h>\n'), false);

@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert';
-import { unconfinedBy } from '../../../src/kernel/boot-check.ts';
+import { findConfinementProblem } from '../../../src/kernel/boot-check.ts';
 import { fixCommands, type DoctorCheck } from '../../../src/kernel/doctor.ts';
-import { confinement } from '../../../src/kernel/doctor-tries.ts';
+import { checkConfinement } from '../../../src/kernel/doctor-tries.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
-import { memoryDirectory } from '../../../src/kernel/memory-directory.ts';
+import { requireMemoryDirectory } from '../../../src/kernel/memory-directory.ts';
 
 describe('doctor', () => {
   it('combines packages into one command and removes duplicate fixes', () => {
@@ -68,7 +68,7 @@ describe('findProgram', () => {
 
 describe('requireMemoryDirectory', () => {
   it('rejects a size that no directory can hold, and suggests a command', () => {
-    assert.throws(() => memoryDirectory(2 ** 40), {
+    assert.throws(() => requireMemoryDirectory(2 ** 40), {
       code: 'cannot-run-here',
       hint: /mount -o remount,size=\d+M,exec \/dev\/shm/,
     });
@@ -77,16 +77,19 @@ describe('requireMemoryDirectory', () => {
 
 describe('confinement check', () => {
   it('fails when the machine cannot confine the kernel', () => {
-    const said = [
+    const output = [
       'Core dump limits :',
       'files are not confined: Function not implemented',
       'boots',
     ];
-    const unconfined = unconfinedBy(said);
-    const { ok, detail } = confinement({ warp: true }, { unconfined });
+    const unconfined = findConfinementProblem(output);
+    const { ok, detail } = checkConfinement({ warp: true }, { unconfined });
     assert.equal(ok, false);
     assert.match(detail, /^files are not confined: Function not implemented: run only labs/);
-    assert.equal(confinement({ warp: true }, { unconfined: unconfinedBy(['boots']) }).ok, true);
-    assert.equal(confinement({ warp: false }, { unconfined: undefined }).ok, false);
+    assert.equal(
+      checkConfinement({ warp: true }, { unconfined: findConfinementProblem(['boots']) }).ok,
+      true,
+    );
+    assert.equal(checkConfinement({ warp: false }, { unconfined: undefined }).ok, false);
   });
 });

@@ -3,15 +3,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  buildHint,
-  builtKernels,
-  cached,
+  kernelBuildHint,
+  listBuiltKernels,
+  listCachedKernels,
   findKernel,
   findKernelByDigest,
 } from '../../../src/kernel/find-kernel.ts';
 import type { EmbeddedKernel, KernelInfo } from '../../../src/kernel/find-kernel.ts';
 import { kernelCache } from '../../../src/kernel/places.ts';
-import { recipeDigest } from '../../../src/kernel/recipe.ts';
+import { kernelRecipeDigest } from '../../../src/kernel/recipe.ts';
 
 describe('kernels in the cache', () => {
   const before = process.env['XDG_CACHE_HOME'];
@@ -33,9 +33,9 @@ describe('kernels in the cache', () => {
   });
 
   function add(info: Partial<KernelInfo> & { readonly digest: string }): void {
-    const whole: KernelInfo = {
+    const complete: KernelInfo = {
       schema: 'chaos.kernel/1',
-      recipe: recipeDigest(),
+      recipe: kernelRecipeDigest(),
       binary: `bytes of ${info.digest}`,
       version: '7.3.4-1',
       seccomp: true,
@@ -45,14 +45,14 @@ describe('kernels in the cache', () => {
     };
     const directory = join(kernelCache(), info.digest);
     mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, 'info.json'), JSON.stringify(whole));
+    writeFileSync(join(directory, 'info.json'), JSON.stringify(complete));
   }
 
   /** What root built for everybody is found as well, where there is such: it is left out here. */
   const builtHere = (): readonly EmbeddedKernel[] =>
-    builtKernels().filter((kernel) => kernel.path.startsWith(cache));
+    listBuiltKernels().filter((kernel) => kernel.path.startsWith(cache));
   const cachedHere = (): number =>
-    cached().filter(({ directory }) => directory.startsWith(cache)).length;
+    listCachedKernels().filter(({ directory }) => directory.startsWith(cache)).length;
 
   it('finds none in an empty cache', () => {
     assert.deepEqual(builtHere(), []);
@@ -74,19 +74,19 @@ describe('kernels in the cache', () => {
   it('uses the series in CHAOS_KERNEL_SERIES, unless a kernel is requested by its digest', async () => {
     add({ digest: 'new', version: '7.3.999-1' });
     add({ digest: 'lts', version: '6.12.999-1' });
-    add({ digest: 'full', version: '6.12.999-1', recipe: recipeDigest('full') });
+    add({ digest: 'full', version: '6.12.999-1', recipe: kernelRecipeDigest('full') });
     assert.equal((await findKernel())?.digest, 'bytes of new');
     process.env['CHAOS_KERNEL_SERIES'] = '6.12';
     assert.equal((await findKernel())?.digest, 'bytes of lts');
     assert.equal((await findKernel('full'))?.digest, 'bytes of full');
     assert.equal((await findKernel('lab', ['bytes of new']))?.digest, 'bytes of new');
     assert.equal(findKernelByDigest('bytes of new')?.version, '7.3.999-1');
-    assert.equal(buildHint('full'), 'chaos kernel build --full --series 6.12');
+    assert.equal(kernelBuildHint('full'), 'chaos kernel build --full --series 6.12');
   });
 
   it('rejects an untested series in CHAOS_KERNEL_SERIES', () => {
     process.env['CHAOS_KERNEL_SERIES'] = '6.1';
-    assert.throws(() => builtKernels(), { code: 'usage', hint: 'use 7.3 or 6.12' });
+    assert.throws(() => listBuiltKernels(), { code: 'usage', hint: 'use 7.3 or 6.12' });
   });
 
   it('ignores unfinished builds', () => {

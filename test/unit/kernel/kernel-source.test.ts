@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { debianMirror } from '../../../src/host/debian-mirror.ts';
+import { resolveDebianMirror } from '../../../src/host/debian-mirror.ts';
 import { findSource, SeriesNotOffered } from '../../../src/kernel/kernel-source.ts';
 import type { KernelSource } from '../../../src/kernel/kernel-source.ts';
 
@@ -36,7 +36,7 @@ describe('finding the kernel source with apt', () => {
     suite = 'trixie',
   ): Promise<KernelSource> {
     const command = { cwd: directory, log: join(directory, 'log'), lock };
-    return findSource({ name, suite, snapshot: TIME }, debianMirror(environment), command);
+    return findSource({ name, suite, snapshot: TIME }, resolveDebianMirror(environment), command);
   }
 
   beforeEach(() => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { shortages, USUAL_SIZE } from '../../../src/kernel/limits.ts';
+import { findShortages, DEFAULT_LAB_SIZE } from '../../../src/kernel/limits.ts';
 
-const none = {
+const unlimited = {
   addressSpaceMb: Infinity,
   fileMb: Infinity,
   openFiles: Infinity,
@@ -15,7 +15,8 @@ const large = { guestMemoryMb: 6144, memoryMb: 4100, processes: 908, openFiles: 
 describe('findShortages', () => {
   it('returns none without limits', () => {
     for (const kernel of ['host', 'embedded'])
-      for (const size of [USUAL_SIZE, large]) assert.deepEqual(shortages(size, kernel, none), []);
+      for (const size of [DEFAULT_LAB_SIZE, large])
+        assert.deepEqual(findShortages(size, kernel, unlimited), []);
   });
 
   const cases = [
@@ -27,22 +28,31 @@ describe('findShortages', () => {
     [{ groupMemoryMb: 511 }, /512 MB of memory, .*cgroup.* 511 MB/, /--memory/],
     [{ machineMemoryMb: 100 }, /512 MB of memory, but only 100 MB is available/, /--jobs/],
   ]; // prettier-ignore
-  for (const [limit, what, fix] of cases)
+  for (const [limit, message, fix] of cases)
     it(`reports the required amount and the fix for ${Object.keys(limit).join()}`, () => {
-      const [found, ...others] = shortages(USUAL_SIZE, 'embedded', { ...none, ...limit });
+      const [found, ...others] = findShortages(DEFAULT_LAB_SIZE, 'embedded', {
+        ...unlimited,
+        ...limit,
+      });
       assert.deepEqual(others, []);
-      assert.match(found.what, what);
+      assert.match(found.message, message);
       assert.match(found.fix, fix);
     });
 
   it('accepts limits that are exactly sufficient', () => {
-    const exact = { ...none, addressSpaceMb: 2112, fileMb: 2048, openFiles: 164, processes: 32 };
-    assert.deepEqual(shortages(USUAL_SIZE, 'embedded', exact), []);
+    const exact = {
+      ...unlimited,
+      addressSpaceMb: 2112,
+      fileMb: 2048,
+      openFiles: 164,
+      processes: 32,
+    };
+    assert.deepEqual(findShortages(DEFAULT_LAB_SIZE, 'embedded', exact), []);
   });
 
   it("needs no memory file on the host kernel, but needs the engine's open files", () => {
-    assert.deepEqual(shortages(large, 'host', { ...none, fileMb: 1 }), []);
-    const [found] = shortages(large, 'host', { ...none, openFiles: 1024 });
-    assert.match(found.what, /1864 open files, but ulimit -Hn allows only 1024/);
+    assert.deepEqual(findShortages(large, 'host', { ...unlimited, fileMb: 1 }), []);
+    const [found] = findShortages(large, 'host', { ...unlimited, openFiles: 1024 });
+    assert.match(found.message, /1864 open files, but ulimit -Hn allows only 1024/);
   });
 });

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { argvOf } from '../../../src/host/processes.ts';
-import { takeCpu } from '../../../src/kernel/own-cpu.ts';
+import { readArgv } from '../../../src/host/processes.ts';
+import { reserveCpu } from '../../../src/kernel/own-cpu.ts';
 
 const CPUS = availableParallelism();
 const module = fileURLToPath(new URL('../../../src/kernel/own-cpu.ts', import.meta.url));
@@ -22,28 +22,28 @@ describe('reserveCpu', function () {
 
   it('gives each run an exclusive CPU while there are enough', async () => {
     const name = purpose();
-    const places = await Promise.all(Array.from({ length: CPUS }, () => takeCpu(name)));
-    assert.equal(new Set(places.map(({ cpu }) => cpu)).size, CPUS);
-    for (const { release } of places) release();
+    const reservations = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
+    assert.equal(new Set(reservations.map(({ cpu }) => cpu)).size, CPUS);
+    for (const { release } of reservations) release();
   });
 
   it('moves a run that shares its CPU as soon as another is free', async () => {
     const name = purpose();
-    const places = await Promise.all(Array.from({ length: CPUS }, () => takeCpu(name)));
-    const late = await takeCpu(name);
-    const [free] = places.filter(({ cpu }) => cpu !== late.cpu);
+    const reservations = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
+    const late = await reserveCpu(name);
+    const [free] = reservations.filter(({ cpu }) => cpu !== late.cpu);
     const child = spawn('taskset', ['--cpu-list', String(late.cpu), 'sleep', '60']);
     try {
       // taskset has set its CPU
-      while (argvOf(child.pid)[0] !== 'sleep') await sleep(5);
+      while (readArgv(child.pid)[0] !== 'sleep') await sleep(5);
       late.started(child.pid);
       free.release();
-      const cpuOf = () =>
+      const currentCpu = () =>
         /^Cpus_allowed_list:\s*(\S+)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))[1];
-      while (cpuOf() !== String(free.cpu)) await sleep(20);
+      while (currentCpu() !== String(free.cpu)) await sleep(20);
     } finally {
       child.kill('SIGKILL');
-      for (const { release } of [late, ...places]) release();
+      for (const { release } of [late, ...reservations]) release();
     }
   });
 
@@ -57,12 +57,12 @@ describe('reserveCpu', function () {
     const argv = ['--import', 'tsx', '--input-type=module', '--eval', code];
     const owner = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
     await once(owner.stdout, 'data');
-    const shared = await Promise.all(Array.from({ length: CPUS }, () => takeCpu(name)));
+    const shared = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
     assert.deepEqual(new Set(shared.map(({ others }) => others)), new Set([1]));
     owner.kill('SIGKILL');
     await once(owner, 'exit');
-    const own = await Promise.all(Array.from({ length: CPUS }, () => takeCpu(name)));
-    assert.deepEqual(new Set(own.map(({ others }) => others)), new Set([0]));
-    for (const { release } of [...shared, ...own]) release();
+    const exclusive = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
+    assert.deepEqual(new Set(exclusive.map(({ others }) => others)), new Set([0]));
+    for (const { release } of [...shared, ...exclusive]) release();
   });
 });

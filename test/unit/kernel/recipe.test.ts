@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import {
   buildDigest,
-  recipeConfig,
-  recipeDigest,
+  readRecipeConfig,
+  kernelRecipeDigest,
   recipeDirectory,
-  recipePatches,
+  listRecipePatches,
 } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES } from '../../../src/kernel/series.ts';
 
-const allPatches = (): string[] => KERNEL_SERIES.flatMap(({ name }) => recipePatches(name));
+const allPatches = (): string[] => KERNEL_SERIES.flatMap(({ name }) => listRecipePatches(name));
 
 describe('the kernel recipe', () => {
   it('has one patch of each number for each series', () => {
@@ -21,7 +21,7 @@ describe('the kernel recipe', () => {
     );
     assert.ok(numbers.length >= 12);
     for (const { name } of KERNEL_SERIES) {
-      const third = basename(recipePatches(name)[2] ?? '');
+      const third = basename(listRecipePatches(name)[2] ?? '');
       assert.equal(third, `0003-no-host-time-stamp-counter.for-${name}.patch`);
     }
   });
@@ -33,12 +33,12 @@ describe('the kernel recipe', () => {
 
   it('applies a patch that is marked "only" to just its series', () => {
     const hasBackport = (series: string): boolean =>
-      recipePatches(series).some((path) => path.endsWith('pidfd-exit-status.only-6.12.patch'));
+      listRecipePatches(series).some((path) => path.endsWith('pidfd-exit-status.only-6.12.patch'));
     assert.deepEqual(['6.12', '7.3'].map(hasBackport), [true, false]);
   });
 
   it('rejects a series that lacks a variant', () => {
-    assert.throws(() => recipePatches('7.2'), /patch 0003 has 0 variants for Linux 7\.2/);
+    assert.throws(() => listRecipePatches('7.2'), /patch 0003 has 0 variants for Linux 7\.2/);
   });
 
   it('has a diff header in each patch', () => {
@@ -47,19 +47,19 @@ describe('the kernel recipe', () => {
   });
 
   it('has no entropy source other than the seed', () => {
-    const config = recipeConfig('lab');
+    const config = readRecipeConfig('lab');
     assert.match(config, /^CONFIG_UML_RANDOM=n$/m);
     assert.match(config, /^CONFIG_HW_RANDOM=n$/m);
   });
 
   it('includes the lab configuration in the full one, which has a different digest', () => {
-    assert.ok(recipeConfig('full').startsWith(recipeConfig('lab')));
-    assert.match(recipeConfig('full'), /^CONFIG_BPF_SYSCALL=y$/m);
-    assert.notEqual(recipeDigest('full'), recipeDigest('lab'));
+    assert.ok(readRecipeConfig('full').startsWith(readRecipeConfig('lab')));
+    assert.match(readRecipeConfig('full'), /^CONFIG_BPF_SYSCALL=y$/m);
+    assert.notEqual(kernelRecipeDigest('full'), kernelRecipeDigest('lab'));
   });
 
   it('derives the build digest from the recipe and the source', () => {
-    assert.match(recipeDigest(), /^[0-9a-f]{16}$/);
+    assert.match(kernelRecipeDigest(), /^[0-9a-f]{16}$/);
     const digests = [
       ['a', '7.3.4-1'],
       ['a', '7.3.4-2'],

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert';
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
-import { eachLine, SandboxProcess } from '../../../src/kernel/sandbox-process.ts';
+import { onEachLine, SandboxProcess } from '../../../src/kernel/sandbox-process.ts';
 
 function shell(script: string): SandboxProcess {
   const child = spawn('sh', ['-c', script], { stdio: ['pipe', 'pipe', 'pipe'] });
-  const streams = { messages: child.stdout, input: child.stdin, noise: [child.stderr] };
+  const streams = { messages: child.stdout, input: child.stdin, diagnostics: [child.stderr] };
   return new SandboxProcess(child.pid ?? 0, child, streams);
 }
 
@@ -13,8 +13,8 @@ describe('onEachLine', () => {
   it('joins chunks, strips CR, and keeps an unfinished last line', async () => {
     const stream = new PassThrough();
     const lines: string[] = [];
-    eachLine(stream, (line) => lines.push(line));
-    for (const piece of ['{"a"', ':1}\r\n{"b":', '2}\n\r', '\nlast']) stream.write(piece);
+    onEachLine(stream, (line) => lines.push(line));
+    for (const chunk of ['{"a"', ':1}\r\n{"b":', '2}\n\r', '\nlast']) stream.write(chunk);
     stream.end();
     await new Promise((resolve) => stream.once('close', resolve));
     assert.deepEqual(lines, ['{"a":1}', '{"b":2}', '', 'last']);
@@ -35,7 +35,7 @@ describe('SandboxProcess', () => {
   it("delivers queued lines after the engine's first message", async () => {
     const sandbox = shell('echo "{hello}"; while read line; do echo "{$line}"; done; echo "{end}"');
     const lines: string[] = [];
-    const seen = new Promise<void>((resolve) => {
+    const resumed = new Promise<void>((resolve) => {
       sandbox.onLine((line) => {
         lines.push(line);
         if (line === '{resume}') resolve();
@@ -43,7 +43,7 @@ describe('SandboxProcess', () => {
     });
     sandbox.send('interrupt');
     sandbox.send('resume');
-    await seen;
+    await resumed;
     sandbox.kill();
     assert.deepEqual(await sandbox.exited, { code: null, signal: 'SIGKILL', stall: null });
     assert.deepEqual(lines, ['{hello}', '{interrupt}', '{resume}']);

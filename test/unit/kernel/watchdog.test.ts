@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert';
-import { Answers, isStarved } from '../../../src/kernel/watchdog.ts';
+import { KernelStatusSamples, isStarved } from '../../../src/kernel/watchdog.ts';
 
-const said = (...lines: readonly string[]): Answers => {
-  const answers = new Answers();
-  for (const line of lines) answers.hear(line);
-  return answers;
+const parseStatus = (...lines: readonly string[]): KernelStatusSamples => {
+  const status = new KernelStatusSamples();
+  for (const line of lines) status.addLine(line);
+  return status;
 };
 
 describe('isStarved', () => {
@@ -15,13 +15,13 @@ describe('isStarved', () => {
     ['what uses no time and wants none waits for ever', 0, false, 30_000, false],
     ['what gets no time has not had its chance', 0, true, 30_000, true],
   ];
-  for (const [what, usedMs, wantsCpu, silentMs, expected] of cases)
-    it(what, () => assert.equal(isStarved({ usedMs, wantsCpu }, silentMs, 30_000), expected));
+  for (const [title, usedMs, wantsCpu, silentMs, expected] of cases)
+    it(title, () => assert.equal(isStarved({ usedMs, wantsCpu }, silentMs, 30_000), expected));
 });
 
 describe('KernelStatusSamples', () => {
   it('names the most frequent process and its last location', () => {
-    const answers = said(
+    const status = parseStatus(
       'running: comm=node pid=7 tgid=7 user-ip=0 at schedule+0x1',
       'running-stack: do_poll+0x2/0x3',
       'running: comm=a b pid=9 tgid=9 user-ip=4000 at net_rx_action+0x1',
@@ -32,13 +32,13 @@ describe('KernelStatusSamples', () => {
       'running-end',
     );
     assert.equal(
-      answers.culprit().culprit,
+      status.culprit().culprit,
       'comm=a b pid=9 (2 of 5), comm=node pid=7 (1 of 5); user-ip=4000 at net_rx_action+0x1; stack: net_rx_action+0x1/0x9',
     );
   });
 
   it('lists the wires on which frames circulated, busiest first', () => {
-    const answers = said(
+    const status = parseStatus(
       'running: comm=swapper pid=0 tgid=0 user-ip=0 at x',
       ...['w1a 100', 'w2a 500', 'w2b 700', 'w12a 10', 'eth1 9000'].map(
         (n) => `running-frames: ${n}`,
@@ -47,14 +47,17 @@ describe('KernelStatusSamples', () => {
         (n) => `running-frames: ${n}`,
       ),
     );
-    assert.deepEqual(answers.culprit().busiest, [12, 2]);
+    assert.deepEqual(status.culprit().busiest, [12, 2]);
   });
 
   it('reports that the guest did not respond', () => {
-    assert.match(said().culprit().culprit, /the guest did not respond/);
+    assert.match(parseStatus().culprit().culprit, /the guest did not respond/);
   });
 
   it('records the lab time of each sample', () => {
-    assert.deepEqual(said('running-clock: 1200', 'running-clock: 1210').clockMs, [1200, 1210]);
+    assert.deepEqual(
+      parseStatus('running-clock: 1200', 'running-clock: 1210').clockMs,
+      [1200, 1210],
+    );
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { boundFiles, readBinds, writeNodeFiles } from '../../../src/lab/node-files.ts';
+import { toBoundFiles, readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
 import type { TopologyNode } from '../../../src/lab/topology.ts';
 
 describe('node files', () => {
@@ -20,13 +20,13 @@ describe('node files', () => {
         { source: 'lab/data/empty', target: join(root, 'node/logs'), readOnly: false },
       ],
     } as unknown as TopologyNode;
-    const files = readBinds(node, root);
+    const files = readBoundNodeFiles(node, root);
     writeNodeFiles(files);
     assert.equal(readFileSync(join(root, 'node/data/a.txt'), 'utf8'), 'a');
     for (const path of ['node/data/empty', 'node/logs']) {
       assert.ok(statSync(join(root, path)).isDirectory(), path);
     }
-    assert.equal(boundFiles(files)(join(root, 'node/data/a.txt')), 'a');
-    assert.equal(boundFiles(files)(join(root, 'node/logs')), undefined);
+    assert.equal(toBoundFiles(files)(join(root, 'node/data/a.txt')), 'a');
+    assert.equal(toBoundFiles(files)(join(root, 'node/logs')), undefined);
   });
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { startServices } from '../../../src/lab/node-services.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('node services', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('continues after an unknown configuration line, also on restart', async () => {
     const notices = [];
@@ -47,15 +47,15 @@ describe('node services', () => {
   });
 
   /** What is told of a service that was started and has ended so, with what it wrote. */
-  async function toldOf(name, end, log) {
+  async function warningsAfterExit(name, end, log) {
     const runDirectory = directory.path();
     const netns = openSync('/proc/self/ns/net', 'r');
-    let over;
+    let notifyExit;
     const node = {
       ...{ name: 'r1', topology: { exec: [] }, netnsFd: netns },
       startDaemon(_argv, { logPath }, onEnd) {
         writeFileSync(logPath, log);
-        over = onEnd;
+        notifyExit = onEnd;
         return { pid: 7 };
       },
     };
@@ -64,10 +64,10 @@ describe('node services', () => {
     const start = { services: [service], setUp: [], configure: [] };
     await startServices(node, start, { runDirectory, signal, onEvent: () => undefined });
     assert.deepEqual(node.services[0].complaints(), [], 'a running service has no warnings');
-    over(end);
-    const told = node.services[0].complaints();
+    notifyExit(end);
+    const warnings = node.services[0].complaints();
     closeSync(netns);
-    return told.map(({ message, isOtherLab }) => `${isOtherLab ? 'x' : '-'} ${message}`);
+    return warnings.map(({ message, isOtherLab }) => `${isOtherLab ? 'x' : '-'} ${message}`);
   }
 
   for (const [name, end, log, expected] of [
@@ -87,6 +87,6 @@ describe('node services', () => {
   ])
     // prettier-ignore
     it(`classifies the exit of ${name} with ${end.signal ?? end.code}`, async () => {
-      assert.deepEqual(await toldOf(name, end, log), expected === undefined ? [] : [expected]);
+      assert.deepEqual(await warningsAfterExit(name, end, log), expected === undefined ? [] : [expected]);
     });
 });

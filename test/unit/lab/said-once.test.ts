@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { saidOnce } from '../../../src/lab/topology.ts';
+import { mergeEqualNotices } from '../../../src/lab/topology.ts';
 
 const position = { file: 'a.clab.yml', line: 1, column: 1 };
 const notice = (node, message, more = {}) => ({ node, key: 'binds', message, position, ...more });
-const said = (notices) => saidOnce(notices).map(({ node, message }) => [node, message]);
+const merge = (notices) => mergeEqualNotices(notices).map(({ node, message }) => [node, message]);
 
 describe('mergeEqualNotices', () => {
   it('merges equal notices into one that lists the nodes', () => {
@@ -13,7 +13,7 @@ describe('mergeEqualNotices', () => {
       notice('b', 'no x'),
       notice('c', 'no x', { driver: 'netns' }),
     ];
-    assert.deepEqual(said(notices), [
+    assert.deepEqual(merge(notices), [
       [undefined, 'no x (a, b)'],
       ['a', 'no y'],
       ['c', 'no x'],
@@ -22,6 +22,6 @@ describe('mergeEqualNotices', () => {
 
   it('lists only the first nodes of many', () => {
     const many = Array.from({ length: 12 }, (_, k) => notice(`r${k}`, 'no x'));
-    assert.deepEqual(said(many), [[undefined, 'no x (r0, r1, r2, r3, r4 and 7 more)']]);
+    assert.deepEqual(merge(many), [[undefined, 'no x (r0, r1, r2, r3, r4 and 7 more)']]);
   });
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { LabStages, serveInStages } from '../../../src/lab/serve-node.ts';
+import { LabStages, startNodeInStages } from '../../../src/lab/serve-node.ts';
 
 describe('startNodeInStages', () => {
   /** In which order nodes without daemons run their exec lines; each line takes as long as it says. */
-  async function orderOf(nodes) {
+  async function execOrder(nodes) {
     const stages = new LabStages();
     const order = [];
     const signal = new AbortController().signal;
@@ -19,7 +19,7 @@ describe('startNodeInStages', () => {
             return { argv, code: 0, signal: null, stdout: '', stderr: '' };
           },
         };
-        return serveInStages(node, start, context, stages);
+        return startNodeInStages(node, start, context, stages);
       }),
     );
     return order;
@@ -31,11 +31,15 @@ describe('startNodeInStages', () => {
     const first = { name: 'first', takesMs: 30 };
     for (const until of ['created', 'linked']) {
       const third = { name: 'third', ...wait('second', until, 'created') };
-      assert.deepEqual(await orderOf([third, second, first]), ['first', 'second', 'third'], until);
+      assert.deepEqual(
+        await execOrder([third, second, first]),
+        ['first', 'second', 'third'],
+        until,
+      );
     }
     // who waits before its daemons has been created all the same
     const late = { name: 'second', ...wait('first', 'healthy') };
     const third = { name: 'third', ...wait('second', 'linked', 'created') };
-    assert.deepEqual(await orderOf([third, late, first]), ['first', 'third', 'second']);
+    assert.deepEqual(await execOrder([third, late, first]), ['first', 'third', 'second']);
   });
 });

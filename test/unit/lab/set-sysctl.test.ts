@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LabContext } from '../../../src/lab/lab.ts';
-import { askedSysctls, isOfNetwork, setSysctl } from '../../../src/lab/set-sysctl.ts';
+import { toSysctlNode, isNetworkSysctl, setSysctl } from '../../../src/lab/set-sysctl.ts';
 
 describe('node sysctls', () => {
   for (const key of ['net.ipv4.ip_forward', 'net/ipv4/conf/eth1.10/forwarding']) {
     it(`accepts ${key}`, () => {
-      assert(isOfNetwork(key));
+      assert(isNetworkSysctl(key));
     });
   }
 
@@ -22,7 +22,7 @@ describe('node sysctls', () => {
     '',
   ]) {
     it(`rejects the host-wide or invalid key '${key}'`, () => {
-      assert(!isOfNetwork(key));
+      assert(!isNetworkSysctl(key));
     });
   }
 
@@ -33,7 +33,12 @@ describe('node sysctls', () => {
       writeFileSync(file, 'before');
       const notices: unknown[] = [];
       const context = { onEvent: (event: unknown) => notices.push(event) } as unknown as LabContext;
-      setSysctl(`../..${file}`, '7', { name: 'a', asked: new Set([`../..${file}`]) }, context);
+      setSysctl(
+        `../..${file}`,
+        '7',
+        { name: 'a', configuredKeys: new Set([`../..${file}`]) },
+        context,
+      );
       assert.equal(readFileSync(file, 'utf8'), 'before');
       assert.match(JSON.stringify(notices), /"node":"a","key":"sysctls".*affect the whole machine/);
     } finally {
@@ -44,9 +49,9 @@ describe('node sysctls', () => {
   it('uses a different notice key for a missing sysctl that the lab file sets', () => {
     const notices = [];
     const context = { onEvent: (event) => notices.push(event) };
-    const ofImage = { sysctls: { 'net.of.image': '1', 'net.of.both': '1' } };
-    const sysctls = { ...ofImage.sysctls, 'net.of.both': '0', 'net.of.lab': '1' };
-    const node = askedSysctls({ name: 'a', sysctls }, ofImage);
+    const image = { sysctls: { 'net.of.image': '1', 'net.of.both': '1' } };
+    const sysctls = { ...image.sysctls, 'net.of.both': '0', 'net.of.lab': '1' };
+    const node = toSysctlNode({ name: 'a', sysctls }, image);
     for (const [key, value] of Object.entries(sysctls)) setSysctl(key, value, node, context);
     assert.deepEqual(
       notices.map(({ key, message }) => [key, message]),

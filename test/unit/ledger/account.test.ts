@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
-import { ledgerAccount } from '../../../src/ledger/account.ts';
-import { ledgerLogs, type LedgerLog } from '../../../src/ledger/ledger-log.ts';
-import { numbersOf, runsText } from '../../../src/ledger/runs.ts';
-import { eventsOf, madeHistory, type Fault } from './made-history.ts';
+import { computeLedgerStats } from '../../../src/ledger/account.ts';
+import { extractLedgerLogs, type LedgerLog } from '../../../src/ledger/ledger-log.ts';
+import { parseNumberRanges, formatNumberRanges } from '../../../src/ledger/runs.ts';
+import { toRunEvents, generateHistory, type HistoryAnomaly } from './made-history.ts';
 
-const FAULTS: readonly Fault[] = ['none', 'lost', 'duplicated', 'stale', 'reordered'];
+const FAULTS: readonly HistoryAnomaly[] = ['none', 'lost', 'duplicated', 'stale', 'reordered'];
 const S = 1e9;
 
-function accountOf(log: LedgerLog) {
-  return ledgerAccount(log, { fromNs: 0, toNs: log.closedNs ?? 60 * S });
+function computeStats(log: LedgerLog) {
+  return computeLedgerStats(log, { fromNs: 0, toNs: log.closedNs ?? 60 * S });
 }
 
 describe('computeLedgerStats', () => {
   it('finds exactly the planted anomalies in 1,000 histories', () => {
-    const found = new Map<Fault, number>();
+    const found = new Map<HistoryAnomaly, number>();
     for (let seed = 1; seed <= 1000; seed += 1) {
       const fault = FAULTS[seed % FAULTS.length]!;
-      const { log, planted } = madeHistory(seed, fault);
-      const account = accountOf(log);
+      const { log, planted } = generateHistory(seed, fault);
+      const stats = computeStats(log);
       const expected = { lost: 0, duplicated: 0, stale: 0, reordered: 0, [fault]: planted };
-      const { classes, reordered, registers } = account;
-      const got = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered }; // prettier-ignore
+      const { classes, reordered, registers } = stats;
+      const actual = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered }; // prettier-ignore
       delete (expected as Record<string, number>)['none'];
-      assert.deepEqual(got, expected, `seed ${String(seed)}, ${fault}`);
+      assert.deepEqual(actual, expected, `seed ${String(seed)}, ${fault}`);
       assert.equal(
         registers?.linearizable,
         expected.stale > 0 ? 'no' : 'yes',
@@ -34,10 +34,10 @@ describe('computeLedgerStats', () => {
   });
 
   it('depends only on the event log', () => {
-    const { log } = madeHistory(3, 'lost');
-    const text = eventsOf(log).map((event) => JSON.stringify(event));
-    const [read] = ledgerLogs(text.map((line) => JSON.parse(line)));
-    assert.deepEqual(accountOf(read!), accountOf(log));
+    const { log } = generateHistory(3, 'lost');
+    const text = toRunEvents(log).map((event) => JSON.stringify(event));
+    const [read] = extractLedgerLogs(text.map((line) => JSON.parse(line)));
+    assert.deepEqual(computeStats(read!), computeStats(log));
   });
 
   const request = { type: 'store-request', ledger: 'l', client: 'a', member: 'm1' } as const;
@@ -48,19 +48,19 @@ describe('computeLedgerStats', () => {
 
   it('classifies records as unknown when a member was not read', () => {
     const requests = [append(1, 1), append(2, 2), append(3, 3, 'failed')];
-    const none = accountOf({ ledger: 'l', requests, contents: [], closedNs: 60 * S });
+    const none = computeStats({ ledger: 'l', requests, contents: [], closedNs: 60 * S });
     assert.deepEqual([none.classes.acked, none.classes.unknown], [0, 3]);
     const contents = [content('m1', '1-2'), content('m2', null)];
-    const half = accountOf({ ledger: 'l', requests, contents, closedNs: 60 * S });
+    const half = computeStats({ ledger: 'l', requests, contents, closedNs: 60 * S });
     assert.deepEqual([half.classes.acked, half.classes.unknown, half.classes.lost], [0, 3, 0]);
     assert.deepEqual(half.members.map(({ isRead }) => isRead), [true, false]); // prettier-ignore
-    const lacking = accountOf({ ledger: 'l', requests, contents: [content('m1', '1'), content('m2', null)], closedNs: 60 * S }); // prettier-ignore
-    assert.deepEqual([lacking.classes.lost, lacking.classes.unknown], [1, 2]);
+    const withMissingRecord = computeStats({ ledger: 'l', requests, contents: [content('m1', '1'), content('m2', null)], closedNs: 60 * S }); // prettier-ignore
+    assert.deepEqual([withMissingRecord.classes.lost, withMissingRecord.classes.unknown], [1, 2]);
   });
 
   it('distinguishes writes without a response from rejected writes', () => {
     const requests = [append(1, 1, 'unknown'), append(2, 2, 'unknown'), append(3, 3, 'failed')];
-    const { classes, told } = accountOf({ ledger: 'l', requests, contents: [content('m1', '2')], closedNs: 60 * S }); // prettier-ignore
+    const { classes, told } = computeStats({ ledger: 'l', requests, contents: [content('m1', '2')], closedNs: 60 * S }); // prettier-ignore
     assert.deepEqual(told, { acked: 0, failed: 1, unknown: 2 });
     assert.deepEqual([classes.recovered, classes.failed], [1, 2]);
   });
@@ -68,7 +68,7 @@ describe('computeLedgerStats', () => {
   it('counts an outage that is still open at the end', () => {
     const requests = [append(1, 1), append(2, 5), append(3, 6), append(4, 40, 'unknown')];
     const outageOf = (closedNs: number) =>
-      accountOf({ ledger: 'l', requests, contents: [], closedNs }).clients[0]?.outage;
+      computeStats({ ledger: 'l', requests, contents: [], closedNs }).clients[0]?.outage;
     assert.deepEqual(outageOf(60 * S), { fromNs: 6 * S + 1, toNs: 60 * S, isOpen: true });
     assert.deepEqual(outageOf(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOpen: false });
   });
@@ -85,13 +85,13 @@ describe('computeLedgerStats', () => {
     ];
     const records = { a: '1', b: '1-2' };
     const contents = ['m1', 'm2'].map((member) => ({ ...content(member, ''), records }));
-    const { lost, clients } = accountOf({ ledger: 'l', requests, contents, closedNs: 10 * S });
+    const { lost, clients } = computeStats({ ledger: 'l', requests, contents, closedNs: 10 * S });
     assert.equal(lost?.count, 3);
     assert.deepEqual(lost.divided, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 }); // prettier-ignore
-    assert.deepEqual(clients.map((one) => one.lost), [3, 0]); // prettier-ignore
+    assert.deepEqual(clients.map((item) => item.lost), [3, 0]); // prettier-ignore
     // behind proxies nobody knows who did
-    const behind = contents.map((one) => ({ ...one, member: `behind ${one.member}` }));
-    const proxied = accountOf({ ledger: 'l', requests, contents: behind, closedNs: 10 * S });
+    const behind = contents.map((item) => ({ ...item, member: `behind ${item.member}` }));
+    const proxied = computeStats({ ledger: 'l', requests, contents: behind, closedNs: 10 * S });
     assert.deepEqual([proxied.lost?.count, proxied.lost?.divided], [3, null]);
   });
 
@@ -104,7 +104,7 @@ describe('computeLedgerStats', () => {
       return { ...append(i, atS, isServed ? 'acked' : 'failed'), member };
     });
     const contents = [content('m1', '0-9,24-31'), content('m2', '0-9,14-20')];
-    const { lost } = accountOf({ ledger: 'l', requests, contents, closedNs: 16 * S });
+    const { lost } = computeStats({ ledger: 'l', requests, contents, closedNs: 16 * S });
     assert.deepEqual(lost?.takers, [
       { member: 'm2', count: 7, fromNs: 7 * S + 1, toNs: 10 * S + 1 },
       { member: 'm1', count: 8, fromNs: 12 * S + 1, toNs: 15.5 * S + 1 },
@@ -116,8 +116,8 @@ describe('computeLedgerStats', () => {
 describe('number ranges', () => {
   it('preserve order and repetitions', () => {
     for (const numbers of [[], [7], [1, 2, 3, 9, 8, 8, 10], [2, 1]]) {
-      assert.deepEqual(numbersOf(runsText(numbers)), numbers);
+      assert.deepEqual(parseNumberRanges(formatNumberRanges(numbers)), numbers);
     }
-    assert.equal(runsText([1, 2, 3, 9, 8]), '1-3,9,8');
+    assert.equal(formatNumberRanges([1, 2, 3, 9, 8]), '1-3,9,8');
   });
 });

@@ -1,27 +1,37 @@
 import assert from 'node:assert/strict';
 import type { RegisterOperation, RegisterValue } from '../../../src/ledger/register-operation.ts';
-import { smallestProof } from '../../../src/ledger/smallest-proof.ts';
-import { randomOf } from './made-history.ts';
-import { linearizability, type Act, type Operation } from './search-order.ts';
+import { findSmallestProof } from '../../../src/ledger/smallest-proof.ts';
+import { createRandom } from './made-history.ts';
+import {
+  checkLinearizability,
+  type RegisterAction,
+  type HistoryOperation,
+} from './search-order.ts';
 
-type Times = readonly [invokedNs: number, completedNs: number];
+type OperationTimes = readonly [invokedNs: number, completedNs: number];
 
-function operation<A extends Act>(act: A, [invokedNs, completedNs]: Times) {
+function operation<A extends RegisterAction>(act: A, [invokedNs, completedNs]: OperationTimes) {
   return { client: 'c', register: 'r', act, invokedNs, completedNs };
 }
-const write = (value: RegisterValue, ...times: Times) => operation({ type: 'write', value }, times);
-const read = (value: RegisterValue, ...times: Times) => operation({ type: 'read', value }, times);
+const write = (value: RegisterValue, ...times: OperationTimes) =>
+  operation({ type: 'write', value }, times);
+const read = (value: RegisterValue, ...times: OperationTimes) =>
+  operation({ type: 'read', value }, times);
 const swap = (
   expected: RegisterValue,
   value: RegisterValue,
   applied: boolean | null,
-  ...times: Times
+  ...times: OperationTimes
 ) =>
   // prettier-ignore
   operation({ type: 'compare-and-set', expected, value, applied }, times);
 
 /** Small histories with a known answer; those of MIT 6.824 are tests of Porcupine too. */
-const KNOWN: readonly { of: string; answer: 'yes' | 'no'; operations: Operation[] }[] = [
+const KNOWN_HISTORIES: readonly {
+  of: string;
+  answer: 'yes' | 'no';
+  operations: HistoryOperation[];
+}[] = [
   {
     of: 'reads beside a write see old and new (MIT 6.824, quiz 2 of 2017)',
     answer: 'yes',
@@ -65,40 +75,40 @@ const KNOWN: readonly { of: string; answer: 'yes' | 'no'; operations: Operation[
 ];
 
 describe('register linearizability', () => {
-  for (const { of, answer, operations } of KNOWN) {
+  for (const { of, answer, operations } of KNOWN_HISTORIES) {
     it(`returns '${answer}' for: ${of}`, () => {
-      assert.equal(linearizability(operations), answer);
+      assert.equal(checkLinearizability(operations), answer);
     });
   }
 
   it('checks each register separately', () => {
     const other = read(null, 6, 7);
-    assert.equal(linearizability([write(1, 0, 1), other]), 'no');
-    assert.equal(linearizability([write(1, 0, 1), { ...other, register: 's' }]), 'yes');
+    assert.equal(checkLinearizability([write(1, 0, 1), other]), 'no');
+    assert.equal(checkLinearizability([write(1, 0, 1), { ...other, register: 's' }]), 'yes');
   });
 
   it('returns not-decided when the search would take too long', () => {
     const operations = Array.from({ length: 40 }, (_, i) => write(i, 0, 100));
     operations.push(read(-1, 0, 100));
-    assert.equal(linearizability(operations, 1000), 'not-decided');
-    assert.equal(linearizability(operations.slice(0, 40), 1000), 'yes');
+    assert.equal(checkLinearizability(operations, 1000), 'not-decided');
+    assert.equal(checkLinearizability(operations.slice(0, 40), 1000), 'yes');
   });
 });
 
 /** Overlapping operations with values at random: about half of these histories have no order. */
-function anyHistory(seed: number): RegisterOperation[] {
-  const below = randomOf(seed);
-  const count = 3 + below(7);
-  const values = Array.from({ length: 1 + below(4) }, (_, i) => i);
-  const times = (): Times => {
-    const from = below(40);
-    return [from, below(12) === 0 ? Infinity : from + below(25)];
+function randomHistory(seed: number): RegisterOperation[] {
+  const randomBelow = createRandom(seed);
+  const count = 3 + randomBelow(7);
+  const values = Array.from({ length: 1 + randomBelow(4) }, (_, i) => i);
+  const times = (): OperationTimes => {
+    const from = randomBelow(40);
+    return [from, randomBelow(12) === 0 ? Infinity : from + randomBelow(25)];
   };
   return [
     ...values.map((value) => write(value, ...times())),
     ...Array.from({ length: count }, () => {
       const [from, to] = times();
-      return read([null, ...values][below(values.length + 1)]!, from, Math.min(to, 99));
+      return read([null, ...values][randomBelow(values.length + 1)]!, from, Math.min(to, 99));
     }),
   ];
 }
@@ -107,14 +117,14 @@ describe('findSmallestProof', () => {
   it('finds a minimal proof exactly when the exhaustive search finds no order', () => {
     let broken = 0;
     for (let seed = 1; seed <= 3000; seed += 1) {
-      const operations = anyHistory(seed);
-      const answer = linearizability(operations);
-      const proof = smallestProof(operations);
+      const operations = randomHistory(seed);
+      const answer = checkLinearizability(operations);
+      const proof = findSmallestProof(operations);
       assert.equal(proof === undefined, answer === 'yes', `seed ${String(seed)}`);
       if (proof === undefined) continue;
       broken += 1;
-      assert.equal(linearizability(proof), 'no', `seed ${String(seed)}`);
-      if (broken % 10 === 0) assert.equal(proof.length, sizeOfSmallest(operations), `seed ${String(seed)}`); // prettier-ignore
+      assert.equal(checkLinearizability(proof), 'no', `seed ${String(seed)}`);
+      if (broken % 10 === 0) assert.equal(proof.length, bruteForceProofSize(operations), `seed ${String(seed)}`); // prettier-ignore
     }
     assert.ok(broken > 500 && broken < 2900, String(broken));
   });
@@ -122,29 +132,29 @@ describe('findSmallestProof', () => {
   it('handles very long histories', () => {
     // three clients write and read one register in turn, two hundred requests a second, for ten minutes
     const operations = Array.from({ length: 120_000 }, (_, i) => {
-      const times: Times = [i * 5e6, i * 5e6 + 4e6];
+      const times: OperationTimes = [i * 5e6, i * 5e6 + 4e6];
       const round = Math.floor(i / 2);
       return i % 2 === 0 ? write(round, ...times) : read(round, ...times);
     });
-    assert.equal(smallestProof(operations), undefined);
+    assert.equal(findSmallestProof(operations), undefined);
     const stale = { ...operations.at(-1)!, act: { type: 'read', value: 1000 } } as const;
-    assert.equal(smallestProof([...operations.slice(0, -1), stale])?.length, 3);
+    assert.equal(findSmallestProof([...operations.slice(0, -1), stale])?.length, 3);
   });
 
   it('returns only the read when its value was never written', () => {
-    assert.deepEqual(smallestProof([write(1, 0, 1), read(7, 2, 3)]), [read(7, 2, 3)]);
+    assert.deepEqual(findSmallestProof([write(1, 0, 1), read(7, 2, 3)]), [read(7, 2, 3)]);
   });
 });
 
 /** By trying every subset in which each value that is read is written. */
-function sizeOfSmallest(operations: readonly RegisterOperation[]): number {
+function bruteForceProofSize(operations: readonly RegisterOperation[]): number {
   let smallest = Infinity;
   for (let mask = 1; mask < 2 ** operations.length; mask += 1) {
     const subset = operations.filter((_, i) => (mask & (1 << i)) !== 0);
     if (subset.length >= smallest) continue;
     const written = new Set(subset.flatMap(({ act }) => (act.type === 'write' ? [act.value] : [])));
-    const isWhole = subset.every(({ act }) => act.value === null || written.has(act.value));
-    if (isWhole && linearizability(subset) === 'no') smallest = subset.length;
+    const isComplete = subset.every(({ act }) => act.value === null || written.has(act.value));
+    if (isComplete && checkLinearizability(subset) === 'no') smallest = subset.length;
   }
   return smallest;
 }

@@ -1,9 +1,9 @@
 /** Requests of the ledger `orders`. Each begins at the given second and is acknowledged 100 ms later. */
-function request(client: string, second: number, asked: object, revision?: number) {
+function request(client: string, second: number, operation: object, revision?: number) {
   const since = Math.round(second * 1e9);
   return {
     ...{ type: 'store-request', ledger: 'orders', client, member: 'db', told: 'acked' },
-    ...{ since, t: since + 1e8, ...asked },
+    ...{ since, t: since + 1e8, ...operation },
     ...(revision !== undefined && { revision }),
   };
 }
@@ -24,6 +24,6 @@ export function timedOut({ revision: _, ...rest }) {
   return { ...rest, told: 'unknown', problem: 'timeout' };
 }
 
-export function logOf(requests) {
+export function toLedgerLog(requests) {
   return { ledger: 'orders', requests, contents: [], closedNs: 100e9 };
 }

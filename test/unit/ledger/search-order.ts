@@ -1,6 +1,6 @@
 import type { RegisterOperation, RegisterValue } from '../../../src/ledger/register-operation.ts';
 
-export type Act =
+export type RegisterAction =
   | RegisterOperation['act']
   /** `applied` null: nobody was told whether the value was the one that was expected */
   | {
@@ -10,51 +10,57 @@ export type Act =
       readonly applied: boolean | null;
     };
 
-export type Operation = Omit<RegisterOperation, 'act'> & { readonly act: Act };
+export type HistoryOperation = Omit<RegisterOperation, 'act'> & { readonly act: RegisterAction };
 
 /** Could all operations have taken effect one after the other, each between its beginning and its end? */
 export type Linearizability = 'yes' | 'no' | 'not-decided';
 
 /** Steps of the search in all, so that an answer comes in about a second. */
-const MOST_STEPS = 300_000;
+const MAX_STEPS = 300_000;
 
 /**
  * Wing and Gong's search for an order in which every operation could have taken effect, with Lowe's memo of what was tried.
  * Registers are independent of each other, so each is searched alone (P-compositionality). Exact for any history, and slow: what
  * decides in runs is compared with it.
  */
-export function linearizability(
-  operations: readonly Operation[],
-  mostSteps: number = MOST_STEPS,
+export function checkLinearizability(
+  operations: readonly HistoryOperation[],
+  maxSteps: number = MAX_STEPS,
 ): Linearizability {
-  const budget = { steps: mostSteps };
-  const answers = new Set(
-    byRegister(operations).map((own) => searchOrder(withoutUnseen(own), budget)),
+  const budget = { steps: maxSteps };
+  const results = new Set(
+    groupByRegister(operations).map((registerOperations) =>
+      searchOrder(withoutUnobservedWrites(registerOperations), budget),
+    ),
   );
-  if (answers.has('no')) return 'no';
-  return answers.has('not-decided') ? 'not-decided' : 'yes';
+  if (results.has('no')) return 'no';
+  return results.has('not-decided') ? 'not-decided' : 'yes';
 }
 
-function byRegister(operations: readonly Operation[]): readonly (readonly Operation[])[] {
-  const registers = new Map<string, Operation[]>();
+function groupByRegister(
+  operations: readonly HistoryOperation[],
+): readonly (readonly HistoryOperation[])[] {
+  const registers = new Map<string, HistoryOperation[]>();
   for (const operation of operations) {
-    const own = registers.get(operation.register);
-    if (own === undefined) registers.set(operation.register, [operation]);
-    else own.push(operation);
+    const registerOperations = registers.get(operation.register);
+    if (registerOperations === undefined) registers.set(operation.register, [operation]);
+    else registerOperations.push(operation);
   }
   return [...registers.values()];
 }
 
 /** A write without an answer whose value nobody saw can always have come last: without it the search is shorter. */
-function withoutUnseen(operations: readonly Operation[]): readonly Operation[] {
-  const seen = new Set<RegisterValue>();
+function withoutUnobservedWrites(
+  operations: readonly HistoryOperation[],
+): readonly HistoryOperation[] {
+  const observed = new Set<RegisterValue>();
   for (const { act } of operations) {
-    if (act.type === 'read') seen.add(act.value);
-    if (act.type === 'compare-and-set') seen.add(act.expected);
+    if (act.type === 'read') observed.add(act.value);
+    if (act.type === 'compare-and-set') observed.add(act.expected);
   }
   return operations.filter(
     ({ act, completedNs }) =>
-      completedNs !== Infinity || act.type !== 'write' || seen.has(act.value),
+      completedNs !== Infinity || act.type !== 'write' || observed.has(act.value),
   );
 }
 
@@ -62,14 +68,17 @@ const HEAD = 0;
 const END = -1;
 
 /** One moment of the history: an operation begins or ends. Moments are a list that operations are taken out of. */
-interface Moment {
+interface HistoryPoint {
   readonly operation: number;
   readonly isEnd: boolean;
   readonly atNs: number;
 }
 
-function searchOrder(operations: readonly Operation[], budget: { steps: number }): Linearizability {
-  const list = new MomentList(operations);
+function searchOrder(
+  operations: readonly HistoryOperation[],
+  budget: { steps: number },
+): Linearizability {
+  const list = new HistoryPointList(operations);
   const taken = new Uint32Array(Math.ceil(operations.length / 32));
   const tried = new Set<string>();
   const order: { readonly operation: number; readonly before: RegisterValue }[] = [];
@@ -77,11 +86,11 @@ function searchOrder(operations: readonly Operation[], budget: { steps: number }
   let at = list.next(HEAD);
   while (list.openEnds > 0) {
     if ((budget.steps -= 1) < 0) return 'not-decided';
-    const moment = list.moment(at);
-    if (moment !== undefined && !moment.isEnd) {
-      const index = moment.operation;
-      const after = applied(operations[index]!, value);
-      if (after !== undefined && isNew(tried, taken, index, after.value)) {
+    const point = list.moment(at);
+    if (point !== undefined && !point.isEnd) {
+      const index = point.operation;
+      const after = applyOperation(operations[index]!, value);
+      if (after !== undefined && markIfUntried(tried, taken, index, after.value)) {
         order.push({ operation: index, before: value });
         value = after.value;
         list.take(index);
@@ -101,7 +110,7 @@ function searchOrder(operations: readonly Operation[], budget: { steps: number }
 }
 
 /** Marks the operation as taken, unless the same ones were taken with the same outcome before. */
-function isNew(
+function markIfUntried(
   tried: Set<string>,
   taken: Uint32Array,
   index: number,
@@ -118,8 +127,8 @@ function isNew(
 }
 
 /** The value after it, or undefined where it cannot have been so. */
-function applied(
-  { act }: Operation,
+function applyOperation(
+  { act }: HistoryOperation,
   value: RegisterValue,
 ): { readonly value: RegisterValue } | undefined {
   switch (act.type) {
@@ -137,8 +146,8 @@ function applied(
   }
 }
 
-class MomentList {
-  readonly #moments: readonly (Moment | undefined)[];
+class HistoryPointList {
+  readonly #moments: readonly (HistoryPoint | undefined)[];
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #begins: Int32Array;
@@ -146,28 +155,28 @@ class MomentList {
   /** operations with an end that have not been taken */
   openEnds = 0;
 
-  constructor(operations: readonly Operation[]) {
-    const moments = operations.flatMap(({ invokedNs, completedNs }, operation): Moment[] => {
+  constructor(operations: readonly HistoryOperation[]) {
+    const points = operations.flatMap(({ invokedNs, completedNs }, operation): HistoryPoint[] => {
       const begin = { operation, isEnd: false, atNs: invokedNs };
       return completedNs === Infinity
         ? [begin]
         : [begin, { operation, isEnd: true, atNs: completedNs }];
     });
     // of the same moment beginnings are first: what touches was at the same time
-    moments.sort((a, b) => a.atNs - b.atNs || Number(a.isEnd) - Number(b.isEnd));
-    this.#moments = [undefined, ...moments];
-    const length = moments.length + 1;
+    points.sort((a, b) => a.atNs - b.atNs || Number(a.isEnd) - Number(b.isEnd));
+    this.#moments = [undefined, ...points];
+    const length = points.length + 1;
     this.#next = Int32Array.from({ length }, (_, i) => (i + 1 < length ? i + 1 : END));
     this.#previous = Int32Array.from({ length }, (_, i) => i - 1);
     this.#begins = new Int32Array(operations.length);
     this.#ends = new Int32Array(operations.length).fill(END);
-    moments.forEach(({ operation, isEnd }, i) => {
+    points.forEach(({ operation, isEnd }, i) => {
       (isEnd ? this.#ends : this.#begins)[operation] = i + 1;
       if (isEnd) this.openEnds += 1;
     });
   }
 
-  moment(at: number): Moment | undefined {
+  moment(at: number): HistoryPoint | undefined {
     return at === END ? undefined : this.#moments[at];
   }
 

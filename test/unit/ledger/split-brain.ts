@@ -1,6 +1,6 @@
 import type { RunEvent } from '../../../src/record/events.ts';
-import type { Told } from '../../../src/record/ledger-events.ts';
-import { runsText } from '../../../src/ledger/runs.ts';
+import type { DatabaseRequestOutcome } from '../../../src/record/ledger-events.ts';
+import { formatNumberRanges } from '../../../src/ledger/runs.ts';
 
 const S = 1e9;
 
@@ -8,29 +8,35 @@ const S = 1e9;
  * Two sites with a database each: b is promoted at 40 s, a goes on until 80 s, and only b's rows stay. Client b has nobody to write to
  * from 30 s on, when the link between the sites is cut.
  */
-export function splitBrain(): RunEvent[] {
+export function splitBrainEvents(): RunEvent[] {
   const events: RunEvent[] = [];
-  const kept = { 'client-a': [] as number[], 'client-b': [] as number[] };
-  const ask = (
-    client: keyof typeof kept,
+  const stored = { 'client-a': [] as number[], 'client-b': [] as number[] };
+  const addRequest = (
+    client: keyof typeof stored,
     member: string,
     record: number,
     atS: number,
-    told: Told,
+    told: DatabaseRequestOutcome,
   ): void => {
     // prettier-ignore
     const t = atS * S + 1e7;
     events.push({ t, type: 'store-request', ledger: 'orders', client, member, since: atS * S, told, does: 'append', record }); // prettier-ignore
-    if (told === 'acked' && (member === 'db-b' || atS < 30)) kept[client].push(record);
+    if (told === 'acked' && (member === 'db-b' || atS < 30)) stored[client].push(record);
   };
   for (let i = 0; i < 1000; i += 1) {
     const atS = i / 10;
-    ask('client-a', 'db-a', i + 1, atS, atS < 80 ? 'acked' : atS < 81 ? 'unknown' : 'failed');
+    addRequest(
+      'client-a',
+      'db-a',
+      i + 1,
+      atS,
+      atS < 80 ? 'acked' : atS < 81 ? 'unknown' : 'failed',
+    );
     const isServed = atS < 30 || atS >= 40;
-    ask('client-b', atS < 30 ? 'db-a' : 'db-b', i + 1, atS, isServed ? 'acked' : 'failed');
+    addRequest('client-b', atS < 30 ? 'db-a' : 'db-b', i + 1, atS, isServed ? 'acked' : 'failed');
   }
   events.push({ t: 100 * S, type: 'store-closed', ledger: 'orders' });
-  const records = Object.fromEntries(Object.entries(kept).map(([name, all]) => [name, runsText(all)])); // prettier-ignore
+  const records = Object.fromEntries(Object.entries(stored).map(([name, all]) => [name, formatNumberRanges(all)])); // prettier-ignore
   events.push({ t: 100 * S, type: 'store-content', ledger: 'orders', member: 'db-b', since: 100 * S, records }); // prettier-ignore
   return events;
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { groupsOf } from '../../../src/observe/joined.ts';
+import { groupBySharedKeys } from '../../../src/observe/joined.ts';
 
 describe('groupBySharedKeys', () => {
-  const groups = (...words: readonly string[]) => groupsOf(words, (word) => [...word]);
+  const groups = (...words: readonly string[]) => groupBySharedKeys(words, (word) => [...word]);
 
   it('groups items that share a key, in their original order', () => {
     assert.deepEqual(groups('ab', 'x', 'bc', 'y', 'xz'), [['ab', 'bc'], ['x', 'xz'], ['y']]);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { inOrder } from '../../../src/observe/seen.ts';
+import { withMonotonicTime } from '../../../src/observe/seen.ts';
 
 describe('withMonotonicTime', () => {
   it('drops unchanged values, and never dates a change before the previous one', () => {
     const log: unknown[] = [];
-    const set = inOrder((...args) => {
+    const set = withMonotonicTime((...args) => {
       log.push(args);
     });
     set('a', 1, 100);

@@ -9,21 +9,21 @@ const withDatabases = {
 };
 
 /** What stands at each part of the lab while the signals have these values. */
-function picture(kind: string, params: object, values: Readonly<Record<string, string>>) {
+function getLabels(kind: string, params: object, values: Readonly<Record<string, string>>) {
   const found = observerKinds[kind] ?? probeKinds[kind];
-  const shown = found?.shows?.('x', found.schema.parse(params), withDatabases) ?? [];
-  return shown.flatMap(({ signal, at, as }) => {
+  const diagramSignals = found?.shows?.('x', found.schema.parse(params), withDatabases) ?? [];
+  return diagramSignals.flatMap(({ signal, at, as }) => {
     const state = as[values[signal] ?? ''];
-    const { type: _, ...where } = at;
-    return state === undefined ? [] : [`${Object.values(where).join(' ')}: ${state.say}`];
+    const { type: _, ...target } = at;
+    return state === undefined ? [] : [`${Object.values(target).join(' ')}: ${state.say}`];
   });
 }
 
 describe('diagram signals', () => {
   it('label the VRRP master and the holder of a floating address', () => {
     const values = { 'x.holds["fw-a"]': 'false', 'x.holds["fw-b"]': 'true' };
-    assert.deepEqual(picture('vrrp', { group: 51 }, values), ['fw-b: master']);
-    assert.deepEqual(picture('address', { address: '10.0.0.1' }, values), ['fw-b: has 10.0.0.1']);
+    assert.deepEqual(getLabels('vrrp', { group: 51 }, values), ['fw-b: master']);
+    assert.deepEqual(getLabels('address', { address: '10.0.0.1' }, values), ['fw-b: has 10.0.0.1']);
   });
 
   it('label the STP root and blocking ports', () => {
@@ -32,38 +32,38 @@ describe('diagram signals', () => {
       'x.state["sw-a","eth1"]': 'forwarding',
       'x.state["sw-b","eth1"]': 'blocking',
     };
-    assert.deepEqual(picture('stp', {}, values), ['sw-a: root', 'sw-b eth1: blocking']);
+    assert.deepEqual(getLabels('stp', {}, values), ['sw-a: root', 'sw-b eth1: blocking']);
   });
 
   it('label the states of neighbors', () => {
     const values = { 'x.state["fw-a","fw-b"]': 'full', 'x.state["fw-b","fw-a"]': 'init' };
-    assert.deepEqual(picture('ospf', { nodes: ['fw-a', 'fw-b'] }, values), [
+    assert.deepEqual(getLabels('ospf', { nodes: ['fw-a', 'fw-b'] }, values), [
       'fw-a fw-b: full',
       'fw-b fw-a: init',
     ]);
     const sessions = { 'x.state["fw-a","fw-b"]': 'established' };
-    assert.deepEqual(picture('bgp', { nodes: ['fw-a', 'fw-b'] }, sessions), [
+    assert.deepEqual(getLabels('bgp', { nodes: ['fw-a', 'fw-b'] }, sessions), [
       'fw-a fw-b: established',
     ]);
   });
 
   it('label the cluster leader and the primary', () => {
-    assert.deepEqual(picture('quorum', {}, { 'x.role["db-1"]': 'leader' }), ['db-1: leader']);
-    assert.deepEqual(picture('replication', {}, { 'x.role["pg-a"]': 'primary' }), [
+    assert.deepEqual(getLabels('quorum', {}, { 'x.role["db-1"]': 'leader' }), ['db-1: leader']);
+    assert.deepEqual(getLabels('replication', {}, { 'x.role["pg-a"]': 'primary' }), [
       'pg-a: primary',
     ]);
   });
 
   it('label a link that is down', () => {
-    assert.deepEqual(picture('link', {}, { 'x.up["dci"]': 'false' }), ['dci: no carrier']);
+    assert.deepEqual(getLabels('link', {}, { 'x.up["dci"]': 'false' }), ['dci: no carrier']);
   });
 
   it('label the results of probes', () => {
     const ends = { from: 'client-a', to: '10.0.0.1' };
-    assert.deepEqual(picture('icmp', ends, { 'x.ok': 'false' }), ['client-a 10.0.0.1: failing']);
+    assert.deepEqual(getLabels('icmp', ends, { 'x.ok': 'false' }), ['client-a 10.0.0.1: failing']);
     const ledger = { store: 'postgres', from: ['client-a', 'client-b'], to: 'pg-a' };
     const told = { 'x.told["client-a"]': 'acked', 'x.told["client-b"]': 'unknown' };
-    assert.deepEqual(picture('ledger', ledger, told), [
+    assert.deepEqual(getLabels('ledger', ledger, told), [
       'client-a pg-a: acknowledged',
       'client-b pg-a: no response',
     ]);

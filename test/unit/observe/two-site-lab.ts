@@ -1,5 +1,5 @@
-import type { FrameBody, Frame } from '../../../src/observe/decode/frame.ts';
-import type { LinkSeen, AddressSeen, SetSignal } from '../../../src/observe/seen.ts';
+import type { FrameBody, ControlFrame } from '../../../src/observe/decode/frame.ts';
+import type { LinkObservation, AddressObservation, SetSignal } from '../../../src/observe/seen.ts';
 import type { SignalSpec } from '../../../src/observe/observer.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';
@@ -72,7 +72,7 @@ export const lab: Topology = {
 };
 
 /** A SetSignal that keeps the last values, and what was set when; it refuses a signal that was never declared. */
-export class Board {
+export class SignalRecorder {
   readonly set: SetSignal;
   readonly log: { path: string; value: SignalValue; atNs: number; sinceNs: number }[] = [];
   readonly #values = new Map<string, SignalValue>();
@@ -102,15 +102,19 @@ export class Board {
 
 function checkType(spec: SignalSpec, value: SignalValue): void {
   if (value === null) return;
-  const wanted =
+  const expectedType =
     spec.valueType === 'boolean' ? 'boolean' : spec.valueType === 'state' ? 'string' : 'number';
-  if (typeof value !== wanted) throw new Error(`'${spec.path}' was set to ${String(value)}`);
+  if (typeof value !== expectedType) throw new Error(`'${spec.path}' was set to ${String(value)}`);
   if (typeof value === 'string' && spec.states?.includes(value) !== true) {
     throw new Error(`'${spec.path}' has no state '${value}'`);
   }
 }
 
-export function linkSeen(tS: number, end: string, more: Partial<LinkSeen> = {}): LinkSeen {
+export function linkObservation(
+  tS: number,
+  end: string,
+  overrides: Partial<LinkObservation> = {},
+): LinkObservation {
   const [name = '', port = ''] = end.split(':');
   return {
     tNs: Math.round(tS * S),
@@ -121,11 +125,16 @@ export function linkSeen(tS: number, end: string, more: Partial<LinkSeen> = {}):
     carrier: true,
     mac: 'aa:c1:ab:00:00:ff',
     portState: null,
-    ...more,
+    ...overrides,
   };
 }
 
-export function addressSeen(tS: number, end: string, address: string, present = true): AddressSeen {
+export function addressObservation(
+  tS: number,
+  end: string,
+  address: string,
+  present = true,
+): AddressObservation {
   const [name = '', port = ''] = end.split(':');
   return { tNs: Math.round(tS * S), node: name, interface: port, address, present };
 }
@@ -135,15 +144,20 @@ export function frame(
   wire: readonly [link: string, direction: 'a>b' | 'b>a', stage: 'in' | 'out'],
   body: FrameBody,
   vlans: readonly number[] = [],
-): Frame {
+): ControlFrame {
   const [id, direction, stage] = wire;
   const macs = { sourceMac: 'aa:c1:ab:00:00:01' };
   return { tNs: Math.round(tS * S), link: id, direction, stage, ...macs, vlans, body };
 }
 
 /** Of a switch, at the end of `fw-b~sw-b` where it is. */
-export function bpdu(tS: number, more: object = {}): Frame {
-  const said = { rootId: '8000.aac1ab000001', helloTimeMs: 1000, topologyChangeAck: false };
-  const body = { protocol: 'bpdu', bpduType: 'config', ...said, ...more } as unknown as FrameBody;
+export function bpdu(tS: number, overrides: object = {}): ControlFrame {
+  const defaults = { rootId: '8000.aac1ab000001', helloTimeMs: 1000, topologyChangeAck: false };
+  const body = {
+    protocol: 'bpdu',
+    bpduType: 'config',
+    ...defaults,
+    ...overrides,
+  } as unknown as FrameBody;
   return frame(tS, ['fw-b~sw-b', 'b>a', 'in'], body);
 }

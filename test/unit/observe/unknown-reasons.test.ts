@@ -7,7 +7,7 @@ describe('UnknownReasons', () => {
     let onReady;
     const { report } = new UnknownReasons({
       id: 'core',
-      room: { now: () => 0 },
+      linkNamespace: { now: () => 0 },
       beforeTimeline: (body) => (onReady = body),
       emit: (_tNs, { message }) => notices.push(message),
     });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { base, errorOf, plan } from './fixture.ts';
+import { base, getPlanError, plan } from './fixture.ts';
 
 const withEntry = (entry: string): string => `${base}\nmay-exit: [{ ${entry} }]\n`;
 
@@ -19,7 +19,7 @@ describe('may-exit', () => {
     ['node: fw-a, program: cmd, during: burst', /burst/],
   ]) {
     it(`rejects ${entry}`, () => {
-      assert.match(errorOf(withEntry(entry)).problems[0].message, message);
+      assert.match(getPlanError(withEntry(entry)).problems[0].message, message);
     });
   }
 });

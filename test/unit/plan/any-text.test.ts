@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { ChaosError } from '../../../src/errors.ts';
 import { base, plan } from './fixture.ts';
 
-const pieces = [
+const fragments = [
   '{', '}', '[', ']', ',', ': ', ' ', '\n', ' #', '"', "'", '$', '*x', '&x ', '<<: ', '- ', '0', '-1', '1e9', '~',
   'true', 'each step', 'run', '..', 'bursts', '!x ', '5s', '30%', '{}', '[]', '(', ')', 'not ', '[1]', '99999d',
   'constructor', '__proto__', 'ready', '+ 5s', 'only: ', 'flap: ', '\t', '\u2028', '\r\n', '😀',
@@ -14,7 +14,7 @@ describe('planning a randomly edited scenario', () => {
     const edit = fc.record({
       at: fc.nat({ max: base.length }),
       removed: fc.nat({ max: 12 }),
-      put: fc.constantFrom('', ...pieces),
+      put: fc.constantFrom('', ...fragments),
     });
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) => {

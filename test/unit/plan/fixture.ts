@@ -4,9 +4,9 @@ import { ChaosError } from '../../../src/errors.ts';
 import type { Problem } from '../../../src/errors.ts';
 import type { FaultKind } from '../../../src/fault/fault.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';
-import { refuseNodes } from '../../../src/observe/lab-view.ts';
+import { validateNodeNames } from '../../../src/observe/lab-view.ts';
 import type { ObserverKind } from '../../../src/observe/observer.ts';
-import type { Kinds } from '../../../src/plan/kinds.ts';
+import type { PluginKinds } from '../../../src/plan/kinds.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
 import type { PlanOptions } from '../../../src/plan/make-plan.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
@@ -15,7 +15,7 @@ import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 import { count, duration, rate, ratio } from '../../../src/scenario/units.ts';
 
-const place = { file: 'lab.clab.yml', line: 1, column: 1 };
+const labPosition = { file: 'lab.clab.yml', line: 1, column: 1 };
 
 function node(name: string, labels: Record<string, string> = {}): TopologyNode {
   return {
@@ -28,7 +28,7 @@ function node(name: string, labels: Record<string, string> = {}): TopologyNode {
     env: {},
     labels,
     sysctls: {},
-    position: place,
+    position: labPosition,
   };
 }
 
@@ -44,7 +44,7 @@ function link(id: string, a: string, b: string): TopologyLink {
     mtu: 1500,
     rateBitPerSec: 1e8,
     queueLimitPackets: 1000,
-    position: place,
+    position: labPosition,
   };
 }
 
@@ -182,7 +182,7 @@ const vrrp: ObserverKind<{
       resolutionNs: 1,
     },
   ],
-  refuse: ({ nodes }, lab) => refuseNodes(nodes, lab, ['nodes']),
+  refuse: ({ nodes }, lab) => validateNodeNames(nodes, lab, ['nodes']),
 };
 
 const udp: ProbeKind<{ readonly from: string; readonly to: string; readonly rate: number }> = {
@@ -197,7 +197,7 @@ const udp: ProbeKind<{ readonly from: string; readonly to: string; readonly rate
 };
 
 /** Plug-ins of the tests' own, so that a change of a real one breaks its own tests and not these. */
-export const kinds: Kinds = {
+export const kinds: PluginKinds = {
   faults: {
     impair,
     'black-hole': blackHole,
@@ -241,7 +241,7 @@ export function plan(text: string, { topology: lab = topology, ...options }: Opt
 }
 
 /** The base with one thing replaced. */
-export function changed(from: string, to: string): string {
+export function replaceInBase(from: string, to: string): string {
   assert.equal(
     base.split(from).length,
     2,
@@ -251,7 +251,7 @@ export function changed(from: string, to: string): string {
 }
 
 /** Plan a text that is wrong at the place of its ¶; yields the problem that is reported there. */
-export function problemAtMark(
+export function getProblemAtMark(
   marked: string,
   code: ChaosError['code'] = 'invalid',
   options: Options = {},
@@ -260,7 +260,7 @@ export function problemAtMark(
   assert.ok(offset >= 0, 'no ¶');
   const before = marked.slice(0, offset).split('\n');
   const where = { line: before.length, column: (before.at(-1) ?? '').length + 1 };
-  const error = errorOf(marked.replace('¶', ''), options);
+  const error = getPlanError(marked.replace('¶', ''), options);
   assert.equal(error.code, code, error.message);
   const found = error.problems.map(({ position, message }) => {
     return `${String(position.line)}:${String(position.column)} ${message}`;
@@ -275,7 +275,7 @@ export function problemAtMark(
   return problem;
 }
 
-export function errorOf(text: string, options: Options = {}): ChaosError {
+export function getPlanError(text: string, options: Options = {}): ChaosError {
   try {
     plan(text, options);
   } catch (error) {

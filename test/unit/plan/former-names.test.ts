@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { engineFileText } from '../../../src/record/engine-file.ts';
+import { serializeEngineFile } from '../../../src/record/engine-file.ts';
 import type { RunFile } from '../../../src/record/run-file.ts';
-import { base, plan, problemAtMark } from './fixture.ts';
+import { base, plan, getProblemAtMark } from './fixture.ts';
 
 function withChecks(...entries: string[]): string {
   return base + entries.map((entry) => `  - { always: users-a.ok, ${entry} }\n`).join('');
@@ -45,7 +45,7 @@ describe('formerly', () => {
   });
 
   it('explains that an unnamed check has taken over the former name', () => {
-    const { hint = '' } = problemAtMark(
+    const { hint = '' } = getProblemAtMark(
       withChecks('name: a, formerly: ¶always users-a.ok', 'during: run'),
     );
     assert.match(hint, /^the other check has no 'name'.* such as 'always users-a.ok \(2\)'$/);
@@ -61,7 +61,7 @@ describe('formerly', () => {
 
   it("does not change the engine's input file", () => {
     const [plain, renamed] = ['name: a', 'name: a, formerly: x'].map((entry) =>
-      engineFileText({ plan: plan(withChecks(entry)) } as RunFile),
+      serializeEngineFile({ plan: plan(withChecks(entry)) } as RunFile),
     );
     assert.equal(renamed, plain);
   });
@@ -98,7 +98,7 @@ describe('formerly', () => {
   ];
   for (const [title, entries, message] of rejected) {
     it(`rejects ${title}, with the position`, () => {
-      assert.match(problemAtMark(withChecks(...entries)).message, message);
+      assert.match(getProblemAtMark(withChecks(...entries)).message, message);
     });
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { allKinds } from '../../../src/plan/kinds.ts';
-import { plan, problemAtMark } from './fixture.ts';
+import { plan, getProblemAtMark } from './fixture.ts';
 
 const options = { kinds: allKinds };
 const head = `name: values
@@ -23,18 +23,22 @@ probes:
 `;
 const timeline = 'timeline:\n  - { id: cut, at: 1s, for: 1s, black-hole: { link: dci } }\n';
 const never = (condition) => `${head}${timeline}expect:\n  - name: it\n    never: ${condition}\n`;
-const WAY = 'client-a~sw-a > dci > fw-b~sw-b';
+const VALID_PATH = 'client-a~sw-a > dci > fw-b~sw-b';
 
 /** A condition with a mark at the impossible value, the message, and the suggestion. */
 const rejected = [
-  ['flow.way == ¶"client-a~sw-a > dcj > fw-b~sw-b"', /no link 'dcj'/, WAY],
-  ['flow.way != ¶"client-a~sw-a>dci>fw-b~sw-b"', /joined by ' > '/, WAY],
-  ['flow.way == ¶"sw-a~client-a > dci > fw-b~sw-b"', /uses the link name 'client-a~sw-a'/, WAY],
-  ['flow.way == ¶"fw-b~sw-b > dci > client-a~sw-a"', /not connected to client-a/, WAY],
-  ['flow.way == ¶"client-a~sw-a > dci"', /ends at sw-b/, WAY],
-  ['flow.way == ¶dci', /not connected to client-a/, WAY],
-  ['flow.way == ¶none', /no link 'none'/, WAY],
-  ['flow.way == ¶""', /ends at client-a/, WAY],
+  ['flow.way == ¶"client-a~sw-a > dcj > fw-b~sw-b"', /no link 'dcj'/, VALID_PATH],
+  ['flow.way != ¶"client-a~sw-a>dci>fw-b~sw-b"', /joined by ' > '/, VALID_PATH],
+  [
+    'flow.way == ¶"sw-a~client-a > dci > fw-b~sw-b"',
+    /uses the link name 'client-a~sw-a'/,
+    VALID_PATH,
+  ],
+  ['flow.way == ¶"fw-b~sw-b > dci > client-a~sw-a"', /not connected to client-a/, VALID_PATH],
+  ['flow.way == ¶"client-a~sw-a > dci"', /ends at sw-b/, VALID_PATH],
+  ['flow.way == ¶dci', /not connected to client-a/, VALID_PATH],
+  ['flow.way == ¶none', /no link 'none'/, VALID_PATH],
+  ['flow.way == ¶""', /ends at client-a/, VALID_PATH],
   ['mesh.cut == ¶"fw-b > fw-a; fw-a > fw-b"', /different order/, 'fw-a > fw-b; fw-b > fw-a'],
   ['mesh.cut == ¶"fw-a > server; fw-b > server"', /grouping/, 'fw-a, fw-b > server'],
   ['mesh.cut == ¶"fw-a>server"', /spacing/, 'fw-a > server'],
@@ -68,7 +72,7 @@ const rejected = [
 ];
 
 const accepted = [
-  `flow.way == "${WAY}"`,
+  `flow.way == "${VALID_PATH}"`,
   'flow.way == "client-a~sw-a > fw-a~sw-a > fw-a~sw-a > dci > fw-b~sw-b"',
   'mesh.cut in [none, "fw-a, fw-b > server; server > fw-a, fw-b"]',
   'v4.answer in [none, "192.0.2.1"] or v6.answer == "2001:db8::1"',
@@ -85,7 +89,7 @@ const accepted = [
 describe('values that a signal can never have', () => {
   for (const [condition, message, near] of rejected) {
     it(`rejects ${condition.replace('¶', '')}`, () => {
-      const problem = problemAtMark(never(condition), 'invalid', options);
+      const problem = getProblemAtMark(never(condition), 'invalid', options);
       assert.match(problem.message, message);
       assert.equal(problem.near, near);
       assert.ok(problem.expected);
@@ -99,17 +103,17 @@ describe('values that a signal can never have', () => {
   }
 
   it('names the parameter that the value comes from', () => {
-    const { hint } = problemAtMark(never('gw.master == ¶$who'), 'invalid', options);
+    const { hint } = getProblemAtMark(never('gw.master == ¶$who'), 'invalid', options);
     assert.equal(hint, 'the value comes from $who');
   });
 
   it('rejects two signals without a common state', () => {
     const text = `${head}  ssh: { tcp: { from: client-a, to: server, session: true } }\n${timeline}settled: [gw.master == ¶ssh.session]\n`;
-    assert.match(problemAtMark(text, 'invalid', options).message, /no state in common/);
+    assert.match(getProblemAtMark(text, 'invalid', options).message, /no state in common/);
   });
 
   const bad = 'flow.way == ¶dci';
-  const places = {
+  const sections = {
     ready: `${timeline}ready: { that: [${bad}] }`,
     settled: `${timeline}settled: [${bad}]`,
     recovery: `${timeline}recovery: { until: [${bad}], at-most: 9s }`,
@@ -119,9 +123,9 @@ describe('values that a signal can never have', () => {
     'an answer about a maximum': `${timeline}measure: { m: { max: web.loss } }\nanswer: [{ when: m > ¶101%, say: x }]`,
     'an answer about a count': `${timeline}measure: { m: { count: web.ok } }\nanswer: [{ when: m == ¶0.5, say: x }]`,
   };
-  for (const [place, text] of Object.entries(places)) {
+  for (const [place, text] of Object.entries(sections)) {
     it(`checks ${place}`, () => {
-      const { message } = problemAtMark(`${head}${text}\n`, 'invalid', options);
+      const { message } = getProblemAtMark(`${head}${text}\n`, 'invalid', options);
       assert.match(message, /not a possible path|can never be/);
     });
   }

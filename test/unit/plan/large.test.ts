@@ -8,7 +8,7 @@ const N = 10_000;
 
 const numbers = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i);
 
-function planOf(timeline: readonly string[], ready = 'p.ok'): ReturnType<typeof makePlan> {
+function planTimeline(timeline: readonly string[], ready = 'p.ok'): ReturnType<typeof makePlan> {
   const lab = readTopology(
     `name: l
 topology:
@@ -30,7 +30,7 @@ ${timeline.map((line) => `  - { ${line}, black-hole: { link: a~b } }\n`).join(''
 
 describe('large inputs', () => {
   it(`plans a timeline of ${String(N)} steps`, () => {
-    const { steps } = planOf(
+    const { steps } = planTimeline(
       numbers(N).map((i) => `id: s${String(i)}, at: ${String(i)}s, for: 500ms`),
     );
     assert.equal(steps.length, N);
@@ -41,7 +41,7 @@ describe('large inputs', () => {
     const chain = numbers(N).map(
       (i) => `id: s${String(i)}, after: s${String(i + 1)} + 1s, for: 1s`,
     );
-    const { steps } = planOf([...chain, last]);
+    const { steps } = planTimeline([...chain, last]);
     assert.equal(steps.at(-1)?.id, 's0');
     assert.equal(steps.at(-1)?.startNs, N * 2e9);
   });
@@ -70,7 +70,7 @@ describe('large inputs', () => {
     ],
   ] as const) {
     it(`evaluates an expression of 5000 terms: ${what}`, () => {
-      const [condition] = planOf(['id: a, at: 1s, for: 1s'], text).ready.that;
+      const [condition] = planTimeline(['id: a, at: 1s, for: 1s'], text).ready.that;
       assert(condition !== undefined);
       assert.equal(
         evaluate(condition.expression, () => true),

@@ -3,7 +3,7 @@ import { ChaosError } from '../../../src/errors.ts';
 import { expandSweep } from '../../../src/scenario/sweep.ts';
 import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
-import { base, changed, plan } from './fixture.ts';
+import { base, replaceInBase, plan } from './fixture.ts';
 
 const S = 1e9;
 
@@ -25,25 +25,25 @@ describe('makePlan', () => {
   it('computes how long the run must be observed for its checks', () => {
     assert.equal(plan(base).watchUntilNs, 475 * S, 'ends with the window of the last measure');
     const text = `${base}  - { eventually: users-a.ok, of: deaf.end, within: 80s, hold: 20s }\n`;
-    const made = plan(text);
-    assert.equal(made.watchUntilNs, 575 * S);
-    assert.equal(made.longestNs, 575 * S);
+    const result = plan(text);
+    assert.equal(result.watchUntilNs, 575 * S);
+    assert.equal(result.longestNs, 575 * S);
   });
 
   it('returns plain JSON', () => {
-    const made = plan(base);
-    assert.deepEqual(JSON.parse(JSON.stringify(made)), made);
+    const result = plan(base);
+    assert.deepEqual(JSON.parse(JSON.stringify(result)), result);
   });
 
   it('substitutes parameters, with --set overriding the defaults', () => {
-    const made = plan(base, { set: { loss: '50%', advert: '2s' }, seed: 7 });
-    assert.deepEqual(made.steps[0]?.faults[0]?.params, { delay: 20e6, loss: 0.5 });
-    const [check] = made.checks;
+    const result = plan(base, { set: { loss: '50%', advert: '2s' }, seed: 7 });
+    assert.deepEqual(result.steps[0]?.faults[0]?.params, { delay: 20e6, loss: 0.5 });
+    const [check] = result.checks;
     assert.ok(check?.form === 'always');
     assert.deepEqual(check.budget, { longestNs: 8 * S });
-    assert.equal(made.seed, 7);
-    assert.deepEqual(made.params['loss'], { dimension: 'ratio', value: 0.5, text: '50%' });
-    assert.equal(made.params['mode'], 'fast');
+    assert.equal(result.seed, 7);
+    assert.deepEqual(result.params['loss'], { dimension: 'ratio', value: 0.5, text: '50%' });
+    assert.equal(result.params['mode'], 'fast');
   });
 
   it('returns the same plan for the same input', () => {
@@ -51,7 +51,7 @@ describe('makePlan', () => {
   });
 
   it('alternates a flap between on and off, and clears it at the end of the window', () => {
-    const { steps } = plan(changed('for: 1m, flap', 'for: 15s, flap'));
+    const { steps } = plan(replaceInBase('for: 1m, flap', 'for: 15s, flap'));
     assert.deepEqual(
       steps[1]?.active.map(({ fromNs, toNs }) => [fromNs / S - 340, toNs / S - 340]),
       [
@@ -60,18 +60,18 @@ describe('makePlan', () => {
         [12, 14],
       ],
     );
-    const cut = plan(changed('for: 1m, flap', 'for: 7s, flap')).steps[1]?.active;
+    const cut = plan(replaceInBase('for: 1m, flap', 'for: 7s, flap')).steps[1]?.active;
     assert.deepEqual(cut?.at(-1), { fromNs: 346 * S, toNs: 347 * S });
   });
 
   it('makes each repetition a separate step and window', () => {
-    const text = changed(
+    const text = replaceInBase(
       'for: 1m, flap: { on: 2s, off: 4s }',
       'for: 10s, times: $n, every: 1m',
     ).replace('during: bursts + 10s', 'during: "flapping[2] .. flapping[3].start"');
-    const made = plan(text);
+    const result = plan(text);
     assert.deepEqual(
-      made.steps.map(({ id, startNs }) => [id, startNs / S]),
+      result.steps.map(({ id, startNs }) => [id, startNs / S]),
       [
         ['bursts', 20],
         ['flapping[1]', 340],
@@ -81,12 +81,12 @@ describe('makePlan', () => {
       ],
       'a step after a repeated step starts after its last repetition',
     );
-    const [check] = made.checks;
+    const [check] = result.checks;
     assert.ok(check?.form === 'always');
     assert.deepEqual(check.during.from, { of: 'flapping[2]', edge: 'start', offsetNs: 0 });
     assert.deepEqual(check.during.to, { of: 'flapping[3]', edge: 'start', offsetNs: 0 });
-    assert.equal(made.measures.length, 5);
-    assert.equal(made.measures[1]?.name, 'dual-master[flapping[1]]');
+    assert.equal(result.measures.length, 5);
+    assert.equal(result.measures[1]?.name, 'dual-master[flapping[1]]');
   });
 
   describe('windows', () => {
@@ -107,9 +107,12 @@ describe('makePlan', () => {
     ];
     for (const [text, from, to] of cases) {
       it(text, () => {
-        const [check] = plan(changed('during: bursts + 10s', `during: ${text}`)).checks;
+        const [check] = plan(replaceInBase('during: bursts + 10s', `during: ${text}`)).checks;
         assert.ok(check?.form === 'always');
-        assert.deepEqual([edge(check.during.from), edge(check.during.to)], [from, to]);
+        assert.deepEqual(
+          [formatBoundary(check.during.from), formatBoundary(check.during.to)],
+          [from, to],
+        );
         assert.equal(check.during.text, text);
       });
     }
@@ -121,22 +124,22 @@ describe('makePlan', () => {
       const [check] = plan(one).checks;
       assert.ok(check?.form === 'always');
       assert.deepEqual(
-        [edge(check.during.from), edge(check.during.to)],
+        [formatBoundary(check.during.from), formatBoundary(check.during.to)],
         ['bursts.start', 'bursts.end'],
       );
     });
 
     it('expands each step to one measure and one check per step', () => {
-      const made = plan(changed('during: bursts + 10s', 'during: each step + 5s'));
+      const result = plan(replaceInBase('during: bursts + 10s', 'during: each step + 5s'));
       assert.deepEqual(
-        made.measures.map(({ name }) => name),
+        result.measures.map(({ name }) => name),
         ['dual-master[bursts]', 'dual-master[flapping]', 'dual-master[deaf]'],
       );
       assert.deepEqual(
-        made.checks.map(({ name }) => name),
+        result.checks.map(({ name }) => name),
         ['one master[bursts]', 'one master[flapping]', 'one master[deaf]'],
       );
-      const [check] = made.checks;
+      const [check] = result.checks;
       assert.ok(check?.form === 'always');
       assert.equal(check.during.text, 'bursts + 5s');
       assert.deepEqual(check.during.to, { of: 'bursts', edge: 'end', offsetNs: 5 * S });
@@ -144,7 +147,7 @@ describe('makePlan', () => {
   });
 
   it('plans every form of check and measure', () => {
-    const text = changed('dual-master: { time: gw.masters > 1, during: each step }', [
+    const text = replaceInBase('dual-master: { time: gw.masters > 1, during: each step }', [
       'longest: { longest: gw.masters > 1 }',
       '  changes: { count: gw.masters }',
       '  end: { value: gw.masters, at: deaf.end + 5s }',
@@ -181,7 +184,7 @@ describe('makePlan', () => {
   });
 
   it('omits the entries that only: excludes', () => {
-    const text = changed('id: deaf,', 'id: deaf, only: $loss > 50%,').replace(
+    const text = replaceInBase('id: deaf,', 'id: deaf, only: $loss > 50%,').replace(
       'name: one master,',
       'name: one master, only: $mode == slow,',
     );
@@ -227,7 +230,7 @@ describe('makePlan', () => {
     });
 
     it('accepts a recovery time and custom settled conditions', () => {
-      const text = changed(
+      const text = replaceInBase(
         'recovery: { until: ready, at-most: 90s }',
         'recovery: 60s\nsettled: [ready, gw.masters == 1]',
       );
@@ -247,15 +250,15 @@ describe('makePlan', () => {
       params: { from: 'client-a', to: 'server', rate: 100 },
       ok: { lossBelow: 0.05, windowNs: S },
     });
-    const bare = plan(changed(', ok: { loss: "< 5%", over: 1s }', ''));
+    const bare = plan(replaceInBase(', ok: { loss: "< 5%", over: 1s }', ''));
     assert.deepEqual(bare.probes[0]?.ok, { lossBelow: 1, windowNs: 0 });
-    const param = plan(changed('"< 5%"', '< $loss'));
+    const param = plan(replaceInBase('"< 5%"', '< $loss'));
     assert.equal(param.probes[0]?.ok.lossBelow, 0.3);
   });
 
   it('lists groups and the selectors in use', () => {
-    const made = plan(changed('toward: west', 'toward: site=b'));
-    assert.deepEqual(made.groups, {
+    const result = plan(replaceInBase('toward: west', 'toward: site=b'));
+    assert.deepEqual(result.groups, {
       east: ['sw-a', 'fw-a', 'client-a'],
       west: ['sw-b', 'fw-b'],
       fw: ['fw-a', 'fw-b'],
@@ -269,7 +272,7 @@ describe('makePlan', () => {
   });
 
   it('plans several faults in one step', () => {
-    const text = changed(
+    const text = replaceInBase(
       'black-hole: { link: dci, toward: west }',
       'faults: [{ black-hole: { link: dci } }, { impair: { link: fw-a~sw-a, delay: 4 * 5ms } }]',
     );
@@ -292,7 +295,7 @@ describe('makePlan', () => {
   });
 
   it('allows compatible steps to overlap', () => {
-    const text = changed('after: bursts + 20s, for: 1m, flap', 'at: 30s, for: 1m, flap');
+    const text = replaceInBase('after: bursts + 20s, for: 1m, flap', 'at: 30s, for: 1m, flap');
     assert.deepEqual(
       plan(text).steps.map(({ id }) => id),
       ['bursts', 'flapping', 'deaf'],
@@ -301,8 +304,8 @@ describe('makePlan', () => {
 });
 
 describe('labEnvironment', () => {
-  const environmentOf = (env: string, set: Record<string, string> = {}): unknown =>
-    labEnvironment(readScenario(changed('ADVERT: $advert in s', env), 's.yml'), set);
+  const getEnvironment = (env: string, set: Record<string, string> = {}): unknown =>
+    labEnvironment(readScenario(replaceInBase('ADVERT: $advert in s', env), 's.yml'), set);
   const cases: readonly (readonly [string, Record<string, string>, Record<string, string>])[] = [
     ['ADVERT: $advert in s', {}, { ADVERT: '1' }],
     ['ADVERT: $advert in s', { advert: '1500ms' }, { ADVERT: '1.5' }],
@@ -310,47 +313,47 @@ describe('labEnvironment', () => {
     ['LOSS: "$loss in %"', { loss: '7.3%' }, { LOSS: '7.3' }],
     ['N: $n + 1, MODE: $mode, PLAIN: 010', {}, { N: '4', MODE: 'fast', PLAIN: '10' }],
   ];
-  for (const [env, set, want] of cases) {
-    it(`${env} ${JSON.stringify(set)}`, () => assert.deepEqual(environmentOf(env, set), want));
+  for (const [env, set, expected] of cases) {
+    it(`${env} ${JSON.stringify(set)}`, () => assert.deepEqual(getEnvironment(env, set), expected));
   }
 });
 
 describe('expandSweep', () => {
-  const cells = (sweep: string, options: Parameters<typeof expandSweep>[1] = {}): unknown =>
+  const expand = (sweep: string, options: Parameters<typeof expandSweep>[1] = {}): unknown =>
     expandSweep(
       readScenario(sweep === '' ? base : `${base}sweep: ${sweep}\n`, 's.yml'),
       options,
     ).map(({ params, seed }) => [...Object.values(params), seed].join(' '));
 
   it('returns one run per seed without a sweep', () => {
-    assert.deepEqual(cells(''), ['1']);
-    assert.deepEqual(cells('', { seed: 9, set: { loss: '5%' } }), ['5% 9']);
-    assert.deepEqual(cells('', { seeds: '3..5, 9' }), ['3', '4', '5', '9']);
+    assert.deepEqual(expand(''), ['1']);
+    assert.deepEqual(expand('', { seed: 9, set: { loss: '5%' } }), ['5% 9']);
+    assert.deepEqual(expand('', { seeds: '3..5, 9' }), ['3', '4', '5', '9']);
   });
 
   it('returns every combination, each with the same seeds', () => {
-    assert.deepEqual(cells('{ loss: [10%, 30%], n: 1..2, seeds: 1..2 }'), [
+    assert.deepEqual(expand('{ loss: [10%, 30%], n: 1..2, seeds: 1..2 }'), [
       '10% 1 1', '10% 1 2', '10% 2 1', '10% 2 2', '30% 1 1', '30% 1 2', '30% 2 1', '30% 2 2',
     ]); // prettier-ignore
   });
 
   it('steps through a range without floating-point errors', () => {
-    assert.deepEqual(cells('{ loss: { from: 10%, to: 70%, step: 20% } }'), [
+    assert.deepEqual(expand('{ loss: { from: 10%, to: 70%, step: 20% } }'), [
       '10% 1', '30% 1', '50% 1', '70% 1',
     ]); // prettier-ignore
-    assert.deepEqual(cells('{ advert: { from: 100ms, to: 300ms, step: 100ms } }'), [
+    assert.deepEqual(expand('{ advert: { from: 100ms, to: 300ms, step: 100ms } }'), [
       '100ms 1', '200ms 1', '300ms 1',
     ]); // prettier-ignore
   });
 
   it('prefers seeds and parameters from the command line', () => {
     assert.deepEqual(
-      cells('{ loss: [10%, 30%], seeds: 1..9 }', { set: { loss: '5%' }, seeds: '7' }),
+      expand('{ loss: [10%, 30%], seeds: 1..9 }', { set: { loss: '5%' }, seeds: '7' }),
       ['5% 7'],
     );
   });
 
-  const wrong: readonly (readonly [string, RegExp])[] = [
+  const invalidCases: readonly (readonly [string, RegExp])[] = [
     ['{ ¶los: [1%] }', /cannot sweep the unknown parameter 'los'/],
     ['{ loss: [¶130%] }', /at most 100%/],
     ['{ loss: ¶10%..50% }', /a range of values with units needs a step/],
@@ -370,12 +373,12 @@ describe('expandSweep', () => {
     ],
     ['{ seeds: ¶9007199254740992 }', /below 2\^53/],
   ];
-  for (const [marked, message] of wrong) {
+  for (const [marked, message] of invalidCases) {
     it(`rejects ${marked}`, () => {
       const line = base.split('\n').length;
       const column = 'sweep: '.length + marked.indexOf('¶') + 1;
       assert.throws(
-        () => cells(marked.replace('¶', '')),
+        () => expand(marked.replace('¶', '')),
         (error) => {
           assert.ok(error instanceof ChaosError);
           const [problem] = error.problems;
@@ -388,12 +391,12 @@ describe('expandSweep', () => {
   }
 
   it('rejects invalid command-line seeds as a usage error', () => {
-    assert.throws(() => cells('', { seeds: 'x' }), { code: 'usage' });
-    assert.throws(() => cells('', { seeds: '0..99999999' }), { code: 'usage' });
+    assert.throws(() => expand('', { seeds: 'x' }), { code: 'usage' });
+    assert.throws(() => expand('', { seeds: '0..99999999' }), { code: 'usage' });
   });
 });
 
-function edge({
+function formatBoundary({
   of,
   edge: side,
   offsetNs,

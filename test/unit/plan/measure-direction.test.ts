@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { listSignals } from '../../../src/observe/signals.ts';
-import { measureDirection } from '../../../src/plan/measure-direction.ts';
+import { inferMeasureDirection } from '../../../src/plan/measure-direction.ts';
 import { observerKinds } from '../../../src/observe/registry.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
 import { checkExpression } from '../../../src/scenario/expression/check.ts';
@@ -23,9 +23,9 @@ const sources = {
 };
 const signals = new Map(listSignals({ ...sources, topology: lab }).map((one) => [one.path, one]));
 
-function directionOf(form, text, better) {
+function getDirection(form, text, better) {
   const { expression } = checkExpression(parseExpression(text), { signals, params: new Map() });
-  return measureDirection({ form, expression, better }, sources);
+  return inferMeasureDirection({ form, expression, better }, sources);
 }
 
 describe('the direction of a measure', () => {
@@ -70,12 +70,12 @@ describe('the direction of a measure', () => {
   ];
   for (const [form, text, expected] of cases) {
     it(`is ${expected ?? 'unknown'} for ${form}: ${text}`, () => {
-      assert.equal(directionOf(form, text), expected);
+      assert.equal(getDirection(form, text), expected);
     });
   }
 
   it('uses the direction that the scenario states', () => {
-    assert.equal(directionOf('time', 'ping.ok', 'neither'), 'neither');
-    assert.equal(directionOf('time', 'ping.ok', 'lower'), 'lower');
+    assert.equal(getDirection('time', 'ping.ok', 'neither'), 'neither');
+    assert.equal(getDirection('time', 'ping.ok', 'lower'), 'lower');
   });
 });

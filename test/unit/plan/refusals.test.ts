@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { base, changed, errorOf, problemAtMark } from './fixture.ts';
+import { base, replaceInBase, getPlanError, getProblemAtMark } from './fixture.ts';
 
 /** name, what is replaced in the base, by what (¶ is where the problem must be), message, more (near, hint, expected) */
 type Case = readonly [string, string, string, RegExp, RegExp?];
@@ -142,22 +142,22 @@ const meaning: readonly Case[] = [
 ]; // prettier-ignore
 
 /** For these the replacement moves what is wrong elsewhere: the whole text, with its mark. */
-const whole: readonly (readonly [string, string, RegExp, RegExp?])[] = [
-  ['a step without a start', changed('- { id: bursts, at: 20s, ', '- ¶{ id: bursts, '), /the step has no start time/, /exactly one of at, after, when/],
-  ['a step without an end', changed('- { id: bursts, at: 20s, for: 5m', '- ¶{ id: bursts, at: 20s'), /the step has no duration/],
-  ['a step without a fault', changed('- { id: bursts, at: 20s, for: 5m, impair: { link: dci, delay: 20ms, loss: $loss } }', '- ¶{ id: bursts, at: 20s, for: 5m }'), /step 'bursts' has no fault or action/, /impair/],
-  ['a step without a name', changed('- { id: deaf, ', '- ¶{ '), /'id' is missing/],
-  ['a fault that impairs nothing', changed('impair: { link: dci, delay: 20ms, loss: $loss }', 'impair: ¶{ link: dci }'), /impairs nothing/],
-  ['faults that are no maps', changed('black-hole: { link: dci, toward: west }', 'black-hole: ¶dci'), /'black-hole' needs a map with its target and parameters/, /black-hole: \{/],
-  ['an always and a that', changed('always: gw.masters', 'that: users-a.ok, always: gw.masters').replace('that: users', '¶that: users'), /'always' and 'that' cannot be used together/],
-  ['eventually without within', changed('always: gw.masters <= 1, during: bursts + 10s, budget: { longest: 4 * $advert }', 'eventually: ¶users-a.ok, of: deaf.end'), /'eventually' needs 'within'/, /duration/],
-  ['that without at', changed('always: gw.masters <= 1, during: bursts + 10s, budget: { longest: 4 * $advert }', 'that: ¶users-a.ok'), /'that' needs 'at'/],
-  ['a circle of steps', changed('at: 20s', 'after: deaf').replace('after: bursts', 'after: ¶bursts'), /wait for each other: bursts → deaf → flapping → bursts/],
-  ['what cannot be in force together', changed('- { id: flapping, after: bursts + 20s, for: 1m, flap: { on: 2s, off: 4s }, black-hole: { link: dci } }', '- { id: ¶flapping, after: bursts.start + 20s, for: 5m, impair: { link: dci, model: { p: 5% } } }').replace('delay: 20ms, loss: $loss', 'model: { p: 1% }').replace('after: bursts.start', 'at: bursts.start'), /steps 'bursts' \(s.yml:14:11\) and 'flapping' cannot be active at the same time: only one loss model/],
-  ['a ready to wait for that is not there', changed('ready: { within: 60s, hold: 5s, that: [gw.masters == 1, users-a.ok] }\n', '').replace('until: ready', 'until: ¶ready'), /cannot wait for 'ready': the scenario has no 'ready' section/],
+const fullTextCases: readonly (readonly [string, string, RegExp, RegExp?])[] = [
+  ['a step without a start', replaceInBase('- { id: bursts, at: 20s, ', '- ¶{ id: bursts, '), /the step has no start time/, /exactly one of at, after, when/],
+  ['a step without an end', replaceInBase('- { id: bursts, at: 20s, for: 5m', '- ¶{ id: bursts, at: 20s'), /the step has no duration/],
+  ['a step without a fault', replaceInBase('- { id: bursts, at: 20s, for: 5m, impair: { link: dci, delay: 20ms, loss: $loss } }', '- ¶{ id: bursts, at: 20s, for: 5m }'), /step 'bursts' has no fault or action/, /impair/],
+  ['a step without a name', replaceInBase('- { id: deaf, ', '- ¶{ '), /'id' is missing/],
+  ['a fault that impairs nothing', replaceInBase('impair: { link: dci, delay: 20ms, loss: $loss }', 'impair: ¶{ link: dci }'), /impairs nothing/],
+  ['faults that are no maps', replaceInBase('black-hole: { link: dci, toward: west }', 'black-hole: ¶dci'), /'black-hole' needs a map with its target and parameters/, /black-hole: \{/],
+  ['an always and a that', replaceInBase('always: gw.masters', 'that: users-a.ok, always: gw.masters').replace('that: users', '¶that: users'), /'always' and 'that' cannot be used together/],
+  ['eventually without within', replaceInBase('always: gw.masters <= 1, during: bursts + 10s, budget: { longest: 4 * $advert }', 'eventually: ¶users-a.ok, of: deaf.end'), /'eventually' needs 'within'/, /duration/],
+  ['that without at', replaceInBase('always: gw.masters <= 1, during: bursts + 10s, budget: { longest: 4 * $advert }', 'that: ¶users-a.ok'), /'that' needs 'at'/],
+  ['a circle of steps', replaceInBase('at: 20s', 'after: deaf').replace('after: bursts', 'after: ¶bursts'), /wait for each other: bursts → deaf → flapping → bursts/],
+  ['what cannot be in force together', replaceInBase('- { id: flapping, after: bursts + 20s, for: 1m, flap: { on: 2s, off: 4s }, black-hole: { link: dci } }', '- { id: ¶flapping, after: bursts.start + 20s, for: 5m, impair: { link: dci, model: { p: 5% } } }').replace('delay: 20ms, loss: $loss', 'model: { p: 1% }').replace('after: bursts.start', 'at: bursts.start'), /steps 'bursts' \(s.yml:14:11\) and 'flapping' cannot be active at the same time: only one loss model/],
+  ['a ready to wait for that is not there', replaceInBase('ready: { within: 60s, hold: 5s, that: [gw.masters == 1, users-a.ok] }\n', '').replace('until: ready', 'until: ¶ready'), /cannot wait for 'ready': the scenario has no 'ready' section/],
 ]; // prettier-ignore
 
-const notYet: readonly (readonly [string, string, string, RegExp])[] = [
+const unsupportedCases: readonly (readonly [string, string, string, RegExp])[] = [
   ['variants', 'recovery:', '¶variants: { slow: { params: { loss: 10% } } }\nrecovery:', /'variants'/],
   ['compare', 'recovery:', '¶compare: { a: b }\nrecovery:', /'compare'/],
   ['only of a variant', 'for: 5m', 'for: 5m, ¶only: slow', /'only' with a variant name is not supported in this version/],
@@ -168,32 +168,32 @@ const notYet: readonly (readonly [string, string, string, RegExp])[] = [
 describe('invalid scenarios', () => {
   for (const [group, cases] of Object.entries({ shape, meaning })) {
     describe(group, () => {
-      for (const [name, from, to, message, more] of cases) {
+      for (const [name, from, to, message, details] of cases) {
         it(name, () => {
-          const problem = problemAtMark(changed(from, to));
+          const problem = getProblemAtMark(replaceInBase(from, to));
           assert.match(problem.message, message);
           const { near, hint, expected } = problem;
-          if (more !== undefined) assert.match([near, hint, expected].join(' | '), more);
+          if (details !== undefined) assert.match([near, hint, expected].join(' | '), details);
         });
       }
     });
   }
 
   describe('problems outside the replaced text', () => {
-    for (const [name, text, message, more] of whole) {
+    for (const [name, text, message, details] of fullTextCases) {
       it(name, () => {
-        const problem = problemAtMark(text);
+        const problem = getProblemAtMark(text);
         assert.match(problem.message, message);
         const { near, hint, expected } = problem;
-        if (more !== undefined) assert.match([near, hint, expected].join(' | '), more);
+        if (details !== undefined) assert.match([near, hint, expected].join(' | '), details);
       });
     }
   });
 
   describe('unsupported features', () => {
-    for (const [name, from, to, message] of notYet) {
+    for (const [name, from, to, message] of unsupportedCases) {
       it(name, () => {
-        const problem = problemAtMark(changed(from, to), 'not-yet');
+        const problem = getProblemAtMark(replaceInBase(from, to), 'not-yet');
         assert.match(problem.message, message);
         assert.match(problem.message, /is not supported in this version/);
       });
@@ -202,11 +202,11 @@ describe('invalid scenarios', () => {
 
   it('reports all problems at once, in file order', () => {
     const text = base.replace('dci, delay', 'dcii, delay').replace('group: 51', 'gruop: 51');
-    const lines = errorOf(text).problems.map(({ position }) => position.line);
+    const lines = getPlanError(text).problems.map(({ position }) => position.line);
     assert.deepEqual(lines, [9, 9, 14]);
   });
 
-  const options: readonly (readonly [string, Parameters<typeof errorOf>[1], RegExp])[] = [
+  const options: readonly (readonly [string, Parameters<typeof getPlanError>[1], RegExp])[] = [
     ['a seed that is no integer', { seed: 1.5 }, /not a valid seed/],
     ['a negative seed', { seed: -1 }, /not a valid seed/],
     ['a seed that is too large', { seed: 2 ** 53 }, /not a valid seed/],
@@ -217,7 +217,7 @@ describe('invalid scenarios', () => {
   ];
   for (const [name, given, message] of options) {
     it(`rejects ${name}`, () => {
-      const error = errorOf(base, given);
+      const error = getPlanError(base, given);
       assert.equal(error.code, 'usage');
       assert.match(error.message, message);
     });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Topology } from '../../../src/lab/topology.ts';
 import { allKinds } from '../../../src/plan/kinds.ts';
 import { lab as twoSites, node } from '../observe/two-site-lab.ts';
-import { problemAtMark } from './fixture.ts';
+import { getProblemAtMark } from './fixture.ts';
 
 const etcd = (name: string) => ({
   ...node(name, 'etcd'),
@@ -14,12 +14,12 @@ const lab: Topology = {
   nodes: [...twoSites.nodes, etcd('db-1'), node('pg-a', 'postgres')],
 };
 /** One node, which is nothing special. */
-const bare: Topology = { ...lab, nodes: [node('client-a', 'linux')], links: [] };
+const minimalLab: Topology = { ...lab, nodes: [node('client-a', 'linux')], links: [] };
 const twoClusters: Topology = {
   ...lab,
   nodes: [...lab.nodes, etcd('db-2'), node('cache', 'redis')],
 };
-const fast: Topology = {
+const ringLab: Topology = {
   ...lab,
   nodes: [...lab.nodes, node('sw-c', 'bridge')],
   links: ['sw-a sw-b', 'sw-b sw-c', 'sw-c sw-a'].map((text, i) => {
@@ -40,30 +40,30 @@ const observers: readonly Case[] = [
   ['vrrp', '{ group: 51, on: ¶dcj }', /no link 'dcj'/],
   ['vrrp', '{ group: 51, on: ¶r1~r2 }', /'r1~r2' is ambiguous: it matches 2 links/],
   ['vrrp', '{ group: 51, family: ipv6, address: ¶10.0.0.1 }', /10\.0\.0\.1 is not an ipv6 address/],
-  ['vrrp', '¶{ group: 51 }', /no node in the lab can be a VRRP router/, { ...bare, nodes: [node('sw', 'bridge')] }],
+  ['vrrp', '¶{ group: 51 }', /no node in the lab can be a VRRP router/, { ...minimalLab, nodes: [node('sw', 'bridge')] }],
   ['stp', '{ bridges: [sw-a, ¶sw-z] }', /no node 'sw-z'/],
   ['stp', '{ bridges: [sw-a, ¶r1] }', /'r1' is not a bridge \(bridges: sw-a, sw-b\)/],
-  ['stp', '¶{}', /the lab has no bridge/, bare],
+  ['stp', '¶{}', /the lab has no bridge/, minimalLab],
   ['ospf', '{ nodes: [r1, ¶r9] }', /no node 'r9'/],
   ['ospf', '{ nodes: [r1, ¶fw-a] }', /'fw-a' does not run FRR or BIRD \(its image is 'keepalived'\)/],
-  ['ospf', '¶{}', /no node in the lab runs FRR or BIRD/, bare],
+  ['ospf', '¶{}', /no node in the lab runs FRR or BIRD/, minimalLab],
   ['link', '{ link: ¶dcj }', /no link 'dcj'/],
-  ['link', '¶{}', /the lab has no links/, bare],
+  ['link', '¶{}', /the lab has no links/, minimalLab],
   ['traffic', '{ links: [dci, ¶dcj] }', /no link 'dcj'/],
   ['traffic', '{ links: [dci, ¶r1~r2] }', /ambiguous/],
   ['quorum', '{ nodes: [db-1, ¶db-9] }', /no node 'db-9'/],
   ['quorum', '{ nodes: [db-1, ¶r1] }', /'r1' does not run any of etcd, redis, corosync, mariadb \(its image is 'frr'\)/],
-  ['quorum', '¶{}', /no node in the lab runs etcd or redis or corosync or mariadb/, bare],
+  ['quorum', '¶{}', /no node in the lab runs etcd or redis or corosync or mariadb/, minimalLab],
   ['quorum', '¶{}', /several clusters: db-1 \(etcd\); db-2 \(etcd\)/, twoClusters],
   ['replication', '{ nodes: [pg-a, ¶pg-x] }', /no node 'pg-x'/],
   ['replication', '{ nodes: [pg-a, ¶r1] }', /'r1' does not run any of postgres, redis \(its image is 'frr'\)/],
-  ['replication', '¶{}', /no node in the lab runs any of postgres, redis/, bare],
+  ['replication', '¶{}', /no node in the lab runs any of postgres, redis/, minimalLab],
   ['replication', '¶{}', /several clusters: pg-a \(postgres\); cache \(redis\)/, twoClusters],
   ['address', '{ address: 10.0.0.1, nodes: [r1, ¶r9] }', /no node 'r9'/],
 ]; // prettier-ignore
 
 /** Between what the probes have in common. */
-const ends: readonly (readonly [written: string, message: RegExp])[] = [
+const endpointCases: readonly (readonly [written: string, message: RegExp])[] = [
   ['{ from: ¶fw-z, to: fw-a }', /no node 'fw-z'/],
   ['{ to: fw-a, from: ¶fw-z }', /no node 'fw-z'/],
   // the name is there twice, and the sender is looked at first
@@ -100,7 +100,7 @@ const targets: readonly (readonly [written: string, message: RegExp])[] = [
 
 const probes: readonly Case[] = [
   ...['icmp', 'udp', 'tcp', 'http'].flatMap((kind) =>
-    ends.map(([written, message]): Case => [kind, written, message]),
+    endpointCases.map(([written, message]): Case => [kind, written, message]),
   ),
   ...['icmp', 'tcp', 'http'].flatMap((kind) =>
     targets.map(([written, message]): Case => {
@@ -198,8 +198,8 @@ const faults: readonly Case[] = [
     /sw-a:eth1 and sw-b:eth1 are already connected by link dci/,
   ],
   ['loop', "{ deaf: ¶'sw-a:eth9' }", /no port 'sw-a:eth9'/],
-  ['loop', "¶{ deaf: 'sw-a:eth1' }", /frames may loop on/, fast],
-  ['storm', '¶{ link: sw-a~sw-b, rate: 100/s }', /frames may loop on/, fast],
+  ['loop', "¶{ deaf: 'sw-a:eth1' }", /frames may loop on/, ringLab],
+  ['storm', '¶{ link: sw-a~sw-b, rate: 100/s }', /frames may loop on/, ringLab],
   [
     'mac-flapping',
     "{ link: dci, toward: sw-b, of: ¶'fw-a:eth9' }",
@@ -293,18 +293,18 @@ const faults: readonly Case[] = [
 ];
 
 const HEAD = 'name: refused\nlab: lab.clab.yml\n';
-const places: readonly (readonly [readonly Case[], (entry: string) => string])[] = [
+const sections: readonly (readonly [readonly Case[], (entry: string) => string])[] = [
   [observers, (entry) => `${HEAD}observe: { it: { ${entry} } }\n`],
   [probes, (entry) => `${HEAD}probes: { it: { ${entry} } }\n`],
   [faults, (entry) => `${HEAD}timeline: [{ id: it, at: 1s, for: 1s, ${entry} }]\n`],
 ];
 
 describe('the position of a parameter that a kind rejects', () => {
-  for (const [cases, scenarioOf] of places) {
+  for (const [cases, toScenario] of sections) {
     for (const [kind, written, message, where = lab] of cases) {
       it(`${kind}: ${written}`, () => {
-        const text = scenarioOf(`${kind}: ${written}`);
-        const problem = problemAtMark(text, 'invalid', { kinds: allKinds, topology: where });
+        const text = toScenario(`${kind}: ${written}`);
+        const problem = getProblemAtMark(text, 'invalid', { kinds: allKinds, topology: where });
         assert.match(problem.message, message);
       });
     }

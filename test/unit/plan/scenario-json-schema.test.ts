@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { scenarioJsonSchema } from '../../../src/plan/scenario-json-schema.ts';
 import { readYaml } from '../../../src/scenario/yaml.ts';
-import { base, changed, kinds } from './fixture.ts';
+import { base, replaceInBase, kinds } from './fixture.ts';
 
 describe('scenarioJsonSchema', () => {
   const validate = new Ajv2020({ strict: false }).compile(scenarioJsonSchema(kinds));
-  const errorsOf = (text: string): readonly string[] => {
+  const getErrors = (text: string): readonly string[] => {
     validate(readYaml(text, 's.yml').value);
     return (validate.errors ?? []).map(({ instancePath, keyword }) => `${instancePath} ${keyword}`);
   };
 
-  it('accepts a valid scenario', () => assert.deepEqual(errorsOf(base), []));
+  it('accepts a valid scenario', () => assert.deepEqual(getErrors(base), []));
 
-  const wrong: readonly (readonly [string, string, string])[] = [
+  const invalidCases: readonly (readonly [string, string, string])[] = [
     ['delay: 20ms', 'delay: 20', '/timeline/0/impair/delay type'],
     ['delay: 20ms', 'dealy: 20ms', '/timeline/0/impair additionalProperties'],
     ['impair: {', 'impiar: {', '/timeline/0 additionalProperties'],
@@ -23,9 +23,9 @@ describe('scenarioJsonSchema', () => {
     ['toward: west', 'direction: up', '/timeline/2/black-hole/direction enum'],
     ['min: 0%', 'mim: 0%', '/params/loss additionalProperties'],
   ];
-  for (const [from, to, error] of wrong) {
+  for (const [from, to, error] of invalidCases) {
     it(`rejects ${to}`, () => {
-      const errors = errorsOf(changed(from, to));
+      const errors = getErrors(replaceInBase(from, to));
       assert.ok(errors.includes(error), errors.join('\n'));
     });
   }

@@ -6,17 +6,17 @@ import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { describePlan } from '../../../src/plan/describe/describe-plan.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { answerOf } from '../../../src/report/answer.ts';
-import { questionOf } from '../../../src/report/question.ts';
+import { selectAnswer } from '../../../src/report/answer.ts';
+import { extractQuestion } from '../../../src/report/question.ts';
 import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
 import { readScenario, type Scenario } from '../../../src/scenario/read-scenario.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 const directory = join(root, 'scenarios');
 
-function planOf(text: string, file: string, set: Record<string, string> = {}): Plan {
+function planScenario(text: string, file: string, set: Record<string, string> = {}): Plan {
   const scenario = readScenario(text, file);
-  const path = join(directory, labFileOf(scenario));
+  const path = join(directory, getLabFile(scenario));
   const environment = { HOME: '/root', ...labEnvironment(scenario, set) };
   const lab = readTopology(readFileSync(path, 'utf8'), path, { environment });
   const files = (name: string): { path: string; text: string } => {
@@ -26,7 +26,7 @@ function planOf(text: string, file: string, set: Record<string, string> = {}): P
   return makePlan(scenario, lab, { seed: 1, set, files });
 }
 
-function labFileOf({ lab }: Scenario): string {
+function getLabFile({ lab }: Scenario): string {
   assert.ok(lab.type === 'file');
   return lab.file;
 }
@@ -56,7 +56,7 @@ expect:
 
 describe('bundled scenarios', () => {
   it('plans the reference example with the real kinds', () => {
-    const plan = planOf(example, 'example.yml', { advert: '2s' });
+    const plan = planScenario(example, 'example.yml', { advert: '2s' });
     assert.deepEqual(
       plan.steps.map(({ describe }) => describe),
       [
@@ -73,7 +73,7 @@ describe('bundled scenarios', () => {
 
   for (const name of readdirSync(directory).filter((file) => file.endsWith('.yml'))) {
     it(`plans ${name}`, () => {
-      const plan = planOf(readFileSync(join(directory, name), 'utf8'), `scenarios/${name}`);
+      const plan = planScenario(readFileSync(join(directory, name), 'utf8'), `scenarios/${name}`);
       assert.ok(plan.steps.length > 0 && plan.checks.length > 0);
       assert.ok(describePlan(plan).startsWith(plan.name));
     });
@@ -82,24 +82,24 @@ describe('bundled scenarios', () => {
 
 describe("the answers of bundled scenarios", () => {
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.yml'))) {
-    const plan = planOf(readFileSync(join(directory, file), 'utf8'), file);
-    const figures = (value: (form: string) => number | boolean): ReturnType<typeof answerOf> => {
+    const plan = planScenario(readFileSync(join(directory, file), 'utf8'), file);
+    const answerFor = (value: (form: string) => number | boolean): ReturnType<typeof selectAnswer> => {
       const measures = plan.measures.map(({ name, form, text, expression }) => {
         const isState = expression.type === 'binary' && ['==', '!='].includes(expression.operator);
-        const isYes = form === 'value' && (isState || text.endsWith('.ok'));
-        const one = isYes ? value(form) !== 0 : value(form);
+        const isBoolean = form === 'value' && (isState || text.endsWith('.ok'));
+        const one = isBoolean ? value(form) !== 0 : value(form);
         const unit = ['time', 'longest'].includes(form) ? 's' : '';
         return { ...{ name, form, text, unit, windowText: '', window: null }, value: one, resolution: 0, n: 1, notes: [], unknownNs: 0 };
       });
-      return answerOf(plan, { outcome: 'fail', measures });
+      return selectAnswer(plan, { outcome: 'fail', measures });
     };
 
     it(`${file} asks a question, and has an answer for zero and non-zero values`, () => {
-      assert.match(questionOf(plan.about), /\?$/);
-      const [nothing, much] = [figures(() => 0), figures(() => 12)];
-      assert.ok(nothing !== undefined && much !== undefined);
-      assert.notEqual(nothing, much);
-      assert.match(much, /\d/);
+      assert.match(extractQuestion(plan.about), /\?$/);
+      const [zeroAnswer, nonZeroAnswer] = [answerFor(() => 0), answerFor(() => 12)];
+      assert.ok(zeroAnswer !== undefined && nonZeroAnswer !== undefined);
+      assert.notEqual(zeroAnswer, nonZeroAnswer);
+      assert.match(nonZeroAnswer, /\d/);
     });
   }
 }); // prettier-ignore

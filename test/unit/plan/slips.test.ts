@@ -24,7 +24,7 @@ expect:
 `;
 
 /** All that is said when the first `from` is `to`. */
-function said(from: string, to: string): readonly string[] {
+function getMessages(from: string, to: string): readonly string[] {
   assert(SCENARIO.includes(from));
   const lab = readTopology(LAB, 'l.clab.yml', { environment: {}, directory: '/' });
   try {
@@ -37,7 +37,7 @@ function said(from: string, to: string): readonly string[] {
 }
 
 describe('typos in a scenario', () => {
-  for (const [from, to, at, how] of [
+  for (const [from, to, at, hint] of [
     ['for: 2s', 'for: 2 s', '7:30', /write 2s$/],
     ['for: 2s', 'for: 2 seconds', '7:30', /write 2s$/],
     ['for: 2s', 'for: 1m 30s', '7:30', /write 1m30s$/],
@@ -56,15 +56,15 @@ describe('typos in a scenario', () => {
     ['20/s', '20 pps', '4:46', /write 20\/s$/],
   ] as const) {
     it(`reports one error with the correct spelling: ${to}`, () => {
-      const all = said(from, to);
+      const all = getMessages(from, to);
       assert.equal(all.length, 1, all.join('\n'));
       assert(all[0]?.startsWith(`s.yml:${at}: `), all[0]);
-      assert.match(all[0], how);
+      assert.match(all[0], hint);
     });
   }
 
   it('reports nothing for a valid scenario', () => {
-    assert.deepEqual(said('for: 2s', 'for: 1m30s'), []);
+    assert.deepEqual(getMessages('for: 2s', 'for: 1m30s'), []);
   });
 
   it('notes in the step description that a rate exceeds the rate of the link', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { trapsOf } from '../../../src/plan/traps.ts';
-import { base, changed, plan } from './fixture.ts';
+import { findPitfalls } from '../../../src/plan/traps.ts';
+import { base, replaceInBase, plan } from './fixture.ts';
 
-const trapsIn = (text) => trapsOf(plan(text)).map(({ message }) => message);
+const getPitfallMessages = (text) => findPitfalls(plan(text)).map(({ message }) => message);
 const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
 
 describe('conditions that ready already makes true', () => {
@@ -10,35 +10,41 @@ describe('conditions that ready already makes true', () => {
     ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
     ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
     ['the moment of the fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
-    ['a fault until all is well', changed('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
-    ['a trigger from the start of a fault on', changed('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
+    ['a fault until all is well', replaceInBase('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
+    ['a trigger from the start of a fault on', replaceInBase('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
   ]; // prettier-ignore
   for (const [name, text, message] of cases) {
     it(`warns about ${name}`, () => {
-      assert.match(trapsIn(text).join('\n'), message);
+      assert.match(getPitfallMessages(text).join('\n'), message);
     });
   }
 
   it('accepts a check shortly before a fault if an earlier fault came first', () => {
-    assert.deepEqual(trapsIn(expecting('that: users-a.ok, at: deaf.start - 1s')), []);
-    assert.deepEqual(trapsIn(expecting('that: users-a.ok, at: bursts.start - 1s')), [
+    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: deaf.start - 1s')), []);
+    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: bursts.start - 1s')), [
       "'that' tests users-a.ok at bursts.start - 1s, but 'ready' already makes it true at that time",
     ]);
   });
 
   it('does not claim that ready still applies after an earlier fault', () => {
-    assert.deepEqual(trapsIn(expecting('that: users-a.ok, at: deaf.start')), [
+    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: deaf.start')), [
       "'that' tests users-a.ok at deaf.start, before this fault has any effect, so it is probably true already",
     ]);
   });
 
   it('does not warn after the fault, for a new condition, or with back', () => {
-    assert.deepEqual(trapsIn(base), []);
-    assert.deepEqual(trapsIn(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')), []);
+    assert.deepEqual(getPitfallMessages(base), []);
     assert.deepEqual(
-      trapsIn(expecting('eventually: gw.masters == 2, of: deaf.start, within: 5s')),
+      getPitfallMessages(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')),
       [],
     );
-    assert.deepEqual(trapsIn(expecting('back: users-a.ok, of: deaf.start, within: 5s')), []);
+    assert.deepEqual(
+      getPitfallMessages(expecting('eventually: gw.masters == 2, of: deaf.start, within: 5s')),
+      [],
+    );
+    assert.deepEqual(
+      getPitfallMessages(expecting('back: users-a.ok, of: deaf.start, within: 5s')),
+      [],
+    );
   });
 });

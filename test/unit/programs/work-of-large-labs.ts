@@ -19,8 +19,9 @@ const { describePlan } = await import('../../../src/plan/describe/describe-plan.
 const { makePlan } = await import('../../../src/plan/make-plan.ts');
 const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
 const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
-const { documentsOf, judgeLogs } = await import('../../../src/report/render-reports.ts');
-const { drawLab } = await import('../../../src/report/html/layout/draw-lab.ts');
+const { reportRenderers: documentsOf, evaluateLogs: judgeLogs } =
+  await import('../../../src/report/render-reports.ts');
+const { layoutLab: drawLab } = await import('../../../src/report/html/layout/draw-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 
 const scenario = `
@@ -31,54 +32,54 @@ timeline: [{ id: cut, at: 3s, for: 2s, black-hole: { link: n0~n1 } }]
 recovery: 5s
 `;
 
-interface Work {
+interface MeasuredWork {
   readonly steps: number;
   /** files below src/ of which a function was called */
   readonly files: readonly string[];
 }
 
-function workOf(body: () => void): Work {
-  take();
+function measureWork(body: () => void): MeasuredWork {
+  takeCoverage();
   body();
-  return take();
+  return takeCoverage();
 }
 
-function take(): Work {
+function takeCoverage(): MeasuredWork {
   let scripts: readonly Profiler.ScriptCoverage[] = [];
   // it answers at once: the debugger is in this thread
   session.post('Profiler.takePreciseCoverage', (error, { result }) => {
     if (error !== null) throw error;
     scripts = result;
   });
-  const own = scripts.flatMap(({ url, functions }) => {
+  const sourceFiles = scripts.flatMap(({ url, functions }) => {
     const file = /\/src\/(.*\.ts)/.exec(url)?.[1];
-    const ranges = functions.flatMap((each) => each.ranges);
+    const ranges = functions.flatMap((fn) => fn.ranges);
     const steps = ranges.reduce((sum, { count }) => sum + count, 0);
     return file === undefined || steps === 0 ? [] : [{ file, steps }];
   });
   return {
-    steps: own.reduce((sum, { steps }) => sum + steps, 0),
-    files: own.map(({ file }) => file),
+    steps: sourceFiles.reduce((sum, { steps }) => sum + steps, 0),
+    files: sourceFiles.map(({ file }) => file),
   };
 }
 
-function measure(n: number): Readonly<Record<string, Work>> {
+function measure(n: number): Readonly<Record<string, MeasuredWork>> {
   const names = Array.from({ length: n }, (_, i) => `n${String(i)}`);
   const nodes = Object.fromEntries(names.map((name) => [name, { kind: 'linux', image: 'alpine' }]));
   const links = names
     .slice(1)
     .map((name, i) => ({ endpoints: [`n${String(i)}:eth2`, `${name}:eth1`] }));
   const labText = JSON.stringify({ name: 'chain', topology: { nodes, links } });
-  const makeAll = (): Plan => {
+  const buildPlan = (): Plan => {
     const topology = readTopology(labText, 'chain.clab.yml', { environment: {}, directory: '/' });
     return makePlan(readScenario(scenario, 'chain.yml'), topology, { seed: 1 });
   };
-  let plan = makeAll();
+  let plan = buildPlan();
   const events: RunEvent[] = [{ t: -2, type: 'run-started', scenario: 'chain', seed: 1 }];
-  const planning = workOf(() => {
-    plan = makeAll();
+  const planning = measureWork(() => {
+    plan = buildPlan();
   });
-  const watching = workOf(() => {
+  const watching = measureWork(() => {
     const reducer = new LinkReducer('w', {}, plan.topology, (signal, value) => {
       events.push({ t: -1, type: 'signal', signal, value });
     });
@@ -100,17 +101,17 @@ function measure(n: number): Readonly<Record<string, Work>> {
   events.push({ t: 0, type: 'ready' }, { t: 10e9, type: 'run-ended', reason: 'completed' });
   const run = { ...flakyWanRun(1).run, plan };
   const logs = { run, events, digest: '', host: undefined };
-  let judged = judgeLogs(logs);
+  let evaluated = judgeLogs(logs);
   return {
     planning,
     watching,
-    describing: workOf(() => describePlan(plan)),
-    judging: workOf(() => {
-      judged = judgeLogs(logs);
+    describing: measureWork(() => describePlan(plan)),
+    judging: measureWork(() => {
+      evaluated = judgeLogs(logs);
     }),
-    picture: workOf(() => drawLab(plan.topology)),
-    documents: workOf(() => {
-      for (const make of Object.values(documentsOf(judged, { script: '', style: '' }))) make();
+    picture: measureWork(() => drawLab(plan.topology)),
+    documents: measureWork(() => {
+      for (const make of Object.values(documentsOf(evaluated, { script: '', style: '' }))) make();
     }),
   };
 }

@@ -6,18 +6,23 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { membersAt, packed, receiveArchive, sendArchive } from '../../../src/remote/archive.ts';
-import { scratch } from '../../scratch.ts';
-import { connected } from './connected.ts';
+import {
+  listMembers,
+  packMembers,
+  receiveArchive,
+  sendArchive,
+} from '../../../src/remote/archive.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { createChannelPair } from './connected.ts';
 
 describe('file transfer to and from a lab host', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
   const at = (...names) => join(path(), ...names);
   beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(at(name))));
 
   function receive(bytes, options = {}) {
-    const pieces = [bytes.toString('base64'), null];
-    return receiveArchive({ next: () => Promise.resolve(pieces.shift()) }, at('to'), options);
+    const chunks = [bytes.toString('base64'), null];
+    return receiveArchive({ next: () => Promise.resolve(chunks.shift()) }, at('to'), options);
   }
 
   it('preserves files with any name and size', async () => {
@@ -27,19 +32,20 @@ describe('file transfer to and from a lab host', () => {
       writeFileSync(join(deep, `-${size}`), randomBytes(size), { mode: 0o750 });
     symlinkSync(`/${'nowhere'.repeat(20)}`, at('from', 'link'));
     symlinkSync('é'.repeat(60), at('from', 'other'));
-    const { home, far } = await connected();
+    const { home: client, far: server } = await createChannelPair();
     await Promise.all([
-      sendArchive(home, membersAt(at('from'), 'x')),
-      receiveArchive(far, at('to')),
+      sendArchive(client, listMembers(at('from'), 'x')),
+      receiveArchive(server, at('to')),
     ]);
     execFileSync('diff', ['-r', '--no-dereference', at('from'), at('to', 'x')]);
-    const modes = (root) => [...membersAt(root, '')].map(({ name, status }) => [name, status.mode]);
+    const modes = (root) =>
+      [...listMembers(root, '')].map(({ name, status }) => [name, status.mode]);
     assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
   });
 
   it('rejects a truncated or modified archive', async () => {
     writeFileSync(at('from', 'a'), randomBytes(100_000));
-    const archive = (name) => buffer(packed(membersAt(at('from'), name)));
+    const archive = (name) => buffer(packMembers(listMembers(at('from'), name)));
     await assert.rejects(receive((await archive('x')).subarray(0, 50_000)), /damaged/);
     const changed = await archive('y');
     changed[50_000] ^= 1;
@@ -48,12 +54,12 @@ describe('file transfer to and from a lab host', () => {
 
   it('fails when a file shrinks during the transfer', async () => {
     writeFileSync(at('from', 'a'), 'long');
-    const members = [...membersAt(at('from'), 'x')];
+    const members = [...listMembers(at('from'), 'x')];
     writeFileSync(at('from', 'a'), 'l');
-    await assert.rejects(buffer(packed(members)), /a changed while it was being read/);
+    await assert.rejects(buffer(packMembers(members)), /a changed while it was being read/);
   });
 
-  for (const [what, heads] of Object.entries({
+  for (const [description, headers] of Object.entries({
     'above its directory': () => [{ name: '../from/a' }],
     'at an absolute path': () => [{ name: at('from', 'a') }],
     'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
@@ -63,9 +69,9 @@ describe('file transfer to and from a lab host', () => {
     ],
     'that nobody expects': () => [{ name: 'report.html' }],
   })) {
-    it(`rejects an entry ${what}`, async () => {
+    it(`rejects an entry ${description}`, async () => {
       const archive = pack();
-      for (const head of heads()) archive.entry(head, '');
+      for (const header of headers()) archive.entry(header, '');
       archive.finalize();
       await assert.rejects(
         receive(gzipSync(await buffer(archive)), { isExpected: (name) => name !== 'report.html' }),

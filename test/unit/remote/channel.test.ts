@@ -4,34 +4,34 @@ import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { ChaosError } from '../../../src/errors.ts';
 import { relayWithHeartbeat } from '../../../src/remote/heartbeat.ts';
-import { linesOf } from '../../../src/remote/lines.ts';
-import { connected } from './connected.ts';
+import { splitStreamLines } from '../../../src/remote/lines.ts';
+import { createChannelPair } from './connected.ts';
 
 describe('Channel', () => {
   it('delivers the messages sent before an error, then throws the error with its hint', async () => {
-    const { home, far } = await connected();
-    far.send(null);
-    far.close(new ChaosError('usage', 'no', { hint: 'yes' }));
-    assert.equal(await home.next(), null);
-    await assert.rejects(home.next(), { code: 'usage', message: 'no', hint: 'yes' });
+    const { home: client, far: server } = await createChannelPair();
+    server.send(null);
+    server.close(new ChaosError('usage', 'no', { hint: 'yes' }));
+    assert.equal(await client.next(), null);
+    await assert.rejects(client.next(), { code: 'usage', message: 'no', hint: 'yes' });
   });
 
   it('throws when the channel closes without a response', async () => {
-    const { home, far } = await connected();
-    far.close();
-    await assert.rejects(home.next(), /closed the channel/);
+    const { home: client, far: server } = await createChannelPair();
+    server.close();
+    await assert.rejects(client.next(), /closed the channel/);
   });
 
   it('blocks a sender until its data is read or the connection is lost', async () => {
-    const { home, far, channels } = await connected();
+    const { home: client, far: server, channels } = await createChannelPair();
     const large = 'x'.repeat(3 * 2 ** 20);
-    home.send(large);
-    const drained = home.drained();
+    client.send(large);
+    const drained = client.drained();
     assert.equal(await Promise.race([drained, turn('waits')]), 'waits');
-    await far.next();
+    await server.next();
     assert.equal(await drained, true);
-    home.send(large);
-    const waiting = home.drained();
+    client.send(large);
+    const waiting = client.drained();
     channels.fail(new Error('gone'));
     assert.equal(await waiting, false);
     assert.throws(() => channels.open('call', null), /gone/);
@@ -56,9 +56,10 @@ describe('Channel', () => {
           ),
           'closed',
         );
-        const heard = [];
-        for await (const line of linesOf(worker.output.end())) heard.push(JSON.parse(line));
-        assert.deepEqual(heard, texts);
+        const received = [];
+        for await (const line of splitStreamLines(worker.output.end()))
+          received.push(JSON.parse(line));
+        assert.deepEqual(received, texts);
       },
     );
     await fc.assert(property, { seed: 1 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { answerOf } from '../../../src/report/answer.ts';
-import { changed, plan } from '../plan/fixture.ts';
+import { selectAnswer } from '../../../src/report/answer.ts';
+import { replaceInBase, plan } from '../plan/fixture.ts';
 
 const answers = `answer:
   - { when: 'dual-master["deaf"] > 10s', say: 'Two masters for {dual-master[deaf]}, lost {lost}.' }
@@ -9,9 +9,9 @@ const answers = `answer:
 measure:
   lost: { max: users-a.loss, during: run }`;
 
-const planned = plan(changed('measure:', answers));
+const planned = plan(replaceInBase('measure:', answers));
 
-const measured = (values, outcome = 'pass') => ({
+const resultWith = (values, outcome = 'pass') => ({
   outcome,
   measures: planned.measures.map((measure) => ({
     ...{ ...measure, resolution: 0, n: 1, notes: [], window: null, windowText: '' },
@@ -31,28 +31,28 @@ describe('the answer of a scenario', () => {
   ]; // prettier-ignore
   for (const [name, values, expected] of cases) {
     it(`is ${name}`, () => {
-      assert.equal(answerOf(planned, measured(values)), expected);
+      assert.equal(selectAnswer(planned, resultWith(values)), expected);
     });
   }
 
   it('says "at least" for a partly unknown measure, and is absent if the unknown part decides the condition', () => {
-    const inDoubt = (deaf: number) => {
-      const { outcome, measures } = measured({ 'dual-master[deaf]': deaf, lost: 6 });
-      return answerOf(planned, {
+    const answerWithUnknownTime = (deaf: number) => {
+      const { outcome, measures } = resultWith({ 'dual-master[deaf]': deaf, lost: 6 });
+      return selectAnswer(planned, {
         outcome,
         measures: measures.map((one) => ({ ...one, unknownNs: one.name === 'lost' ? 0 : 4e9 })),
       });
     };
-    assert.equal(inDoubt(42), 'Two masters for at least 42 s, lost 6 %.');
+    assert.equal(answerWithUnknownTime(42), 'Two masters for at least 42 s, lost 6 %.');
     // it may have been more than ten
-    assert.equal(inDoubt(8), undefined);
-    assert.equal(inDoubt(5), 'One master, 6 % lost.');
+    assert.equal(answerWithUnknownTime(8), undefined);
+    assert.equal(answerWithUnknownTime(5), 'One master, 6 % lost.');
   });
 
   it('is absent unless the run passed or failed', () => {
     const values = { 'dual-master[deaf]': 42, lost: 1 };
-    assert.equal(answerOf(planned, measured(values, 'inconclusive')), undefined);
-    assert.equal(answerOf(planned, measured(values, 'not-clean')), undefined);
-    assert.notEqual(answerOf(planned, measured(values, 'fail')), undefined);
+    assert.equal(selectAnswer(planned, resultWith(values, 'inconclusive')), undefined);
+    assert.equal(selectAnswer(planned, resultWith(values, 'not-clean')), undefined);
+    assert.notEqual(selectAnswer(planned, resultWith(values, 'fail')), undefined);
   });
 });

@@ -1,25 +1,33 @@
 import assert from 'node:assert/strict';
-import { choosePieces, daemonLines, logPieces } from '../../../src/report/daemon-lines.ts';
-import { masker, passwordsIn, secretsOf } from '../../../src/report/secret-texts.ts';
+import {
+  selectLogChunks,
+  toDaemonPageLines,
+  toLogChunks,
+} from '../../../src/report/daemon-lines.ts';
+import {
+  createSecretMasker,
+  findPasswords,
+  collectRunSecrets,
+} from '../../../src/report/secret-texts.ts';
 
-const ALL = (line) => line;
-const NOTHING = { faults: [], checks: [] };
+const NO_MASK = (line) => line;
+const EMPTY_REPORT = { faults: [], checks: [] };
 
 /** What `texts` give as lines, each written at its moment. */
-function linesOf(log, texts, mask = ALL) {
+function toLines(log, texts, mask = NO_MASK) {
   const whole = Buffer.from(texts.map(([, text]) => text).join('')).toString('latin1');
   let bytes = 0;
   const times = texts.map(([atNs, text]) => {
     bytes += Buffer.byteLength(text);
     return { atNs, log, bytes };
   });
-  const pieces = logPieces([{ startedNs: 1e6 }, ...times], -5e9);
-  return daemonLines(pieces, ({ fromByte, toByte }) => whole.slice(fromByte, toByte), mask);
+  const chunks = toLogChunks([{ startedNs: 1e6 }, ...times], -5e9);
+  return toDaemonPageLines(chunks, ({ fromByte, toByte }) => whole.slice(fromByte, toByte), mask);
 }
 
 describe('daemon log lines', () => {
   it('have the time at which they were written, relative to ready', () => {
-    const lines = linesOf('fw-a/keepalived.log', [
+    const lines = toLines('fw-a/keepalived.log', [
       [2e6, 'Tue Nov 14 22:13:20 2023: (users) Entering MASTER STATE\n'],
       [5_001_000_000, 'second\nthird\n'],
     ]);
@@ -39,11 +47,11 @@ describe('daemon log lines', () => {
     const [half, rest] = ['gr\u00fc', '\u00dfe an r1'];
     const bytes = Buffer.from(half + rest);
     const log = bytes.toString('latin1');
-    const pieces = [
+    const chunks = [
       { log: 'a/x.log', tMs: 1, fromByte: 0, toByte: 3 },
       { log: 'a/x.log', tMs: 2, fromByte: 3, toByte: bytes.length },
     ];
-    const lines = daemonLines(pieces, (p) => log.slice(p.fromByte, p.toByte), ALL);
+    const lines = toDaemonPageLines(chunks, (p) => log.slice(p.fromByte, p.toByte), NO_MASK);
     assert.deepEqual(
       lines.map(({ t, text }) => [t, text]),
       [[2, 'a x: gr\u00fc\u00dfe an r1']],
@@ -58,15 +66,15 @@ describe('daemon log lines', () => {
       '2023-11-14T22:13:20.123+00:00 ',
       'Nov 14 22:13:20 ',
     ]) {
-      assert.equal(linesOf('a/b.log', [[0, `${stamp}says 1\n`]])[0].text, 'a b: says 1', stamp);
+      assert.equal(toLines('a/b.log', [[0, `${stamp}says 1\n`]])[0].text, 'a b: says 1', stamp);
     }
   });
 
   it('are limited to those near faults and violations if the log is too large', () => {
-    const pieces = Array.from({ length: 1000 }, (_, i) => ({
+    const chunks = Array.from({ length: 1000 }, (_, i) => ({
       ...{ log: 'a/x.log', tMs: i * 1000, fromByte: i * 100, toByte: (i + 1) * 100 },
     }));
-    assert.equal(choosePieces(pieces, NOTHING, 100_000), pieces);
+    assert.equal(selectLogChunks(chunks, EMPTY_REPORT, 100_000), chunks);
     const report = {
       faults: [{ startMs: 200_000, endMs: null }],
       checks: [
@@ -74,7 +82,7 @@ describe('daemon log lines', () => {
         { outcome: 'pass', violations: [{ fromMs: 5000, toMs: 5000 }] },
       ],
     };
-    const chosen = choosePieces(pieces, report, 650);
+    const chosen = selectLogChunks(chunks, report, 650);
     assert.deepEqual(
       chosen.map(({ tMs, toByte, fromByte }) => [tMs / 1000, toByte - fromByte]),
       [
@@ -95,7 +103,8 @@ describe('secrets in daemon logs', () => {
     plan: { topology: { nodes: [{ name: 'db-1', kind: 'linux', image: 'postgres', env }] } },
     ...{ labText, scenarioText: '' },
   });
-  const masked = (line, env, labText) => masker(secretsOf(run(env, labText)))(line);
+  const masked = (line, env, labText) =>
+    createSecretMasker(collectRunSecrets(run(env, labText)))(line);
 
   it('masks the values of variables as whole words', () => {
     const env = { POSTGRES_PASSWORD: 'abc', GREETING: 'hello world' };
@@ -109,7 +118,7 @@ describe('secrets in daemon logs', () => {
 
   it('masks passwords from configuration files, including special characters', () => {
     assert.deepEqual(
-      passwordsIn(`
+      findPasswords(`
         auth_pass s3cret
         requirepass "with space"
         password = 'x.y*z'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { frameFate, frameStories } from '../../../src/report/frames.ts';
-import { tracksOf } from '../../../src/report/html/tracks.ts';
+import { formatFrameOutcome, matchFrameTransits } from '../../../src/report/frames.ts';
+import { buildFrameTracks } from '../../../src/report/html/tracks.ts';
 import type { RunEvent } from '../../../src/record/events.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
@@ -15,48 +15,52 @@ const frame = (s: number, stage: 'in' | 'out', summary = 'hello', direction: 'a>
   summary,
 }); // prettier-ignore
 const end: RunEvent = { t: 100 * S, type: 'phase', phase: 'tear-down' };
-const fates = (...events: RunEvent[]): string[] => frameStories([...events, end]).map(frameFate);
+const outcomes = (...events: RunEvent[]): string[] =>
+  matchFrameTransits([...events, end]).map(formatFrameOutcome);
 
 describe('matchFrameTransits', () => {
   it('matches a frame that entered and left, and reports its delay', () => {
-    assert.deepEqual(fates(frame(1, 'in'), frame(1.02, 'out')), ['delivered after 20 ms']);
-    assert.deepEqual(fates(frame(1, 'in'), frame(1.0000005, 'out')), ['delivered']);
+    assert.deepEqual(outcomes(frame(1, 'in'), frame(1.02, 'out')), ['delivered after 20 ms']);
+    assert.deepEqual(outcomes(frame(1, 'in'), frame(1.0000005, 'out')), ['delivered']);
   });
 
   it('matches a leaving frame with the last identical frame that entered', () => {
-    const story = fates(frame(1, 'in'), frame(2, 'in'), frame(2.02, 'out'), frame(3, 'in'));
-    assert.deepEqual(story, ['lost', 'delivered after 20 ms', 'lost']);
+    const results = outcomes(frame(1, 'in'), frame(2, 'in'), frame(2.02, 'out'), frame(3, 'in'));
+    assert.deepEqual(results, ['lost', 'delivered after 20 ms', 'lost']);
   });
 
   it('does not mix directions, links or contents', () => {
-    const story = fates(
+    const results = outcomes(
       frame(1, 'in'),
       frame(1.02, 'out', 'hello', 'b>a'),
       frame(1.03, 'out', 'x'),
     );
-    assert.deepEqual(story, ['lost', 'delivered', 'delivered']);
+    assert.deepEqual(results, ['lost', 'delivered', 'delivered']);
   });
 
   it('does not match a frame that leaves much later', () => {
-    assert.deepEqual(fates(frame(1, 'in'), frame(50, 'out')), ['lost', 'delivered']);
+    assert.deepEqual(outcomes(frame(1, 'in'), frame(50, 'out')), ['lost', 'delivered']);
   });
 
   it('reports unknown delivery if a capture gap may have hidden the leaving frame', () => {
     const gap: RunEvent = { t: 6 * S, type: 'gap', source: 'capture', lost: 9, since: 5 * S };
-    assert.deepEqual(fates(frame(4, 'in'), gap, frame(7, 'in')), ['delivery unknown', 'lost']);
+    assert.deepEqual(outcomes(frame(4, 'in'), gap, frame(7, 'in')), ['delivery unknown', 'lost']);
   });
 
   it('reports unknown delivery if frames of that link were omitted from the log', () => {
     const { link, direction } = frame(1, 'in') as { link: string; direction: 'a>b' | 'b>a' };
     const at = { link, direction, stage: 'out' } as const;
     const leftOut: RunEvent = { t: 6 * S, type: 'frames-left-out', ...at, count: 9, since: 5 * S };
-    assert.deepEqual(fates(frame(4, 'in'), leftOut, frame(7, 'in')), ['delivery unknown', 'lost']);
+    assert.deepEqual(outcomes(frame(4, 'in'), leftOut, frame(7, 'in')), [
+      'delivery unknown',
+      'lost',
+    ]);
     const elsewhere: RunEvent = { ...leftOut, link: 'another' };
-    assert.deepEqual(fates(frame(4, 'in'), elsewhere, frame(7, 'in')), ['lost', 'lost']);
+    assert.deepEqual(outcomes(frame(4, 'in'), elsewhere, frame(7, 'in')), ['lost', 'lost']);
   });
 
   it('reports unknown delivery for a frame that may still be in transit at the end', () => {
-    assert.deepEqual(fates(frame(99, 'in')), ['delivery unknown']);
+    assert.deepEqual(outcomes(frame(99, 'in')), ['delivery unknown']);
   });
 
   const edge = (s: number, edge: 'on' | 'off'): RunEvent => {
@@ -71,15 +75,15 @@ describe('matchFrameTransits', () => {
 
   it('reports a frame as lost if the link was cut, even near the end', () => {
     const cut = [edge(95, 'on'), frame(99, 'in'), edge(99.5, 'off')];
-    assert.deepEqual(fates(...cut, dose('cut', 9)), ['lost']);
+    assert.deepEqual(outcomes(...cut, dose('cut', 9)), ['lost']);
     // something came through
-    assert.deepEqual(fates(...cut, dose('cut', 8)), ['delivery unknown']);
+    assert.deepEqual(outcomes(...cut, dose('cut', 8)), ['delivery unknown']);
   });
 
   it('allows a long transit near the end only on links with a delaying fault', () => {
     const near = [frame(99, 'in'), frame(99.95, 'in')];
-    assert.deepEqual(fates(...near, dose('loss', 3), completed), ['lost', 'delivery unknown']);
-    assert.deepEqual(fates(...near, dose('delay', 9), completed), [
+    assert.deepEqual(outcomes(...near, dose('loss', 3), completed), ['lost', 'delivery unknown']);
+    assert.deepEqual(outcomes(...near, dose('delay', 9), completed), [
       'delivery unknown',
       'delivery unknown',
     ]);
@@ -92,7 +96,7 @@ describe('buildFrameTracks', () => {
   it('counts delivered and lost frames, only on links with faults', () => {
     const elsewhere = { ...frame(5, 'in'), link: 'core' } as RunEvent;
     const events = [frame(1, 'in'), frame(1.02, 'out'), frame(2, 'in'), elsewhere, end];
-    assert.deepEqual(tracksOf(frameStories(events), plan, 0), [
+    assert.deepEqual(buildFrameTracks(matchFrameTransits(events), plan, 0), [
       {
         name: 'vrrp, sw-a to sw-b',
         about: 'sw-a:eth3 -> sw-b:eth3',
@@ -105,7 +109,11 @@ describe('buildFrameTracks', () => {
   });
 
   it('does not count unknown deliveries as delivered', () => {
-    const [track] = tracksOf(frameStories([frame(1, 'out'), frame(99, 'in'), end]), plan, 0);
+    const [track] = buildFrameTracks(
+      matchFrameTransits([frame(1, 'out'), frame(99, 'in'), end]),
+      plan,
+      0,
+    );
     assert.deepEqual(track?.passedMs, [1000]);
     assert.deepEqual(track.unknownMs, [99_000]);
     assert.equal(track.summary, '2 packets, 0 dropped, 1 unknown');
@@ -113,7 +121,11 @@ describe('buildFrameTracks', () => {
 
   it('keeps every lost frame when delivered frames are sampled', () => {
     const many = Array.from({ length: 9000 }, (_, i) => frame(i / 100, 'out'));
-    const [track] = tracksOf(frameStories([...many, frame(1, 'in', 'lost one'), end]), plan, 0);
+    const [track] = buildFrameTracks(
+      matchFrameTransits([...many, frame(1, 'in', 'lost one'), end]),
+      plan,
+      0,
+    );
     assert.deepEqual(track?.lostMs, [1000]);
     assert.equal(track.passedMs.length, 3000);
     assert.equal(track.summary, '9001 packets, 1 dropped');

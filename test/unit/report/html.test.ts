@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { lanesOf, MANY } from '../../../src/report/html/lanes.ts';
-import { unpacked } from '../../../src/report/html/packed-data.ts';
-import { checkContext } from '../../../src/check/evaluate-run.ts';
+import { buildLanes, MIXED_BUCKET } from '../../../src/report/html/lanes.ts';
+import { unpackPageData } from '../../../src/report/html/packed-data.ts';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { tableHtml, tableMarkdown, tableOf, tableText } from '../../../src/report/table.ts';
+import {
+  renderRunTableHtml,
+  renderRunTableMarkdown,
+  buildRunTable,
+  renderRunTableText,
+} from '../../../src/report/table.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
 
@@ -60,9 +65,9 @@ describe('lanes', () => {
   const lanes = (values: [number, number][], asked = true) => {
     const spec = { signals: { x: values }, checks: asked ? [always('x <= 1')] : [] };
     const { run, events } = makeRun(spec);
-    const { histories } = checkContext(run, events);
+    const { histories } = createCheckContext(run, events);
     const { report } = renderReports({ run, events: '', host: '' });
-    return lanesOf({ histories, plan: run.plan, report, span: { fromNs: 0, toNs: 100 * S } });
+    return buildLanes({ histories, plan: run.plan, report, span: { fromNs: 0, toNs: 100 * S } });
   };
 
   it('start at ready with the value at that time', () => {
@@ -85,10 +90,10 @@ describe('lanes', () => {
     const steps = lanes(values)[0]?.steps ?? [];
     assert.ok(steps.length < 50, String(steps.length));
     assert.deepEqual(steps.slice(0, 2), [0, 7]);
-    assert.deepEqual([...new Set(steps.filter((_, i) => i % 2 === 1))], [7, MANY, 1, 9]);
+    assert.deepEqual([...new Set(steps.filter((_, i) => i % 2 === 1))], [7, MIXED_BUCKET, 1, 9]);
     const times = steps.filter((_, i) => i % 2 === 0).map(Number);
     assert.ok(times.every((t, i) => i === 0 || t > (times[i - 1] ?? Infinity)));
-    const many = times[steps.indexOf(MANY) >> 1] ?? 0;
+    const many = times[steps.indexOf(MIXED_BUCKET) >> 1] ?? 0;
     assert.ok(Math.abs(many - 40_000) < 70, String(many));
   });
 });
@@ -100,7 +105,7 @@ describe('a lab that never became ready', () => {
     const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
     const never = renderReports({ run, events: lines, host: '', page }).files['report.html'] ?? '';
     const data = /application\/json">([^]*?)<\/script>/.exec(never)?.[1] ?? '';
-    const { span, lanes } = unpacked(JSON.parse(data));
+    const { span, lanes } = unpackPageData(JSON.parse(data));
     assert.deepEqual(span, { fromMs: -40_000, toMs: 0 });
     assert.deepEqual(lanes[0]?.steps, [-40_000, 0, -20_000, 2]);
   }); // prettier-ignore
@@ -108,7 +113,7 @@ describe('a lab that never became ready', () => {
 
 describe('the run table', () => {
   const reports = [1, 2].map((seed) => renderReports(flakyWanRun(seed)).report);
-  const table = tableOf(reports);
+  const table = buildRunTable(reports);
 
   it('reports the variation between runs', () => {
     const dual = table.spread.find(({ measure }) => measure === 'dual-master[bursts]');
@@ -125,7 +130,7 @@ describe('the run table', () => {
     const [first] = reports;
     assert.ok(first);
     const measures = first.measures.map((measure) => ({ ...measure, value: null }));
-    const mixed = tableOf([first, { ...first, measures }]);
+    const mixed = buildRunTable([first, { ...first, measures }]);
     assert.equal(mixed.spread[0]?.n, 1);
     assert.equal(mixed.spread[0].deviation, null);
   });
@@ -138,37 +143,41 @@ describe('the run table', () => {
       { ...first, dose: { ...first.dose, outcome: 'not-delivered' as const } },
       { ...first, run: { ...first.run, endReason: 'interrupted' } },
     ];
-    const mixed = tableOf([first, ...others]);
+    const mixed = buildRunTable([first, ...others]);
     assert.equal(mixed.rows.length, 4);
     assert.deepEqual([...new Set(mixed.spread.map(({ n }) => n))], [1]);
   });
 
   it('replaces bidirectional control characters, as the reports do', () => {
     const turned = { ...table, scenario: 'flaky \u202Enaw' };
-    for (const text of [tableHtml(turned, ''), tableMarkdown(turned), tableText(turned)]) {
+    for (const text of [
+      renderRunTableHtml(turned, ''),
+      renderRunTableMarkdown(turned),
+      renderRunTableText(turned),
+    ]) {
       assert.match(text, /flaky \uFFFDnaw/u);
     }
   });
 
   it('renders a page without scripts', () => {
-    assert.doesNotMatch(tableHtml(table, ''), /<script/);
-    assert.match(tableHtml(table, ''), /seed 2/);
+    assert.doesNotMatch(renderRunTableHtml(table, ''), /<script/);
+    assert.match(renderRunTableHtml(table, ''), /seed 2/);
   });
 
   it('links every run to its report, with failed runs first', () => {
     const [first, second] = reports;
     assert.ok(first && second);
     const passed = { ...first, verdict: { ...first.verdict, outcome: 'pass' as const } };
-    const linked = tableOf([passed, second], ['a 1/report.html', 'b-2/report.html']);
-    const page = tableHtml(linked, '');
+    const linked = buildRunTable([passed, second], ['a 1/report.html', 'b-2/report.html']);
+    const page = renderRunTableHtml(linked, '');
     const found = [...page.matchAll(/<th scope="row"><a href="([^"]*)">/g)].map(([, href]) => href);
     assert.deepEqual(found, ['b-2/report.html', 'a%201/report.html']);
-    assert.match(tableMarkdown(linked), /\[seed 1\]\(<a%201\/report\.html>\)/);
+    assert.match(renderRunTableMarkdown(linked), /\[seed 1\]\(<a%201\/report\.html>\)/);
   });
 
   it('drops columns to fit the terminal width', () => {
     for (const width of [80, 60]) {
-      const lines = tableText(table, width).split('\n');
+      const lines = renderRunTableText(table, width).split('\n');
       assert.ok(lines.every((line) => line.length <= width), lines.join('\n')); // prettier-ignore
       assert.ok(lines.some((line) => line.startsWith('dual-master[bursts]')));
     }
@@ -179,8 +188,11 @@ describe('the run table', () => {
       ...one,
       run: { ...one.run, variant: [`loss=${String(i)}%`] },
     }));
-    assert.match(tableText(tableOf(swept)), /^all parameter values together:\nmeasure /m);
-    assert.doesNotMatch(tableText(table), /all parameter values/);
+    assert.match(
+      renderRunTableText(buildRunTable(swept)),
+      /^all parameter values together:\nmeasure /m,
+    );
+    assert.doesNotMatch(renderRunTableText(table), /all parameter values/);
   });
 
   it('counts the values of a non-numeric measure', () => {
@@ -191,10 +203,10 @@ describe('the run table', () => {
       ...first,
       measures: [{ ...measure, name: 'master', value, unit: '' }],
     }));
-    assert.match(tableText(tableOf(states)), /master {2}fw-a 2x, fw-b 1x/);
+    assert.match(renderRunTableText(buildRunTable(states)), /master {2}fw-a 2x, fw-b 1x/);
   });
 
   it('is empty if there are no runs', () => {
-    assert.deepEqual(tableOf([]).rows, []);
+    assert.deepEqual(buildRunTable([]).rows, []);
   });
 });

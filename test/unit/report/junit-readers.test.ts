@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { XMLParser } from 'fast-xml-parser';
-import { junitOf } from '../../../src/report/junit.ts';
+import { renderJunit } from '../../../src/report/junit.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
@@ -12,7 +12,7 @@ const answered = {
 };
 const REPORT = 'reports/night/flaky-wan-1/report.html';
 const place = { directory: 'reports/night/flaky-wan-1', report: REPORT, artifact: REPORT };
-const xml = junitOf([
+const xml = renderJunit([
   { report: answered, place },
   {
     ...{ scenario: 'bad', file: '/abs/bad.yml', variant: [], seed: null },
@@ -26,7 +26,7 @@ const parser = new XMLParser({
 });
 const suites = parser.parse(xml, true).testsuites.testsuite;
 const cases = suites.flatMap(({ testcase }) => testcase);
-const textOf = (one) => (typeof one === 'string' ? one : (one?.['#text'] ?? ''));
+const elementText = (one) => (typeof one === 'string' ? one : (one?.['#text'] ?? ''));
 
 /** What each of them takes of a case, as its source has it. */
 describe('junit.xml in CI tools', () => {
@@ -34,13 +34,15 @@ describe('junit.xml in CI tools', () => {
     const failed = cases.filter(({ failure }) => failure !== undefined);
     assert.equal(failed.length, 2);
     for (const one of failed) {
-      assert.ok(textOf(one.failure[0]).startsWith(`${answer}\n${one.failure[0]['@message']}\n`));
+      assert.ok(
+        elementText(one.failure[0]).startsWith(`${answer}\n${one.failure[0]['@message']}\n`),
+      );
       assert.equal(
         one['system-out'].length,
         1,
         'GitLab treats several system-out elements as a broken document',
       );
-      const [, path] = /\[\[ATTACHMENT\|(.+?)\]\]/.exec(textOf(one['system-out'][0])) ?? [];
+      const [, path] = /\[\[ATTACHMENT\|(.+?)\]\]/.exec(elementText(one['system-out'][0])) ?? [];
       assert.equal(path, REPORT);
     }
   });
@@ -68,9 +70,9 @@ describe('junit.xml in CI tools', () => {
 
   it('gives Jenkins the answer and the report path in the first and last 500 characters of a passed case', () => {
     for (const one of cases.filter((each) => !each.failure && !each.error && !each.skipped)) {
-      const said = textOf(one['system-out'][0]);
-      assert.ok(said.slice(0, 500).startsWith(answer));
-      assert.ok(said.slice(-500).includes(`report: ${REPORT}`));
+      const output = elementText(one['system-out'][0]);
+      assert.ok(output.slice(0, 500).startsWith(answer));
+      assert.ok(output.slice(-500).includes(`report: ${REPORT}`));
     }
   });
 

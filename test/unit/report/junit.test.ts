@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { XMLParser } from 'fast-xml-parser';
-import { junitXml } from '../../../src/report/junit.ts';
+import { renderRunJunit } from '../../../src/report/junit.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
 
-interface Case {
+interface ParsedTestCase {
   readonly '@name': string;
   readonly '@classname': string;
   readonly failure?: { readonly '@message': string; readonly '#text': string };
@@ -16,8 +16,8 @@ interface Case {
 }
 
 /** Read by somebody else's parser. */
-function read(of: Report): { suite: Record<string, unknown>; cases: Case[] } {
-  const xml = junitXml(of);
+function parseJunit(of: Report): { suite: Record<string, unknown>; cases: ParsedTestCase[] } {
+  const xml = renderRunJunit(of);
   const parser = new XMLParser({
     ignoreAttributes: false,
     attributeNamePrefix: '@',
@@ -27,12 +27,12 @@ function read(of: Report): { suite: Record<string, unknown>; cases: Case[] } {
 
   const parsed = parser.parse(xml, true) as { testsuites: { testsuite: Record<string, unknown> } };
   const suite = parsed.testsuites.testsuite;
-  return { suite, cases: suite['testcase'] as Case[] };
+  return { suite, cases: suite['testcase'] as ParsedTestCase[] };
 }
 
 describe('junit.xml', () => {
   it('reports a failed check as a failure and an expected failure as skipped', () => {
-    const { suite, cases } = read(report);
+    const { suite, cases } = parseJunit(report);
     const kinds = cases.map((one) => [one['@name'], one.failure ? 'failure' : one.error ? 'error' : one.skipped ? 'skipped' : '']); // prettier-ignore
     assert.deepEqual(kinds, [
       ['run', ''],
@@ -51,26 +51,26 @@ describe('junit.xml', () => {
   });
 
   it('describes a failure with the expected and observed values and the surrounding events', () => {
-    const failure = read(report).cases[1]?.failure;
+    const failure = parseJunit(report).cases[1]?.failure;
     assert.match(failure?.['#text'] ?? '', /expected: always gw\.masters <= 1 during bursts/);
     assert.match(failure?.['#text'] ?? '', /------ the violation begins/);
   });
 
   it('puts the seed in a property, not in any name', () => {
-    const { suite, cases } = read(report);
+    const { suite, cases } = parseJunit(report);
     const properties = (suite['properties'] as { property: Record<string, string>[] }).property;
     assert.ok(properties.some((one) => one['@name'] === 'seed' && one['@value'] === '1'));
-    const other = read(renderReports(flakyWanRun(2)).report).cases;
+    const other = parseJunit(renderReports(flakyWanRun(2)).report).cases;
     assert.deepEqual(other.map((one) => one['@name']), cases.map((one) => one['@name'])); // prettier-ignore
   });
 
   it('puts the command-line parameters in the class name', () => {
     const varied = { ...report, run: { ...report.run, variant: ['loss=30%'] } };
-    assert.equal(read(varied).cases[0]?.['@classname'], 'flaky-wan[loss=30%]');
+    assert.equal(parseJunit(varied).cases[0]?.['@classname'], 'flaky-wan[loss=30%]');
   });
 
   it('assigns the whole wall-clock time to the first case', () => {
-    const { suite, cases } = read({ ...report, run: { ...report.run, wallMs: 12_345 } });
+    const { suite, cases } = parseJunit({ ...report, run: { ...report.run, wallMs: 12_345 } });
     const times = cases.map((one) => (one as unknown as Record<string, string>)['@time']);
     assert.deepEqual([suite['@time'], ...new Set(times)], ['12.345', '12.345', '0.000']);
   });
@@ -78,7 +78,7 @@ describe('junit.xml', () => {
   it('keeps case names distinct after GitLab reduces them to letters and digits', () => {
     const names = ['loss < 5%', 'loss > 5%', 'loss = 5%', 'Wert größer', 'Wert größer'];
     const checks = report.checks.slice(0, names.length).map((check, i) => ({ ...check, name: names[i] ?? '' })); // prettier-ignore
-    const keys = read({ ...report, checks }).cases.map((one) =>
+    const keys = parseJunit({ ...report, checks }).cases.map((one) =>
       `${one['@classname']}_${one['@name']}`.replaceAll(/[^0-9A-Za-z]/g, '-'),
     );
     assert.equal(new Set(keys).size, names.length + 1, keys.join('\n'));
@@ -91,17 +91,17 @@ describe('junit.xml', () => {
     } as Report['verdict'];
     const run = { ...report.run, endReason: 'never-ready' };
     const checks = report.checks.map((check) => ({ ...check, outcome: 'inconclusive' as const }));
-    const [first] = read({ ...report, run, verdict, checks }).cases;
+    const [first] = parseJunit({ ...report, run, verdict, checks }).cases;
     assert.deepEqual(first?.error, {
       '@type': 'inconclusive',
       '@message': reason,
       '#text': `${reason}\nrun: ${run.id}\nreport: report.html`,
     });
-    for (const one of read(report).cases) {
-      const told = one.failure ?? one.skipped;
-      if (told === undefined) continue;
-      const text = (told as Record<string, string>)['#text'] ?? '';
-      assert.ok(text.startsWith(told['@message']), text);
+    for (const one of parseJunit(report).cases) {
+      const element = one.failure ?? one.skipped;
+      if (element === undefined) continue;
+      const text = (element as Record<string, string>)['#text'] ?? '';
+      assert.ok(text.startsWith(element['@message']), text);
     }
   });
 
@@ -113,7 +113,7 @@ describe('junit.xml', () => {
       reason: 'r',
       details: [],
     } satisfies Report['verdict'];
-    const { cases } = read({ ...report, checks, verdict });
+    const { cases } = parseJunit({ ...report, checks, verdict });
     assert.equal(cases[0]?.error, undefined);
     assert.equal(
       cases[1]?.error?.['@message'],
@@ -128,21 +128,27 @@ describe('junit.xml', () => {
       reason: 'left behind: veth',
       details: [],
     } satisfies Report['verdict'];
-    assert.equal(read({ ...report, verdict }).cases[0]?.error?.['@type'], 'not-clean');
+    assert.equal(parseJunit({ ...report, verdict }).cases[0]?.error?.['@type'], 'not-clean');
     const spoiled = {
       outcome: 'inconclusive',
       checks: 'fail',
       reason: 'stall',
       details: ['by mariadbd'],
     } satisfies Report['verdict'];
-    assert.equal(read({ ...report, verdict: spoiled }).cases[0]?.error?.['@message'], 'stall');
+    assert.equal(
+      parseJunit({ ...report, verdict: spoiled }).cases[0]?.error?.['@message'],
+      'stall',
+    );
   });
 
   it('handles control characters, markup and lone surrogates', () => {
     const nasty = 'a\u0000b\u001b[31m<c attr="1">&amp;]]>\ud800 \ufffe é 🙂\n\tend';
     const checks = report.checks.map((check) => ({ ...check, name: nasty, observed: nasty, excerpt: [nasty] })); // prettier-ignore
-    const { cases } = read({ ...report, checks });
+    const { cases } = parseJunit({ ...report, checks });
     assert.equal(cases[1]?.failure?.['@message'].includes('<c attr="1">'), true);
-    assert.doesNotMatch(junitXml({ ...report, checks }), /[\u0000-\u0008\u001b\ufffe]|\\ud800/);
+    assert.doesNotMatch(
+      renderRunJunit({ ...report, checks }),
+      /[\u0000-\u0008\u001b\ufffe]|\\ud800/,
+    );
   });
 });

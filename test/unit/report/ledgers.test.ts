@@ -1,46 +1,46 @@
 import assert from 'node:assert/strict';
-import { unpacked } from '../../../src/report/html/packed-data.ts';
+import { unpackPageData } from '../../../src/report/html/packed-data.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { reportSchema } from '../../../src/report/report.schema.ts';
-import { terminalDetails } from '../../../src/report/terminal-details.ts';
+import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
 import type { RunEvent } from '../../../src/record/events.ts';
 import { makeRun } from '../check/make-run.ts';
-import { splitBrain } from '../ledger/split-brain.ts';
+import { splitBrainEvents } from '../ledger/split-brain.ts';
 
-function reportsOf(more: readonly RunEvent[]) {
+function renderWithEvents(more: readonly RunEvent[]) {
   const { run, events } = makeRun({ more });
   const text = events.map((event) => `${JSON.stringify(event)}\n`).join('');
   return renderReports({ run, events: text, host: '', page: { script: '', style: '' } });
 }
 
-function sentencesOf(more: readonly RunEvent[]): readonly string[] {
-  return reportsOf(more).report.ledgers?.flatMap(({ sentences }) => sentences) ?? [];
+function ledgerSummary(more: readonly RunEvent[]): readonly string[] {
+  return renderWithEvents(more).report.ledgers?.flatMap(({ sentences }) => sentences) ?? [];
 }
 
 describe('the ledger report', () => {
-  const reports = reportsOf(splitBrain());
+  const reports = renderWithEvents(splitBrainEvents());
   const lost =
     '500 of 1,700 acknowledged orders were lost: db-a accepted them (30 s to 79.9 s), while db-b accepted other writes starting at 40 s.';
 
   it('starts with a plain summary of the lost writes', () => {
-    assert.deepEqual(sentencesOf(splitBrain()), [
+    assert.deepEqual(ledgerSummary(splitBrainEvents()), [
       lost,
       'client-a could not write for the last 20.1 s.',
       'client-b could not write for 10.1 s.',
     ]);
-    const terminal = terminalDetails(reports.report, { color: false, reportPath: 'r' });
+    const terminal = renderTerminalDetails(reports.report, { color: false, reportPath: 'r' });
     assert.equal(terminal.split('\n')[1], lost);
     assert.match(reports.files['summary.md'] ?? '', /500 of 1,700 acknowledged orders were lost/);
   });
 
   it('matches the schema', () => {
     assert.equal(reportSchema.safeParse(reports.report).success, true);
-    assert.equal(reportsOf([]).report.ledgers, undefined);
+    assert.equal(renderWithEvents([]).report.ledgers, undefined);
   });
 
   it('has a lane for each client that marks the writes that were lost later', () => {
     const json = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(reports.files['report.html'] ?? '')?.[1]; // prettier-ignore
-    const { lanes } = unpacked(JSON.parse(json ?? ''));
+    const { lanes } = unpackPageData(JSON.parse(json ?? ''));
     const steps = lanes.map(({ name, steps: own }) => [name, ...own]);
     assert.deepEqual(steps, [
       ['orders: client-a', 0, 'acknowledged', 30_000, 'lost', 80_000, 'unknown', 81_000, 'rejected'], // prettier-ignore
@@ -49,11 +49,14 @@ describe('the ledger report', () => {
   });
 
   it('says when the loss is unknown', () => {
-    const unread = splitBrain().map((event) =>
+    const unread = splitBrainEvents().map((event) =>
       event.type === 'store-content' ? { ...event, records: null, problem: 'refused' } : event,
     );
-    assert.match(sentencesOf(unread)[0] ?? '', /^It is unknown whether .*: db-b could not be read/);
-    const cut = splitBrain().filter(({ type }) => type === 'store-request');
-    assert.match(sentencesOf(cut)[0] ?? '', /^It is unknown whether .*: no member was read/);
+    assert.match(
+      ledgerSummary(unread)[0] ?? '',
+      /^It is unknown whether .*: db-b could not be read/,
+    );
+    const cut = splitBrainEvents().filter(({ type }) => type === 'store-request');
+    assert.match(ledgerSummary(cut)[0] ?? '', /^It is unknown whether .*: no member was read/);
   });
 });

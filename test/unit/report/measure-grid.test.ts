@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { measureGrid } from '../../../src/report/measure-grid.ts';
+import { buildMeasureGrid } from '../../../src/report/measure-grid.ts';
 import type { ReportMeasure } from '../../../src/report/report.ts';
 
 const measure = (name: string): ReportMeasure => ({
@@ -17,7 +17,7 @@ const measure = (name: string): ReportMeasure => ({
 
 describe('buildMeasureGrid', () => {
   it('puts the per-step values of a measure into one row', () => {
-    const grid = measureGrid(['d[a]', 'd[b]', 'e[b]', 'e[a]', 'f'].map(measure));
+    const grid = buildMeasureGrid(['d[a]', 'd[b]', 'e[b]', 'e[a]', 'f'].map(measure));
     assert.deepEqual(grid.steps, ['a', 'b']);
     assert.deepEqual(
       grid.rows.map(({ name, cells }) => [name, ...cells.map((cell) => cell?.name)]),
@@ -30,18 +30,18 @@ describe('buildMeasureGrid', () => {
   });
 
   it('leaves a cell empty for a step without that measure', () => {
-    const grid = measureGrid(['d[a]', 'd[b]', 'e[b]', 'e[c]'].map(measure));
+    const grid = buildMeasureGrid(['d[a]', 'd[b]', 'e[b]', 'e[c]'].map(measure));
     assert.deepEqual(grid.rows.map(({ cells }) => cells.map((cell) => cell?.name)), [['d[a]', 'd[b]', undefined], [undefined, 'e[b]', 'e[c]']]); // prettier-ignore
   });
 
   it('does not create a row for a single value', () => {
-    const grid = measureGrid([measure('d[a]'), measure('x')]);
+    const grid = buildMeasureGrid([measure('d[a]'), measure('x')]);
     assert.deepEqual(grid.rows, []);
     assert.equal(grid.others.length, 2);
   });
 
   it('keeps the number of a repeated step', () => {
-    const grid = measureGrid(['d[cut[1]]', 'd[cut[2]]'].map(measure));
+    const grid = buildMeasureGrid(['d[cut[1]]', 'd[cut[2]]'].map(measure));
     assert.deepEqual(grid.steps, ['cut[1]', 'cut[2]']);
   });
 });

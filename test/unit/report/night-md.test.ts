@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { nightMarkdown } from '../../../src/report/night-md.ts';
+import { renderBatchMarkdown } from '../../../src/report/night-md.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
@@ -11,17 +11,17 @@ const answered = (outcome) => ({
 
 describe('the batch summary', () => {
   it('lists the runs that did not pass, then the errors of those that could not run, then the rest', () => {
-    const text = nightMarkdown([
+    const text = renderBatchMarkdown([
       { label: 'a seed 1', report: answered('pass'), path: 'reports/a/report.html' },
-      { label: 'b seed 1', said: 'nft is missing\n  hint: ./setup' },
+      { label: 'b seed 1', message: 'nft is missing\n  hint: ./setup' },
       { label: 'c|d seed 1', report: answered('fail'), path: 'reports/c/report.html' },
     ]);
     assert.match(text, /^## ❌ 3 runs: 1 failed, 1 could not run and 1 passed\n/u);
     const order = ['reports/c/report', 'nft is missing |', '  hint: ./setup', 'reports/a/report'];
-    const places = order.map((part) => text.indexOf(part));
+    const positions = order.map((part) => text.indexOf(part));
     assert.ok(
-      places.every((at, i) => at > (places[i - 1] ?? 0)),
-      String(places),
+      positions.every((at, i) => at > (positions[i - 1] ?? 0)),
+      String(positions),
     );
     assert.match(text, /\| ❌ \| c\\\|d seed 1 \| For 42 s \| Failed: "dual master stays/u);
   });
@@ -31,9 +31,9 @@ describe('the batch summary', () => {
       ...{ label: `flaky-wan seed ${String(i)}`, path: `reports/night/${String(i)}/report.html` },
       report: answered(i % 2 === 0 ? 'fail' : 'pass'),
     }));
-    for (const most of [900 * 1024, 10_000, 0]) {
-      const text = nightMarkdown(entries, most);
-      assert.ok(Buffer.byteLength(text) <= most + 300, String(Buffer.byteLength(text)));
+    for (const maxBytes of [900 * 1024, 10_000, 0]) {
+      const text = renderBatchMarkdown(entries, maxBytes);
+      assert.ok(Buffer.byteLength(text) <= maxBytes + 300, String(Buffer.byteLength(text)));
       assert.match(text, /_\d+ more (lines|sections): see the reports and the job log_/u);
     }
   });

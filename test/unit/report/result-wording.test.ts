@@ -1,24 +1,27 @@
 import assert from 'node:assert/strict';
-import { conditionText } from '../../../src/check/conditions-text.ts';
-import { whyNotConverged } from '../../../src/check/convergence/flow-convergence.ts';
-import { sentence } from '../../../src/check/words.ts';
+import { formatConditionState } from '../../../src/check/conditions-text.ts';
+import { explainMissingConvergence } from '../../../src/check/convergence/flow-convergence.ts';
+import { toSentence } from '../../../src/check/words.ts';
 import type { HostEvent } from '../../../src/record/events.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
-import { faultName } from '../../../src/report/excerpt.ts';
-import { budgetText, limitText, spanMsText } from '../../../src/report/figures.ts';
-import { effectText, verificationText } from '../../../src/report/judged.ts';
-import { junitXml } from '../../../src/report/junit.ts';
-import { nightMarkdown } from '../../../src/report/night-md.ts';
-import { printable } from '../../../src/report/paint.ts';
+import { formatStepSummary } from '../../../src/report/excerpt.ts';
+import { formatBudget, formatValueWithLimit, formatSpanMs } from '../../../src/report/figures.ts';
+import { formatEffectName, formatVerificationResult } from '../../../src/report/judged.ts';
+import { renderRunJunit } from '../../../src/report/junit.ts';
+import { renderBatchMarkdown } from '../../../src/report/night-md.ts';
+import { toPrintableLine } from '../../../src/report/paint.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { summaryMarkdown } from '../../../src/report/summary-md.ts';
-import { failureSummary, terminalDetails } from '../../../src/report/terminal-details.ts';
-import { terminalSummary } from '../../../src/report/terminal.ts';
+import { renderSummaryMarkdown } from '../../../src/report/summary-md.ts';
+import {
+  renderFailureSummary,
+  renderTerminalDetails,
+} from '../../../src/report/terminal-details.ts';
+import { renderTerminalSummary } from '../../../src/report/terminal.ts';
 import {
   always,
   back,
-  calmHost,
+  healthyHostEvents,
   during,
   edge,
   eventually,
@@ -26,14 +29,14 @@ import {
   never,
   S,
   that,
-  type Spec,
+  type RunSpec,
 } from '../check/make-run.ts';
 
 const OPTIONS = { color: false, reportPath: 'reports/x/report.html' };
 const CUT = edge('cut', 'start');
 
 /** Evaluates a run in which `ping.ok` is false from 20.5 s to 34.15 s, during the step `cut`. */
-function reportOf(spec: Spec, host: readonly HostEvent[] = calmHost): Report {
+function makeReport(spec: RunSpec, host: readonly HostEvent[] = healthyHostEvents): Report {
   const { run, events } = makeRun({
     signals: { 'ping.ok': [[-1, true], [20.5, false], [34.15, true]] }, // prettier-ignore
     types: { 'ping.ok': 'boolean' },
@@ -46,18 +49,18 @@ function reportOf(spec: Spec, host: readonly HostEvent[] = calmHost): Report {
   return renderReports({ run: older, events: ndjson(events), host: ndjson(host) }).report;
 }
 
-function textsOf(report: Report): readonly string[] {
+function renderAllFormats(report: Report): readonly string[] {
   return [
-    terminalSummary(report, OPTIONS),
-    terminalDetails(report, OPTIONS),
-    failureSummary(report, OPTIONS.reportPath),
-    summaryMarkdown(report),
-    junitXml(report),
+    renderTerminalSummary(report, OPTIONS),
+    renderTerminalDetails(report, OPTIONS),
+    renderFailureSummary(report, OPTIONS.reportPath),
+    renderSummaryMarkdown(report),
+    renderRunJunit(report),
   ];
 }
 
 describe('the description of a check', () => {
-  const gap: Spec = {
+  const gap: RunSpec = {
     signals: {
       'ping.ok': [
         [-1, true],
@@ -117,20 +120,20 @@ describe('the description of a check', () => {
     ],
   ] as const) {
     it(`reads "${expected}" and "${observed}"`, () => {
-      const [found] = reportOf({ ...spec, checks: [check] }).checks;
+      const [found] = makeReport({ ...spec, checks: [check] }).checks;
       assert.deepEqual([found.expected, found.observed], [expected, observed]);
     });
   }
 
   it('says how long a recovery must last', () => {
-    const [{ notes }] = reportOf({ checks: [back('ping.ok', CUT, 20, 30)] }).checks;
+    const [{ notes }] = makeReport({ checks: [back('ping.ok', CUT, 20, 30)] }).checks;
     assert.deepEqual(notes, [
       "the recovery was observed for only 25.85 s before step 'cut' ended, but it must last at least 30 s",
     ]);
   });
 
   it('shows when a condition ended before its hold time', () => {
-    const [{ chain }] = reportOf({ checks: [eventually('not ping.ok', CUT, 1, 30)] }).checks;
+    const [{ chain }] = makeReport({ checks: [eventually('not ping.ok', CUT, 1, 30)] }).checks;
     assert.deepEqual(
       chain?.events.map(({ atMs, text }) => [atMs, text]),
       [
@@ -151,7 +154,7 @@ describe('the description of a check', () => {
       ],
     } as const;
     const spec = { signals, types: { rtt: 'duration' }, checks: [always('rtt < 1ms')] } as const;
-    const lines = reportOf(spec).checks[0].excerpt.filter((line) => line.includes('signal'));
+    const lines = makeReport(spec).checks[0].excerpt.filter((line) => line.includes('signal'));
     assert.deepEqual(
       lines.map((line) => line.trim()),
       ['20.000 s  signal rtt: 0 ms -> 5 ms'],
@@ -160,36 +163,36 @@ describe('the description of a check', () => {
 
   it('describes a negated signal by its own value', () => {
     const condition = { text: 'not ping.ok', value: false, signals: { 'ping.ok': true } };
-    assert.equal(conditionText(condition), 'ping.ok is true');
+    assert.equal(formatConditionState(condition), 'ping.ok is true');
   });
 
   it('says that the chain shows the last of several outages', () => {
     const signals = { 'ping.ok': [[-1, true], [21, false], [22, true], [30, false], [31, true]] } as const; // prettier-ignore
-    const [{ chain }] = reportOf({ signals, checks: [back('ping.ok', CUT, 2)] }).checks;
+    const [{ chain }] = makeReport({ signals, checks: [back('ping.ok', CUT, 2)] }).checks;
     assert.equal(chain?.events[0].text, 'the last of 2 violations begins: ping.ok = false');
   });
 
   it('names the service that a fault kills', () => {
     const faults = [{ kind: 'kill', params: { service: 'bgpd' } }];
     const step = { id: 'cut', describe: 'kill r2: SIGKILL to bgpd', faults };
-    assert.equal(faultName(step as unknown as PlannedStep), 'cut: kill bgpd on r2');
+    assert.equal(formatStepSummary(step as unknown as PlannedStep), 'cut: kill bgpd on r2');
   });
 
   it('gives the direction of a one-way fault', () => {
     const names = ['→', '↔'].map((arrow) => {
       const step = { id: 'cut', describe: `black-hole wire (a ${arrow} b): dropped`, faults: [] };
-      return faultName(step as unknown as PlannedStep);
+      return formatStepSummary(step as unknown as PlannedStep);
     });
     assert.deepEqual(names, ['cut: black-hole wire (a → b)', 'cut: black-hole wire']);
   });
 
   it('shows a very short period as one time', () => {
-    assert.equal(spanMsText({ fromMs: 25_130, toMs: 25_130.123 }), '25.13 s');
+    assert.equal(formatSpanMs({ fromMs: 25_130, toMs: 25_130.123 }), '25.13 s');
   });
 
   it('explains a convergence that was observed for too short a time', () => {
     assert.match(
-      whyNotConverged('fib', 'too-early', ''),
+      explainMissingConvergence('fib', 'too-early', ''),
       /^fib recovered, but the next event or the end of the run came before/u,
     );
   });
@@ -197,7 +200,9 @@ describe('the description of a check', () => {
   it('does not say that the lab never became ready if the log is missing', () => {
     const { run } = makeRun({ checks: [always('ping.ok')] });
     const ended = { wall: 1999, type: 'engine-ended', code: 0, signal: null };
-    const host = [...calmHost, ended].map((record) => `${JSON.stringify(record)}\n`).join('');
+    const host = [...healthyHostEvents, ended]
+      .map((record) => `${JSON.stringify(record)}\n`)
+      .join('');
     const { verdict, checks } = renderReports({ run, events: '', host }).report;
     assert.deepEqual(
       [verdict.outcome, verdict.reason, checks[0].notes],
@@ -211,23 +216,26 @@ describe('the description of a check', () => {
 
   it('does not call an action a fault', () => {
     const step = { id: 'cut', describe: 'run ip', active: [], faults: [], act: { node: 'a' } };
-    const plan = { steps: [step] } as unknown as Spec['plan'];
-    const { excerpt } = reportOf({ plan, checks: [always('ping.ok')] }).checks[0];
+    const plan = { steps: [step] } as unknown as RunSpec['plan'];
+    const { excerpt } = makeReport({ plan, checks: [always('ping.ok')] }).checks[0];
     assert.match(excerpt.join('\n'), /action cut starts/u);
   });
 
   it('says "both" of two passed checks', () => {
     const checks = ['a', 'b'].map((name) => ({ ...back('ping.ok', CUT, 20), name }));
-    assert.match(terminalSummary(reportOf({ checks }), OPTIONS), /^PASS +Both checks passed\./u);
+    assert.match(
+      renderTerminalSummary(makeReport({ checks }), OPTIONS),
+      /^PASS +Both checks passed\./u,
+    );
   });
 });
 
 describe('fault verification', () => {
   it('names the effect that is counted', () => {
-    assert.equal(effectText({ quantity: 'cut' }), 'loss');
+    assert.equal(formatEffectName({ quantity: 'cut' }), 'loss');
     const carrier = { quantity: 'carrier', judged: 'not-counted' } as const;
     assert.deepEqual(
-      [effectText(carrier), verificationText(carrier)],
+      [formatEffectName(carrier), formatVerificationResult(carrier)],
       ['carrier removed', 'no packets to measure'],
     );
   });
@@ -249,46 +257,46 @@ describe('a failed check', () => {
     [that('ping.ok', edge('cut', 'start', 5)), 'ping.ok = false'],
   ] as const) {
     it(`is reported as a failure in every format: ${expected}`, () => {
-      const report = reportOf({ checks: [{ ...check, name: 'ping works' }] });
+      const report = makeReport({ checks: [{ ...check, name: 'ping works' }] });
       const text = `Failed: "ping works". ${expected}.`;
-      assert.equal(sentence(report.verdict.reason), text);
+      assert.equal(toSentence(report.verdict.reason), text);
       assert.match(
-        terminalSummary(report, OPTIONS),
+        renderTerminalSummary(report, OPTIONS),
         /^FAIL {2}1 of 1 check failed\.\n\n✗ {2}ping works/u,
       );
-      assert.ok(terminalDetails(report, OPTIONS).includes(text));
-      assert.ok(failureSummary(report, OPTIONS.reportPath).includes(text));
-      assert.ok(summaryMarkdown(report).includes(text));
-      assert.ok(junitXml(report).includes(`message="${text.replaceAll('"', '&quot;')}"`));
-      assert.ok(nightMarkdown([{ label: 'x', report }]).includes('| Failed: "ping works" |'));
+      assert.ok(renderTerminalDetails(report, OPTIONS).includes(text));
+      assert.ok(renderFailureSummary(report, OPTIONS.reportPath).includes(text));
+      assert.ok(renderSummaryMarkdown(report).includes(text));
+      assert.ok(renderRunJunit(report).includes(`message="${text.replaceAll('"', '&quot;')}"`));
+      assert.ok(renderBatchMarkdown([{ label: 'x', report }]).includes('| Failed: "ping works" |'));
     });
   }
 
   it('reports that the signal never recovered', () => {
     const signals = { 'ping.ok': [[-1, true], [20.5, false]] } as const; // prettier-ignore
-    const report = reportOf({ signals, checks: [back('ping.ok', CUT, 2)] });
+    const report = makeReport({ signals, checks: [back('ping.ok', CUT, 2)] });
     assert.equal(
       report.verdict.reason,
       `Failed: "it". Did not recover: ping.ok had been false for 39.5 s when step 'cut' ended (limit 2 s)`,
     );
-    assert.match(terminalDetails(report, OPTIONS), /measured +not reached \(limit 2 s\)/u);
+    assert.match(renderTerminalDetails(report, OPTIONS), /measured +not reached \(limit 2 s\)/u);
   });
 });
 
 describe('the result of a run', () => {
   it('does not say that all checks passed when one is an expected failure', () => {
     const known = { ...always('ping.ok', {}, during('run'), 'bug 7'), name: 'no outage' };
-    const report = reportOf({ checks: [back('ping.ok', CUT, 20), known] });
+    const report = makeReport({ checks: [back('ping.ok', CUT, 20), known] });
     assert.equal(report.verdict.reason, '1 of 2 checks passed, 1 expected failure: "no outage"');
     assert.match(
-      terminalSummary(report, OPTIONS),
+      renderTerminalSummary(report, OPTIONS),
       /^PASS {2}1 of 2 checks passed, 1 expected failure\.$/mu,
     );
   });
 
   it('blames the speed of the host only for lateness', () => {
     const reasonWith = (event: HostEvent): string =>
-      reportOf({}, [...calmHost, event]).verdict.reason;
+      makeReport({}, [...healthyHostEvents, event]).verdict.reason;
     assert.match(
       reasonWith({ wall: 1500, type: 'late', count: 1, maxMs: 2000 }),
       /^the host was too slow: 1 packet was sent late/u,
@@ -301,7 +309,7 @@ describe('the result of a run', () => {
 
   it('does not blame a fault for an action that failed', () => {
     const action = { step: 'promote', node: 'r1', argv: ['false'], rc: 1, expected: 0, output: '' };
-    const report = reportOf({ more: [{ t: S, type: 'act', ...action, from: S, to: S }] });
+    const report = makeReport({ more: [{ t: S, type: 'act', ...action, from: S, to: S }] });
     assert.equal(
       report.verdict.reason,
       "the timeline did not run as planned: action 'promote' on r1: exit code 1 (expected 0)",
@@ -310,9 +318,12 @@ describe('the result of a run', () => {
 
   it('states the value of a single signal once', () => {
     const signals = { 'ping.ok': false };
-    assert.equal(conditionText({ text: 'ping.ok', value: false, signals }), 'ping.ok is false');
     assert.equal(
-      conditionText({ text: 'ping.ok or false', value: false, signals }),
+      formatConditionState({ text: 'ping.ok', value: false, signals }),
+      'ping.ok is false',
+    );
+    assert.equal(
+      formatConditionState({ text: 'ping.ok or false', value: false, signals }),
       'ping.ok or false is false (ping.ok = false)',
     );
   });
@@ -336,22 +347,25 @@ describe('limits', () => {
       allowed: 5,
     } as const;
     assert.equal(
-      budgetText([within, { ...within, of: 'longest' }, episodes]),
+      formatBudget([within, { ...within, of: 'longest' }, episodes]),
       '35 s (limit 5 s), longest 35 s (limit 5 s), 1 episode (limit 5)',
     );
   });
 
   it('say when there is no value', () => {
-    assert.equal(limitText({ ...within, observed: null }), 'not reached (limit 5 s)');
-    assert.equal(limitText({ ...within, observed: null }, 'pending'), 'pending (limit 5 s)');
+    assert.equal(formatValueWithLimit({ ...within, observed: null }), 'not reached (limit 5 s)');
+    assert.equal(
+      formatValueWithLimit({ ...within, observed: null }, 'pending'),
+      'pending (limit 5 s)',
+    );
   });
 });
 
 describe('sentences', () => {
   it("capitalize chaos's own opening words", () => {
-    assert.equal(sentence('the lab never became ready'), 'The lab never became ready.');
-    assert.equal(sentence('all 7 checks passed'), 'All 7 checks passed.');
-    assert.equal(sentence('Was it back?'), 'Was it back?');
+    assert.equal(toSentence('the lab never became ready'), 'The lab never became ready.');
+    assert.equal(toSentence('all 7 checks passed'), 'All 7 checks passed.');
+    assert.equal(toSentence('Was it back?'), 'Was it back?');
   });
 
   it('keep the case of a name', () => {
@@ -366,14 +380,14 @@ describe('sentences', () => {
       'the-client',
       'events.ndjson',
     ]) {
-      assert.equal(sentence(`${name} was down`), `${name} was down.`);
+      assert.equal(toSentence(`${name} was down`), `${name} was down.`);
     }
   });
 
   it('keep the case of a name at the start of an answer', () => {
     const answers = [{ when: null, parts: ['r1 lost its route'] }];
-    const report = reportOf({ checks: [always('ping.ok')], plan: { answers } });
-    for (const text of textsOf(report)) {
+    const report = makeReport({ checks: [always('ping.ok')], plan: { answers } });
+    for (const text of renderAllFormats(report)) {
       assert.match(text, /r1 lost its route/u);
       assert.doesNotMatch(text, /R1|Ping\.ok/u);
     }
@@ -382,21 +396,24 @@ describe('sentences', () => {
 
 describe('line breaks in a note', () => {
   it('become separators on one line', () => {
-    assert.equal(printable('first\n  second\r\n\nthird\tfourth\n'), 'first; second; third fourth');
-    assert.equal(printable('  1.000 s  indented'), '  1.000 s  indented');
+    assert.equal(
+      toPrintableLine('first\n  second\r\n\nthird\tfourth\n'),
+      'first; second; third fourth',
+    );
+    assert.equal(toPrintableLine('  1.000 s  indented'), '  1.000 s  indented');
   });
 
   for (const text of ['first\nsecond\n', 'first\r\nsecond\r\n']) {
     it(`never become U+FFFD: ${JSON.stringify(text)}`, () => {
-      const report = reportOf({
+      const report = makeReport({
         checks: [always('ping.ok', {}, during('run'), text)],
         more: [
           { t: S, type: 'notice', node: 'r1', message: text },
           { t: S, type: 'not-undone', what: [text] },
         ],
       });
-      for (const shown of textsOf(report)) assert.doesNotMatch(shown, /\ufffd/u);
-      const summary = terminalSummary(report, OPTIONS);
+      for (const shown of renderAllFormats(report)) assert.doesNotMatch(shown, /\ufffd/u);
+      const summary = renderTerminalSummary(report, OPTIONS);
       assert.match(summary, /^note: r1: first; second$/mu);
       assert.match(summary, /Reason: first; second$/mu);
     });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { runGantt } from '../../../src/report/gantt.ts';
+import { renderGanttChart } from '../../../src/report/gantt.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { summaryMarkdown } from '../../../src/report/summary-md.ts';
+import { renderSummaryMarkdown } from '../../../src/report/summary-md.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
@@ -15,7 +15,9 @@ describe('summary.md', () => {
       answer: 'Both were master for 42 s',
       judgement: '2 failed',
     };
-    const [heading, answer, judgement] = summaryMarkdown({ ...report, verdict }).split('\n\n');
+    const [heading, answer, judgement] = renderSummaryMarkdown({ ...report, verdict }).split(
+      '\n\n',
+    );
     assert.deepEqual(
       [heading, answer, judgement],
       ['## ❌ Fail: flaky-wan', '**Both were master for 42 s.**', '2 failed.'],
@@ -29,7 +31,7 @@ describe('summary.md', () => {
       outcome: i === 1999 ? 'fail' : 'pass',
     }));
     const details = Array.from({ length: 10_000 }, () => 'said by a daemon '.repeat(9));
-    const text = summaryMarkdown({
+    const text = renderSummaryMarkdown({
       ...{ ...report, checks: many, notes: details },
       verdict: { ...report.verdict, details },
     });
@@ -42,7 +44,7 @@ describe('summary.md', () => {
 
   it('escapes markup, mentions and code fences in names', () => {
     const name = '# a|b\n::error::x @octocat #12 <img src=x> `c` [d](e) ~~f~~';
-    const text = summaryMarkdown({
+    const text = renderSummaryMarkdown({
       ...report,
       checks: [{ ...check, name, excerpt: ['`````', name] }],
       verdict: { ...report.verdict, reason: name, details: ['````', '## no heading'] },
@@ -58,14 +60,14 @@ describe('summary.md', () => {
   });
 
   it('has a chart of the steps and the check violations', () => {
-    const lines = runGantt(report).split('\n');
+    const lines = renderGanttChart(report).split('\n');
     assert.ok(lines.includes('  section flapping'));
     const failed = lines.indexOf('  section the tree never loops');
     assert.equal(
       lines[failed + 1],
       '  \u200b :crit, 2001-01-01 00:07:30.000, 2001-01-01 00:07:56.200',
     );
-    assert.equal(runGantt({ ...report, faults: [] }), '');
+    assert.equal(renderGanttChart({ ...report, faults: [] }), '');
   });
 
   it("escapes names in the chart, and stays within Mermaid's size limit", () => {
@@ -73,7 +75,7 @@ describe('summary.md', () => {
     const faults = Array.from({ length: 3000 }, (_, i) => ({
       ...{ ...fault, step: `a:b;c#d%%{x}\n"${String(i)}"`, startMs: i * 10, endMs: i * 10 + 5 },
     }));
-    const chart = runGantt({ ...report, faults });
+    const chart = renderGanttChart({ ...report, faults });
     assert.ok(chart.length < 50_000);
     assert.match(chart, /^ {2}section a∶b,c♯d%\(x\) ”0”$/mu);
     for (const line of chart.split('\n').slice(10, -1))

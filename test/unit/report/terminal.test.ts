@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { summaryMarkdown } from '../../../src/report/summary-md.ts';
-import { terminalDetails } from '../../../src/report/terminal-details.ts';
-import { terminalHead, terminalSummary } from '../../../src/report/terminal.ts';
+import { renderSummaryMarkdown } from '../../../src/report/summary-md.ts';
+import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
+import { renderTerminalHeader, renderTerminalSummary } from '../../../src/report/terminal.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
@@ -28,14 +28,14 @@ const passed = {
 describe('the terminal summary', () => {
   it("starts with the answer, and prints it only once", () => {
     for (const [outcome, one] of [['FAIL', answered], ['PASS', passed]] as const) {
-      const text = terminalSummary(one, plain);
+      const text = renderTerminalSummary(one, plain);
       assert.equal(text.split('\n')[0], `${outcome}  Both were master for 42 s.`);
       assert.equal(text.match(/42 s/g)?.length, 1, text);
     }
   }); // prettier-ignore
 
   it('shows failed checks in full with their chains, and counts the others in one line', () => {
-    const text = terminalSummary(answered, plain);
+    const text = renderTerminalSummary(answered, plain);
     assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
     assert.match(
       text,
@@ -51,7 +51,7 @@ describe('the terminal summary', () => {
   });
 
   it('is short for a pass, and mentions a fault that no traffic hit', () => {
-    const text = terminalSummary(passed, plain);
+    const text = renderTerminalSummary(passed, plain);
     assert.ok(text.split('\n').length < 17, text);
     assert.match(
       text,
@@ -63,7 +63,7 @@ describe('the terminal summary', () => {
     const note = 'this check now passes but is marked as an expected failure ("x")';
     const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const); // prettier-ignore
     assert.match(
-      terminalSummary({ ...passed, checks }, plain),
+      renderTerminalSummary({ ...passed, checks }, plain),
       /^! {2}settled: this check now passes/m,
     );
   });
@@ -74,25 +74,25 @@ describe('the terminal summary', () => {
       dose: { outcome: 'unknown', problems: ['deaf: not counted'] },
       host: { ...report.host, problems: ['it stood still for 3 s'] },
     } as const;
-    const text = terminalSummary(spoiled, plain);
+    const text = renderTerminalSummary(spoiled, plain);
     assert.match(text, /^fault: deaf: not counted$/m);
     assert.match(text, /^host: it stood still for 3 s$/m);
     assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);
   });
 
   it("suggests a replay for the warp clock, and the original command for real time", () => {
-    assert.match(terminalSummary(report, plain), /^reproduce {2}chaos replay reports\/x$/m);
+    assert.match(renderTerminalSummary(report, plain), /^reproduce {2}chaos replay reports\/x$/m);
     const run = { ...report.run, clock: 'real', command: ['chaos', 'run', "it's $HOME.yml"] } as const;
-    assert.match(terminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
+    assert.match(renderTerminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
   }); // prettier-ignore
 
   it('has no escape sequences without color, and the same text with color', () => {
-    for (const textOf of [terminalSummary, terminalDetails]) {
-      const text = textOf(report, plain);
-      const coloured = textOf(report, { ...plain, color: true });
+    for (const render of [renderTerminalSummary, renderTerminalDetails]) {
+      const text = render(report, plain);
+      const colored = render(report, { ...plain, color: true });
       assert.doesNotMatch(text, /\u001b/);
-      assert.match(coloured, /\u001b\[31m/);
-      assert.equal(coloured.replace(/\u001b\[\d+m/g, ''), text);
+      assert.match(colored, /\u001b\[31m/);
+      assert.equal(colored.replace(/\u001b\[\d+m/g, ''), text);
     }
   });
 
@@ -101,8 +101,8 @@ describe('the terminal summary', () => {
     const message = "node 'fw-a': service 'zebra' ended\nCould not lock pid_file";
     const ended = { t: 0, type: 'run-ended', reason: 'lab-failed', message };
     const never = renderReports({ run, events: `${JSON.stringify(ended)}\n`, host: '' }).report;
-    for (const textOf of [terminalSummary, terminalDetails]) {
-      const text = textOf(never, plain);
+    for (const render of [renderTerminalSummary, renderTerminalDetails]) {
+      const text = render(never, plain);
       assert.match(text, /^INCONCLUSIVE {2}.*[Tt]he lab could not be started: node 'fw-a'.* ended.?\n {2}Could not lock/); // prettier-ignore
       assert.match(text, /\? +none of the 7 checks could be evaluated: the lab never became ready/);
       assert.doesNotMatch(text, /expected/);
@@ -121,7 +121,10 @@ describe('the terminal summary', () => {
       run: { ...report.run, about: `${evil}?`, scenario: evil, variant: [evil] },
       verdict: { ...report.verdict, answer: evil, reason: evil, details: [evil] },
     };
-    const text = terminalHead(one) + terminalSummary(one, plain) + terminalDetails(one, plain);
+    const text =
+      renderTerminalHeader(one) +
+      renderTerminalSummary(one, plain) +
+      renderTerminalDetails(one, plain);
     assert.doesNotMatch(text, /[\u001b\u009b\r]/);
   });
 });
@@ -129,7 +132,7 @@ describe('the terminal summary', () => {
 describe('summary.md', () => {
   it('escapes markup in names', () => {
     const checks = report.checks.map((check) => ({ ...check, name: 'a|b <img src=x> `c` *d*' }));
-    const text = summaryMarkdown({ ...report, checks });
+    const text = renderSummaryMarkdown({ ...report, checks });
     assert.match(text, /\| a\\\|b &lt;img src=x&gt; \\`c\\` \\\*d\\\* \|/);
   });
 });

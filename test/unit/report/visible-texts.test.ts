@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { terminalSummary } from '../../../src/report/terminal.ts';
+import { renderTerminalSummary } from '../../../src/report/terminal.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const EVIL = 'a\u001b[31m\u0007\0\u009b1m\u202Eb';
@@ -15,7 +15,7 @@ describe('user-supplied text in reports', () => {
   };
   const page = { script: '', style: '' };
   const { files, report } = renderReports({ ...text, run, page });
-  const summary = terminalSummary(report, { color: false, reportPath: 'r.html' });
+  const summary = renderTerminalSummary(report, { color: false, reportPath: 'r.html' });
 
   for (const [name, written] of Object.entries({ ...files, terminal: summary })) {
     it(`contains no control characters in ${name}`, () => {

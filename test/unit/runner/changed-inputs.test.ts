@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { changeTexts } from '../../../src/history/what-changed.ts';
-import { changedInputs } from '../../../src/runner/changed-inputs.ts';
+import { formatInputChanges } from '../../../src/history/what-changed.ts';
+import { findChangedInputs } from '../../../src/runner/changed-inputs.ts';
 import { fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('findChangedInputs', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   /** Stores a run whose routers r1 and r2 each bind a directory with these files. */
   function storeRun(name, files, params = {}) {
@@ -43,7 +43,7 @@ describe('findChangedInputs', () => {
       advert(700),
     );
     const digests = { changes: [{ name: 'files of the lab', from: '', to: '' }], unknown: [] };
-    assert.deepEqual(changeTexts(digests, changedInputs(before, after, false)), [
+    assert.deepEqual(formatInputChanges(digests, findChangedInputs(before, after, false)), [
       'advert 300ms → 700ms',
       'r1/frr.conf',
       'r2/new (added)',
@@ -58,7 +58,7 @@ describe('findChangedInputs', () => {
     });
     const before = storeRun('c', files(10, 'hunter22'), { password: 'hunter22' });
     const after = storeRun('d', files(50, 'swordfish'), { password: 'swordfish' });
-    const inputs = changedInputs(before, after, true);
+    const inputs = findChangedInputs(before, after, true);
     const [text, binary] = inputs.files.map(({ diff }) => diff);
     assert.match(
       text,

@@ -14,20 +14,20 @@ import {
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ChaosError } from '../../../src/errors.ts';
-import { firstDifference } from '../../../src/runner/compare-logs.ts';
+import { findFirstDifference } from '../../../src/runner/compare-logs.ts';
 import { compressEvents } from '../../../src/runner/compress-log.ts';
-import { judge } from '../../../src/runner/judge.ts';
+import { evaluateRunDirectory } from '../../../src/runner/judge.ts';
 import { readEventsFile } from '../../../src/runner/read-log-file.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const line = (t, more = {}) =>
   `${JSON.stringify({ t, type: 'notice', message: `ü€😀${String((t * 7919) % 104729)}`.repeat(8), ...more })}\n`;
 const lines = (count) => Array.from({ length: count }, (_, t) => line(t)).join('');
-const digestOf = (text) => createHash('sha256').update(text).digest('hex');
+const sha256 = (text) => createHash('sha256').update(text).digest('hex');
 
 describe('a compressed log', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (name) => join(directory.path(), name);
 
   it('replaces the plain log and has the same content', async () => {
@@ -42,7 +42,7 @@ describe('a compressed log', () => {
       const { records, cut, digest, damage } = readEventsFile(at(name));
       assert.equal(records.length, 12_000);
       assert.deepEqual({ cut, damage }, { cut: false, damage: undefined });
-      assert.equal(digest, digestOf(text));
+      assert.equal(digest, sha256(text));
     }
   });
 
@@ -65,7 +65,7 @@ describe('a compressed log', () => {
     appendFileSync(at('events.ndjson.gz'), gzipSync(line(2000)));
     const { records, digest } = readEventsFile(at('events.ndjson.gz'));
     assert.equal(records.length, 2001);
-    assert.equal(digest, digestOf(lines(2001)));
+    assert.equal(digest, sha256(lines(2001)));
   });
 
   it('is read in chunks by a worker thread if it is large', () => {
@@ -77,12 +77,12 @@ describe('a compressed log', () => {
     assert.ok(statSync(at('events.ndjson.gz')).size > 4 * 2 ** 20);
     const { records, digest, damage } = readEventsFile(at('events.ndjson.gz'));
     assert.equal(records.length, 8000);
-    assert.deepEqual({ digest, damage }, { digest: digestOf(text), damage: undefined });
+    assert.deepEqual({ digest, damage }, { digest: sha256(text), damage: undefined });
   });
 
   it('returns the readable records and reports damage if it is truncated', () => {
-    const packed = gzipSync(lines(12_000));
-    writeFileSync(at('events.ndjson.gz'), packed.subarray(0, packed.length / 2));
+    const compressed = gzipSync(lines(12_000));
+    writeFileSync(at('events.ndjson.gz'), compressed.subarray(0, compressed.length / 2));
     const { records, cut, damage } = readEventsFile(at('events.ndjson.gz'));
     assert.ok(records.length > 5000 && records.length < 7000, String(records.length));
     assert.equal(cut, true);
@@ -90,10 +90,10 @@ describe('a compressed log', () => {
   });
 
   it('reports damage if it was modified, regardless of the resulting text', () => {
-    const packed = gzipSync(lines(5000));
+    const compressed = gzipSync(lines(5000));
     for (const place of [0.1, 0.9]) {
-      const changed = Buffer.from(packed);
-      const index = Math.floor(packed.length * place);
+      const changed = Buffer.from(compressed);
+      const index = Math.floor(compressed.length * place);
       changed[index] = (changed[index] ?? 0) ^ 0x10;
       writeFileSync(at('events.ndjson.gz'), changed);
       const { records, damage } = readEventsFile(at('events.ndjson.gz'));
@@ -124,12 +124,12 @@ describe('a compressed log', () => {
     for (const path of [one, other]) spawnSync('mkdir', [path]);
     writeFileSync(join(one, 'events.ndjson.gz'), gzipSync(lines(3000)));
     writeFileSync(join(other, 'events.ndjson'), lines(3000));
-    assert.equal(await firstDifference(one, other), undefined);
+    assert.equal(await findFirstDifference(one, other), undefined);
     appendFileSync(join(other, 'events.ndjson'), 'more');
-    const difference = await firstDifference(one, other);
-    assert.deepEqual(difference, { line: 3001, then: undefined, now: 'more' });
+    const difference = await findFirstDifference(one, other);
+    assert.deepEqual(difference, { line: 3001, then: undefined, replayed: 'more' });
     truncateSync(join(one, 'events.ndjson.gz'), 5000);
-    await assert.rejects(firstDifference(one, other), /events.ndjson.gz is damaged: /);
+    await assert.rejects(findFirstDifference(one, other), /events.ndjson.gz is damaged: /);
   });
 
   describe('in a run directory', () => {
@@ -141,21 +141,21 @@ describe('a compressed log', () => {
     });
 
     it('gives the same report as the plain log', async () => {
-      const { report } = judge(directory.path());
+      const { report } = evaluateRunDirectory(directory.path());
       await compressEvents(directory.path());
       assert(!existsSync(at('events.ndjson')));
-      assert.deepEqual(judge(directory.path()).report, report);
+      assert.deepEqual(evaluateRunDirectory(directory.path()).report, report);
     });
 
     it('makes the run inconclusive if it is damaged', () => {
-      const packed = gzipSync(events);
+      const compressed = gzipSync(events);
       rmSync(at('events.ndjson'));
-      const changed = Buffer.from(packed);
+      const changed = Buffer.from(compressed);
       // the checksum in the end: all of the text is there, and nobody knows whether it is that of the run
-      changed[packed.length - 6] = (changed[packed.length - 6] ?? 0) ^ 1;
-      for (const bytes of [packed.subarray(0, 3000), packed.subarray(0, -3), changed]) {
+      changed[compressed.length - 6] = (changed[compressed.length - 6] ?? 0) ^ 1;
+      for (const bytes of [compressed.subarray(0, 3000), compressed.subarray(0, -3), changed]) {
         writeFileSync(at('events.ndjson.gz'), bytes);
-        const { report } = judge(directory.path());
+        const { report } = evaluateRunDirectory(directory.path());
         assert.equal(report.verdict.outcome, 'inconclusive');
         assert.match(report.verdict.reason, /events\.ndjson\.gz is damaged: /);
       }

@@ -12,16 +12,16 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { readBinds, writeNodeFiles } from '../../../src/lab/node-files.ts';
-import { boundNotices } from '../../../src/runner/bound/bound-texts.ts';
-import { isRunOf, fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
+import { readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
+import { boundFileNotices } from '../../../src/runner/bound/bound-texts.ts';
+import { matchesPlan, fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
 import { asUser } from '../../as-user.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('copying bound files into a run directory', () => {
-  const scratchDirectory = scratch();
+  const scratchDirectory = useTempDirectory();
   const position = { file: 'a.clab.yml', line: 3, column: 5 };
-  const topologyOf = (...sources) => ({
+  const createTopology = (...sources) => ({
     file: position.file,
     nodes: [
       {
@@ -48,11 +48,11 @@ describe('copying bound files into a run directory', () => {
     symlinkSync('/etc/nginx/in-the-node', join(lab, 'conf/sites/default'));
     for (const name of ['a', 'b']) symlinkSync('..', join(lab, 'conf/sites', name));
     execFileSync('mkfifo', [join(lab, 'conf/pipe')]);
-    const topology = topologyOf(join(lab, 'conf'), join(lab, 'conf/pipe'));
+    const topology = createTopology(join(lab, 'conf'), join(lab, 'conf/pipe'));
 
-    const said = boundNotices(topology).map(({ message }) => message);
-    assert.equal(said.length, 1);
-    assert.match(said[0], /conf\/pipe is a socket, pipe or device, so it is not available/);
+    const notices = boundFileNotices(topology).map(({ message }) => message);
+    assert.equal(notices.length, 1);
+    assert.match(notices[0], /conf\/pipe is a socket, pipe or device, so it is not available/);
 
     const { directory, run } = fill(topology, 'run');
     const [node] = run.plan.topology.nodes;
@@ -62,14 +62,19 @@ describe('copying bound files into a run directory', () => {
     );
     const root = join(scratchDirectory.path(), 'node');
     writeNodeFiles(
-      readBinds(node, directory).map((file) => ({ ...file, path: join(root, file.path) })),
+      readBoundNodeFiles(node, directory).map((file) => ({ ...file, path: join(root, file.path) })),
     );
-    const there = join(root, 'b0');
-    assert.deepEqual(readdirSync(there).sort(), ['.#frr.conf', 'daemons', 'frr.conf', 'sites']);
-    assert.equal(readFileSync(join(there, 'daemons'), 'utf8'), 'shared');
-    assert.ok(lstatSync(join(there, 'daemons')).isFile());
-    assert.equal(readlinkSync(join(there, 'sites/default')), '/etc/nginx/in-the-node');
-    assert.equal(readlinkSync(join(there, 'sites/b')), '..');
+    const bindTarget = join(root, 'b0');
+    assert.deepEqual(readdirSync(bindTarget).sort(), [
+      '.#frr.conf',
+      'daemons',
+      'frr.conf',
+      'sites',
+    ]);
+    assert.equal(readFileSync(join(bindTarget, 'daemons'), 'utf8'), 'shared');
+    assert.ok(lstatSync(join(bindTarget, 'daemons')).isFile());
+    assert.equal(readlinkSync(join(bindTarget, 'sites/default')), '/etc/nginx/in-the-node');
+    assert.equal(readlinkSync(join(bindTarget, 'sites/b')), '..');
   });
 
   it('skips run directories inside a bound lab directory', () => {
@@ -77,7 +82,7 @@ describe('copying bound files into a run directory', () => {
     mkdirSync(lab);
     writeFileSync(join(lab, 'a.clab.yml'), 'name: a');
     for (const name of ['one', 'two']) {
-      const { directory } = fill(topologyOf(lab), `all/reports/${name}`);
+      const { directory } = fill(createTopology(lab), `all/reports/${name}`);
       const copy = join(directory, 'lab/0/all');
       assert.deepEqual(readdirSync(copy).sort(), ['a.clab.yml', 'reports']);
       assert.deepEqual(readdirSync(join(copy, 'reports')), []);
@@ -89,9 +94,9 @@ describe('copying bound files into a run directory', () => {
     mkdirSync(lab);
     const path = join(lab, 'r1.conf');
     writeFileSync(path, 'router ospf\r\n');
-    const topology = topologyOf(lab);
+    const topology = createTopology(lab);
     const { directory, run } = fill(topology, 'run');
-    const isSame = (plan = {}) => isRunOf(directory, run, { topology, checks: [], ...plan });
+    const isSame = (plan = {}) => matchesPlan(directory, run, { topology, checks: [], ...plan });
     assert.ok(isSame());
     const [node] = topology.nodes;
     const moved = { ...topology, nodes: [{ ...node, position: { ...position, line: 9 } }] };
@@ -110,7 +115,7 @@ describe('copying bound files into a run directory', () => {
     mkdirSync(closed);
     writeFileSync(join(closed, 'key'), 'k', { mode: 0o400 });
     chmodSync(closed, 0o555);
-    const { directory } = fill(topologyOf(closed), 'modes');
+    const { directory } = fill(createTopology(closed), 'modes');
     const copy = join(directory, 'lab/0/closed');
     const modes = [copy, join(copy, 'key')].map((path) => lstatSync(path).mode & 0o777);
     for (const path of [closed, copy]) chmodSync(path, 0o755);
@@ -121,7 +126,7 @@ describe('copying bound files into a run directory', () => {
     const closed = join(scratchDirectory.path(), 'closed');
     mkdirSync(closed, { mode: 0o700 });
     writeFileSync(join(closed, 'key'), 'k', { mode: 0o644 });
-    const { directory } = fill(topologyOf(join(closed, 'key')), 'private');
+    const { directory } = fill(createTopology(join(closed, 'key')), 'private');
     assert.deepEqual(readFileSync(join(directory, 'lab/0/key'), 'utf8'), 'k');
     for (const name of ['lab', 'logs']) {
       assert.equal(lstatSync(join(directory, name)).mode & 0o777, 0o700, name);
@@ -132,9 +137,9 @@ describe('copying bound files into a run directory', () => {
     const path = join(scratchDirectory.path(), 'disk.qcow2');
     writeFileSync(path, '');
     truncateSync(path, 2 ** 31 - 1);
-    assert.deepEqual(boundNotices(topologyOf(scratchDirectory.path())), []);
+    assert.deepEqual(boundFileNotices(createTopology(scratchDirectory.path())), []);
     truncateSync(path, 2 ** 31);
-    assert.throws(() => boundNotices(topologyOf(scratchDirectory.path())), {
+    assert.throws(() => boundFileNotices(createTopology(scratchDirectory.path())), {
       code: 'invalid',
       problems: [
         {
@@ -154,7 +159,7 @@ describe('copying bound files into a run directory', () => {
     writeFileSync(join(secret, 'key'), 'k');
     for (const path of [join(secret, 'key'), secret]) {
       chmodSync(path, 0);
-      const check = () => boundNotices(topologyOf(secret));
+      const check = () => boundFileNotices(createTopology(secret));
       try {
         // root reads everything
         assert.throws(process.geteuid() === 0 ? () => asUser(65534, check) : check, {

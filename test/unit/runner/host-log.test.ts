@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { stateOfHostFile } from '../../../src/check/log-state.ts';
+import { getHostFileState } from '../../../src/check/log-state.ts';
 import { readHostEvents } from '../../../src/check/read-log.ts';
 import { HostLog } from '../../../src/runner/host-log.ts';
 
@@ -22,7 +22,7 @@ describe('HostLog', () => {
     assert.equal(text, log.text());
     assert.deepEqual(readdirSync(directory), ['host.ndjson']);
     const stateOf = (changed) =>
-      stateOfHostFile({ records: ['seal'] }, changed, readHostEvents(changed));
+      getHostFileState({ records: ['seal'] }, changed, readHostEvents(changed));
     assert.equal(stateOf(text), 'whole');
     assert.equal(stateOf(text.split('\n').slice(1).join('\n')), 'changed');
     assert.equal(stateOf(text.replace('SIGINT', 'SIGTERM')), 'changed');

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Topology, TopologyNode } from '../../../src/lab/topology.ts';
-import { kernelConfigOf, partsOfLab } from '../../../src/runner/kernel-needs.ts';
+import { chooseKernelConfig, findLabKernelParts } from '../../../src/runner/kernel-needs.ts';
 
 const position = { file: 'x.clab.yml', line: 1, column: 1 };
 
@@ -17,7 +17,7 @@ function lab(node: Partial<TopologyNode>): Topology {
 }
 
 const partsOfLines = (...lines: readonly string[]): readonly string[] =>
-  partsOfLab(lab({ exec: lines.map((line) => line.split(' ')) })).map(
+  findLabKernelParts(lab({ exec: lines.map((line) => line.split(' ')) })).map(
     ({ type, name }) => `${type} ${name}`,
   );
 
@@ -55,7 +55,7 @@ describe('findLabKernelParts', () => {
     try {
       writeFileSync(join(directory, 'up.sh'), '#!/bin/sh\nip link add red type vrf table 10\n');
       const binds = [{ source: directory, target: '/setup', readOnly: true }];
-      const parts = partsOfLab(lab({ binds, exec: [['bash', '/setup/up.sh']] }));
+      const parts = findLabKernelParts(lab({ binds, exec: [['bash', '/setup/up.sh']] }));
       assert.deepEqual(parts, [{ type: 'link', name: 'vrf' }]);
     } finally {
       rmSync(directory, { recursive: true });
@@ -64,7 +64,7 @@ describe('findLabKernelParts', () => {
 });
 
 describe('chooseKernelConfig', () => {
-  const configOf = (line: string): string => kernelConfigOf(lab({ exec: [line.split(' ')] }));
+  const configOf = (line: string): string => chooseKernelConfig(lab({ exec: [line.split(' ')] }));
 
   for (const line of [
     'ip vrf exec red ping -c 1 10.0.0.1',
@@ -80,8 +80,8 @@ describe('chooseKernelConfig', () => {
 
   it('chooses the full kernel only if Docker runs inside it', () => {
     const bare = lab({});
-    assert.equal(kernelConfigOf(bare, { place: 'guest', why: '' }), 'full');
-    assert.equal(kernelConfigOf(bare, { place: 'own', why: '' }), 'lab');
-    assert.equal(kernelConfigOf(bare, null), 'lab');
+    assert.equal(chooseKernelConfig(bare, { place: 'guest', why: '' }), 'full');
+    assert.equal(chooseKernelConfig(bare, { place: 'own', why: '' }), 'lab');
+    assert.equal(chooseKernelConfig(bare, null), 'lab');
   });
 });

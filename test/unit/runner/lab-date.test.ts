@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';
-import { datedParts } from '../../../src/runner/lab-date.ts';
+import { resolveLabDate } from '../../../src/runner/lab-date.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 /** Valid throughout 2031. */
 const PEM = readFileSync(new URL('../../lab/service/built-in/2031.pem', import.meta.url), 'utf8');
@@ -15,7 +15,7 @@ const WARP = { clock: 'warp', why: '' } as const;
 const REAL = { clock: 'real', why: 'asked for' } as const;
 
 describe('the date of a lab', () => {
-  const work = scratch();
+  const work = useTempDirectory();
 
   function planOf(date?: string, bound: string | Buffer = PEM) {
     const directory = work.path();
@@ -27,7 +27,7 @@ describe('the date of a lab', () => {
     return makePlan(readScenario(text, 's.yml'), topology, { seed: 1 });
   }
   const noticesOf = (plan, place = WARP) =>
-    datedParts(plan, place, NOW_MS).plan.topology.notHonoured;
+    resolveLabDate(plan, place, NOW_MS).plan.topology.notHonoured;
 
   for (const [date, expected] of [
     [undefined, undefined],
@@ -36,7 +36,7 @@ describe('the date of a lab', () => {
     ['2030-01-31T12:30+02:00', '2030-01-31T10:30:00Z'],
   ]) {
     it(`stores ${expected ?? 'nothing'} for ${date ?? 'the default date'}`, () => {
-      assert.equal(datedParts(planOf(date), WARP, NOW_MS).labDate, expected);
+      assert.equal(resolveLabDate(planOf(date), WARP, NOW_MS).labDate, expected);
     });
   }
 
@@ -50,9 +50,9 @@ describe('the date of a lab', () => {
   }
 
   it('gives a replay the same date and the same plan', () => {
-    const first = datedParts(planOf('now'), WARP, Date.parse('2030-01-01'));
+    const first = resolveLabDate(planOf('now'), WARP, Date.parse('2030-01-01'));
     assert.equal(first.plan.topology.notHonoured.length, 1);
-    assert.deepEqual(datedParts(first.plan, WARP, NOW_MS, first), first);
+    assert.deepEqual(resolveLabDate(first.plan, WARP, NOW_MS, first), first);
   });
 
   it('rejects a fixed date on the real clock', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { labSizeOf, largest } from '../../../src/runner/lab-size.ts';
+import { estimateLabSize, maxLabSize } from '../../../src/runner/lab-size.ts';
 
 const lab = (counts, needs = { netem: false }) => ({
   needs,
@@ -10,29 +10,29 @@ const lab = (counts, needs = { netem: false }) => ({
     ),
   },
 });
-const guestOf = (...of) => labSizeOf(lab(...of)).guestMemoryMb;
+const guestMemoryMb = (...of) => estimateLabSize(lab(...of)).guestMemoryMb;
 
 describe('estimateLabSize', () => {
   it('gives every typical lab the same guest memory, because the size affects the run', () => {
     for (const counts of [{}, { linux: 2 }, { frr: 60 }, { frr: 120, linux: 200 }, { etcd: 5 }])
-      assert.equal(guestOf(counts), 2048, JSON.stringify(counts));
+      assert.equal(guestMemoryMb(counts), 2048, JSON.stringify(counts));
   });
 
   it('increases the memory in steps for larger labs', () => {
-    assert.equal(guestOf({ frr: 180 }), 4096);
-    assert.equal(guestOf({ frr: 300 }), 6144);
+    assert.equal(guestMemoryMb({ frr: 180 }), 4096);
+    assert.equal(guestMemoryMb({ frr: 300 }), 6144);
   });
 
   it('uses the requested memory, but not less than the images need', () => {
-    assert.equal(guestOf({ linux: 2 }, { netem: false, memoryBytes: 4e9 }), 4096);
-    assert.equal(guestOf({ frr: 300 }, { netem: false, memoryBytes: 1e9 }), 6144);
+    assert.equal(guestMemoryMb({ linux: 2 }, { netem: false, memoryBytes: 4e9 }), 4096);
+    assert.equal(guestMemoryMb({ frr: 300 }, { netem: false, memoryBytes: 1e9 }), 6144);
   });
 
   it('never decreases when a node is added', () => {
     const counts = fc.record({ linux: fc.nat(400), frr: fc.nat(400), mariadb: fc.nat(20) });
     const grows = fc.property(counts, fc.constantFrom('linux', 'frr', 'mariadb'), (some, which) => {
       const [less, more] = [some, { ...some, [which]: some[which] + 1 }].map((c) =>
-        labSizeOf(lab(c)),
+        estimateLabSize(lab(c)),
       );
       for (const key of Object.keys(less)) assert.ok(more[key] >= less[key], key);
       assert.ok(less.guestMemoryMb >= less.memoryMb);
@@ -43,8 +43,8 @@ describe('estimateLabSize', () => {
 
 describe('maxLabSize', () => {
   it('returns the maximum of each resource', () => {
-    const [routers, hosts] = [lab({ frr: 200 }), lab({ linux: 2000 })].map(labSizeOf);
-    const both = largest([routers, hosts]);
+    const [routers, hosts] = [lab({ frr: 200 }), lab({ linux: 2000 })].map(estimateLabSize);
+    const both = maxLabSize([routers, hosts]);
     for (const key of Object.keys(both))
       assert.equal(both[key], Math.max(routers[key], hosts[key]), key);
   });

@@ -2,29 +2,29 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { htmlPage } from '../../../src/report/html/html-page.ts';
+import { renderHtmlPage } from '../../../src/report/html/html-page.ts';
 import { HISTORY_FILE } from '../../../src/runner/history-file.ts';
 import { addDashboardLink } from '../../../src/runner/link-dashboard.ts';
 
 describe('addDashboardLink', () => {
-  const html = htmlPage({ title: '', data: {}, plain: '' }, { script: '', style: '' });
-  let top: string;
+  const html = renderHtmlPage({ title: '', data: {}, plain: '' }, { script: '', style: '' });
+  let root: string;
   let run: string;
 
   beforeEach(() => {
-    top = mkdtempSync(join(tmpdir(), 'chaos-link-'));
-    run = join(top, 'out', 'batch', 'run');
+    root = mkdtempSync(join(tmpdir(), 'chaos-link-'));
+    run = join(root, 'out', 'batch', 'run');
     mkdirSync(run, { recursive: true });
     writeFileSync(join(run, 'report.html'), html);
-    writeFileSync(join(top, 'out', 'index.html'), '');
+    writeFileSync(join(root, 'out', 'index.html'), '');
   });
 
   afterEach(() => {
-    rmSync(top, { recursive: true });
+    rmSync(root, { recursive: true });
   });
 
   it('records the path from the nearest dashboard', () => {
-    writeFileSync(join(top, 'out', HISTORY_FILE), '');
+    writeFileSync(join(root, 'out', HISTORY_FILE), '');
     addDashboardLink(run);
     assert.ok(readFileSync(join(run, 'report.html'), 'utf8').includes('content="out/batch/run"'));
   });
@@ -36,7 +36,7 @@ describe('addDashboardLink', () => {
 
   it('ignores a run without a report', () => {
     assert.doesNotThrow(() => {
-      addDashboardLink(join(top, 'missing'));
+      addDashboardLink(join(root, 'missing'));
     });
   });
 });

@@ -14,22 +14,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { readHistory } from '../../../src/runner/read-history.ts';
-import { keepFigures, writeIndex } from '../../../src/runner/write-index.ts';
+import { retainInHistory, writeDashboard } from '../../../src/runner/write-index.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const golden = flakyWanRun(1);
 const { report } = renderReports(golden);
 
 describe('the history of a directory', () => {
-  let top: string;
-  const at = (...names: string[]): string => join(top, ...names);
+  let root: string;
+  const at = (...names: string[]): string => join(root, ...names);
   const historyFile = (): string => at('history.ndjson');
 
   beforeEach(() => {
-    top = mkdtempSync(join(tmpdir(), 'chaos-history-'));
+    root = mkdtempSync(join(tmpdir(), 'chaos-history-'));
   });
   afterEach(() => {
-    rmSync(top, { recursive: true });
+    rmSync(root, { recursive: true });
   });
 
   /** As a run leaves it; `hour` is when. */
@@ -52,7 +52,7 @@ describe('the history of a directory', () => {
     write('report.json', { ...report, run, verdict: { ...report.verdict, reason } });
   }
 
-  const reasons = (): string[] => readHistory(top).map(({ reason }) => reason);
+  const reasons = (): string[] => readHistory(root).map(({ reason }) => reason);
 
   it('lists every run below the directory, oldest first, or the directory itself if it is a run', () => {
     addRun('b', 1, { reason: 'first' });
@@ -67,7 +67,7 @@ describe('the history of a directory', () => {
     const { answer: _, judgement: __, ...verdict } = report.verdict;
     const { invokedAt: ___, sources: ____, ...run } = report.run;
     writeFileSync(at('old/report.json'), JSON.stringify({ ...report, run, verdict }));
-    const [entry] = readHistory(top);
+    const [entry] = readHistory(root);
     assert.equal(entry.invokedAt, run.startedAt);
     assert.equal(entry.outcome, 'fail');
     for (const name of ['answer', 'plan']) assert.equal(name in entry, false);
@@ -86,14 +86,14 @@ describe('the history of a directory', () => {
     const valid = { host: { outcome: 'valid' }, dose: { outcome: 'delivered' } };
     const run = { ...report.run, endReason: 'completed' };
     writeFileSync(at('a/report.json'), JSON.stringify({ ...report, ...valid, run, measures }));
-    const fromReports = readHistory(top);
+    const fromReports = readHistory(root);
     assert.deepEqual(
       fromReports[0].measures.map(({ status }) => status),
       ['partial', undefined, 'not-converged'],
     );
-    writeIndex(top);
+    writeDashboard(root);
     rmSync(at('a'), { recursive: true });
-    assert.deepEqual(readHistory(top), [{ ...fromReports[0], report: null, isGone: true }]);
+    assert.deepEqual(readHistory(root), [{ ...fromReports[0], report: null, isGone: true }]);
   });
 
   it('recovers the direction and the status of measures that older versions did not record', () => {
@@ -108,7 +108,7 @@ describe('the history of a directory', () => {
       at('a/report.json'),
       JSON.stringify({ ...report, ...valid, run, measures: older }),
     );
-    writeIndex(top);
+    writeDashboard(root);
     const lines = readFileSync(historyFile(), 'utf8')
       .trimEnd()
       .split('\n')
@@ -118,10 +118,10 @@ describe('the history of a directory', () => {
     delete stored.run.details;
     stored.stamp = stored.stamp.replace(/ \d+$/, '');
     writeFileSync(historyFile(), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-    const [measure] = readHistory(top)[0].measures;
+    const [measure] = readHistory(root)[0].measures;
     assert.deepEqual([measure.better, measure.status], ['lower', 'partial']);
     rmSync(at('a'), { recursive: true });
-    const [kept] = readHistory(top)[0].measures;
+    const [kept] = readHistory(root)[0].measures;
     assert.deepEqual([kept.value, kept.better], [measure.value, null]);
   });
 
@@ -131,7 +131,7 @@ describe('the history of a directory', () => {
 
   it('lists a killed run as unfinished', () => {
     addRun('killed', 1, { judged: false });
-    const [run] = readHistory(top);
+    const [run] = readHistory(root);
     assert.equal(run.outcome, 'unfinished');
     assert.equal(run.scenario, 'flaky-wan');
     assert.match(run.reason, /killed/);
@@ -142,7 +142,7 @@ describe('the history of a directory', () => {
     truncateSync(at('cut/report.json'), 500);
     addRun('newer', 2);
     writeFileSync(at('newer/report.json'), JSON.stringify({ ...report, schema: 'chaos.report/9' }));
-    const runs = readHistory(top);
+    const runs = readHistory(root);
     assert.deepEqual(
       runs.map(({ outcome }) => outcome),
       ['unfinished', 'unfinished'],
@@ -152,7 +152,7 @@ describe('the history of a directory', () => {
 
   it('reads a report only once, until it is rewritten', () => {
     addRun('a', 1, { reason: 'before' });
-    writeIndex(top);
+    writeDashboard(root);
     // a line that says something else shows that the report is not opened
     const lines = readFileSync(historyFile(), 'utf8');
     writeFileSync(historyFile(), lines.replace('before', 'from the line'));
@@ -161,7 +161,7 @@ describe('the history of a directory', () => {
     assert.deepEqual(reasons(), ['judged again']);
   });
 
-  for (const [what, spoil] of [
+  for (const [what, damage] of [
     [
       'absent',
       () => {
@@ -190,13 +190,13 @@ describe('the history of a directory', () => {
     it(`returns the same runs and keeps working if the history file is ${what}`, () => {
       addRun('a', 1);
       addRun('b', 2);
-      writeIndex(top);
-      const before = readHistory(top);
-      spoil();
-      assert.deepEqual(readHistory(top), before);
+      writeDashboard(root);
+      const before = readHistory(root);
+      damage();
+      assert.deepEqual(readHistory(root), before);
       addRun('c', 3);
-      writeIndex(top);
-      assert.equal(readHistory(top).length, 3);
+      writeDashboard(root);
+      assert.equal(readHistory(root).length, 3);
       const known = readFileSync(historyFile(), 'utf8').split('\n').filter((line) => line.includes('"stamp"')); // prettier-ignore
       for (const line of known) if (line.endsWith('}')) JSON.parse(line);
       if (what === 'of another version')
@@ -206,20 +206,20 @@ describe('the history of a directory', () => {
 
   it('keeps the values of a replaced run, without a link', () => {
     addRun('same', 1, { reason: 'old' });
-    writeIndex(top);
+    writeDashboard(root);
     addRun('same', 2, { reason: 'new' });
     assert.deepEqual(
-      readHistory(top).map(({ reason, report: page }) => [reason, page]),
+      readHistory(root).map(({ reason, report: page }) => [reason, page]),
       [['old', null], ['new', 'report.json']], // prettier-ignore
     );
   });
 
   it('keeps the values when a batch moves its old runs aside and removes them', () => {
     addRun('loop/x', 1, { reason: 'old' });
-    writeIndex(top);
+    writeDashboard(root);
     mkdirSync(at('loop/previous'));
     renameSync(at('loop/x'), at('loop/previous/x'));
-    writeIndex(top);
+    writeDashboard(root);
     assert.deepEqual(reasons(), ['old']);
     addRun('loop/x', 2, { reason: 'new' });
     rmSync(at('loop/previous'), { recursive: true });
@@ -230,12 +230,12 @@ describe('the history of a directory', () => {
     addRun('deleted', 1);
     addRun('moved', 2);
     addRun('stays', 3);
-    writeIndex(top);
+    writeDashboard(root);
     rmSync(at('deleted'), { recursive: true });
     renameSync(at('moved'), at('elsewhere'));
-    writeIndex(top);
+    writeDashboard(root);
     assert.deepEqual(
-      readHistory(top).map(({ directory }) => directory),
+      readHistory(root).map(({ directory }) => directory),
       ['elsewhere', 'stays'],
     );
     assert.doesNotMatch(readFileSync(historyFile(), 'utf8'), /deleted/);
@@ -244,12 +244,12 @@ describe('the history of a directory', () => {
   it('keeps the values of runs that are removed to save space', () => {
     addRun('old', 1);
     addRun('new', 2);
-    keepFigures(top, ['old']);
+    retainInHistory(root, ['old']);
     rmSync(at('old'), { recursive: true });
     for (let again = 0; again < 2; again++) {
-      writeIndex(top);
+      writeDashboard(root);
       assert.deepEqual(
-        readHistory(top).map(({ directory, report: page }) => [directory, page]),
+        readHistory(root).map(({ directory, report: page }) => [directory, page]),
         [['old', null], ['new', 'report.json']], // prettier-ignore
       );
     }
@@ -258,14 +258,14 @@ describe('the history of a directory', () => {
   it('continues a history file that CI restored without its runs', () => {
     addRun('first', 1);
     addRun('second', 2);
-    writeIndex(top);
+    writeDashboard(root);
     for (const name of ['first', 'second']) rmSync(at(name), { recursive: true });
     for (const hour of [3, 4]) {
       addRun(String(hour), hour);
-      writeIndex(top);
+      writeDashboard(root);
     }
     assert.deepEqual(
-      readHistory(top).map(({ report: page }) => page),
+      readHistory(root).map(({ report: page }) => page),
       [null, null, 'report.json', 'report.json'],
     );
   });
@@ -273,36 +273,36 @@ describe('the history of a directory', () => {
   it('keeps the record of a scenario that could not run', () => {
     addRun('a', 1);
     const invokedAt = '2026-11-21T02:00:00.000Z';
-    writeIndex(top, [{ scenario: 'x', variant: [], seed: null, invokedAt, reason: 'no lab' }]);
-    writeIndex(top);
+    writeDashboard(root, [{ scenario: 'x', variant: [], seed: null, invokedAt, reason: 'no lab' }]);
+    writeDashboard(root);
     assert.equal(readFileSync(historyFile(), 'utf8').match(/no lab/g).length, 1);
   });
 
   it('does not grow with each command', () => {
     for (let time = 1; time < 60; time++) {
       addRun('a', 1, { reason: 'judged again'.repeat(time) });
-      writeIndex(top);
+      writeDashboard(root);
     }
     assert.ok(readFileSync(historyFile(), 'utf8').split('\n').length < 30);
     for (let hour = 2; hour < 10; hour++) {
       addRun('a', hour);
-      writeIndex(top);
+      writeDashboard(root);
     }
-    assert.equal(readHistory(top).length, 9);
+    assert.equal(readHistory(root).length, 9);
   });
 
   it('does not overwrite an index.html that chaos did not create', () => {
     addRun('a', 1);
     writeFileSync(at('index.html'), '<!doctype html><title>my site</title>');
-    assert.throws(() => writeIndex(top), /was not created by chaos/);
+    assert.throws(() => writeDashboard(root), /was not created by chaos/);
     assert.match(readFileSync(at('index.html'), 'utf8'), /my site/);
   });
 
   it('leaves no temporary file after a truncated history line', () => {
     addRun('a', 1);
     appendFileSync(historyFile(), '{"version":1,"run":{"id":"cut');
-    writeIndex(top);
+    writeDashboard(root);
     assert.equal(existsSync(`${historyFile()}.${String(process.pid)}.new`), false);
-    assert.equal(readHistory(top).length, 1);
+    assert.equal(readHistory(root).length, 1);
   });
 });

@@ -14,27 +14,27 @@ import { HostLog } from '../../../src/runner/host-log.ts';
 import { writeReports } from '../../../src/runner/judge.ts';
 import {
   lockRunDirectory,
-  newDirectoryUnder,
+  createUniqueDirectory,
   prepareRunDirectory,
   readRunFile,
   removeIfEmpty,
-  timeForName,
+  formatDirectoryTimestamp,
   writeRunFile,
 } from '../../../src/runner/run-directory.ts';
 import { readEvents } from '../../../src/check/read-log.ts';
-import { judgeLogs, type JudgedRun } from '../../../src/report/render-reports.ts';
+import { evaluateLogs, type EvaluatedRun } from '../../../src/report/render-reports.ts';
 import type { RunFile } from '../../../src/record/run-file.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { asUser } from '../../as-user.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
-function judgedRun(): JudgedRun {
+function evaluatedRun(): EvaluatedRun {
   const { events, ...text } = flakyWanRun(1);
-  return judgeLogs({ ...text, events: readEvents(events).records, digest: '' });
+  return evaluateLogs({ ...text, events: readEvents(events).records, digest: '' });
 }
 
 describe('a run directory', () => {
-  const base = scratch();
+  const base = useTempDirectory();
 
   it('suggests chaos validate when it is given a scenario file', () => {
     const file = join(base.path(), 'outage.yml');
@@ -79,7 +79,7 @@ describe('a run directory', () => {
   it('keeps node configuration private, regardless of the umask', () => {
     const umask = process.umask(0);
     try {
-      const directory = newDirectoryUnder(base.path(), 'run');
+      const directory = createUniqueDirectory(base.path(), 'run');
       for (const path of [directory, prepareRunDirectory(join(base.path(), 'named'))]) {
         assert.equal(statSync(path).mode & 0o777, 0o755);
       }
@@ -94,7 +94,7 @@ describe('a run directory', () => {
         assert.equal(statSync(join(directory, name)).mode & 0o777, 0o600, name);
       }
       assert(!existsSync(join(base.path(), 'elsewhere')));
-      for (const report of writeReports(directory, judgedRun())) {
+      for (const report of writeReports(directory, evaluatedRun())) {
         assert.equal(statSync(report).mode & 0o777, 0o666);
       }
     } finally {
@@ -112,7 +112,7 @@ describe('a run directory', () => {
         message: `only user root can read ${join(base.path(), 'run.json')}`,
         hint: `use sudo chaos ..., or open ${join(base.path(), 'report.html')}`,
       });
-      assert.throws(() => newDirectoryUnder(base.path(), 'run'), {
+      assert.throws(() => createUniqueDirectory(base.path(), 'run'), {
         code: 'cannot-run-here',
         message: `only user root can write runs to ${base.path()}`,
       });
@@ -163,8 +163,8 @@ describe('a run directory', () => {
   });
 
   it('is removed only if it is empty', () => {
-    writeFileSync(join(newDirectoryUnder(base.path(), 'full'), 'run.json'), '');
-    removeIfEmpty(newDirectoryUnder(base.path(), 'empty'));
+    writeFileSync(join(createUniqueDirectory(base.path(), 'full'), 'run.json'), '');
+    removeIfEmpty(createUniqueDirectory(base.path(), 'empty'));
     removeIfEmpty(join(base.path(), 'full'));
     removeIfEmpty(join(base.path(), 'never'));
     assert.deepEqual(readdirSync(base.path()), ['full']);
@@ -182,16 +182,16 @@ describe('a run directory', () => {
 
   it('never contains a partially written report', () => {
     mkdirSync(join(base.path(), 'junit.xml'));
-    assert.throws(() => writeReports(base.path(), judgedRun()), /EISDIR/);
+    assert.throws(() => writeReports(base.path(), evaluatedRun()), /EISDIR/);
     assert.deepEqual(readdirSync(base.path()), ['junit.xml', 'report.json']);
   });
 
   it('gets a unique name', () => {
     const parent = join(base.path(), 'reports');
     // of two runs that start in one second neither has the other's
-    assert.equal(newDirectoryUnder(parent, 'x'), join(parent, 'x'));
-    assert.equal(newDirectoryUnder(parent, 'x'), join(parent, 'x-2'));
+    assert.equal(createUniqueDirectory(parent, 'x'), join(parent, 'x'));
+    assert.equal(createUniqueDirectory(parent, 'x'), join(parent, 'x-2'));
     assert(existsSync(join(parent, 'x-2')));
-    assert.equal(timeForName(new Date(2026, 0, 2, 3, 4, 5)), '20260102-030405');
+    assert.equal(formatDirectoryTimestamp(new Date(2026, 0, 2, 3, 4, 5)), '20260102-030405');
   });
 });

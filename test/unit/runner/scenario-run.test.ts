@@ -1,36 +1,36 @@
 import assert from 'node:assert/strict';
 import { renderReports } from '../../../src/report/render-reports.ts';
-import { scenarioRun } from '../../../src/runner/scenario-run.ts';
+import { toScenarioRun } from '../../../src/runner/scenario-run.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 describe('the result of run()', () => {
   const text = flakyWanRun(1);
   const rendered = renderReports(text);
-  const made = (change = {}) =>
-    scenarioRun({ ...rendered, directory: '/tmp/r/1', ...change }, '/tmp');
+  const createResult = (change = {}) =>
+    toScenarioRun({ ...rendered, directory: '/tmp/r/1', ...change }, '/tmp');
 
   it('has a summary with the failed checks and the report path', () => {
-    const { summary, verdict, checks } = made();
+    const { summary, verdict, checks } = createResult();
     assert.equal(verdict.outcome, 'fail');
     assert.match(summary, /^FAIL {2}flaky-wan: /);
     for (const { name, outcome, expected, observed } of checks) {
-      const isTold = summary.includes(
+      const isListed = summary.includes(
         `✗ ${name}\n    expected  ${expected}\n    observed  ${observed}\n`,
       );
-      assert.equal(isTold, outcome === 'fail', name);
+      assert.equal(isListed, outcome === 'fail', name);
     }
     assert.match(summary, /\nreproduce {2}chaos run .*\nreport {5}r\/1\/report\.json\n$/);
   });
 
   it('returns checks and measures by name', () => {
-    const result = made();
+    const result = createResult();
     const [check] = result.checks;
     assert.equal(result.check(check.name), check);
     assert.equal(result.measure('dual-master[bursts]'), 5.737);
   });
 
   it('suggests a similar name for an unknown one', () => {
-    const result = made();
+    const result = createResult();
     assert.throws(
       () => result.measure('dual-master[burst]'),
       /did you mean 'dual-master\[bursts\]'/,
@@ -43,25 +43,25 @@ describe('the result of run()', () => {
     const [first, ...others] = rendered.report.measures;
     const report = { ...rendered.report, measures: [{ ...first, value: null }, ...others] };
     assert.throws(
-      () => made({ report }).measure(first.name),
+      () => createResult({ report }).measure(first.name),
       /the value of the measure .* is unknown/,
     );
     const measures = rendered.result.measures.map((one) => ({ ...one, unknownNs: 1 }));
     const result = { ...rendered.result, measures };
     assert.throws(
-      () => made({ result }).measure(first.name),
+      () => createResult({ result }).measure(first.name),
       /the value of the measure .* is unknown/,
     );
   });
 
   it('throws for the checks and measures of an inconclusive run', () => {
     const cut = renderReports({ ...text, events: '', host: '' });
-    const result = made(cut);
+    const result = createResult(cut);
     assert.equal(result.verdict.outcome, 'inconclusive');
     const [check] = result.checks;
-    const why = /the (check|measure) .* has no reliable result\nINCONCLUSIVE {2}flaky-wan: /;
-    assert.throws(() => result.check(check.name), why);
-    assert.throws(() => result.measure('dual-master[bursts]'), why);
+    const message = /the (check|measure) .* has no reliable result\nINCONCLUSIVE {2}flaky-wan: /;
+    assert.throws(() => result.check(check.name), message);
+    assert.throws(() => result.measure('dual-master[bursts]'), message);
     assert.throws(() => result.measure('dual-mastr[bursts]'), /did you mean/);
   });
 });

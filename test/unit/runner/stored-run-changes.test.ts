@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runSources } from '../../../src/runner/run-sources.ts';
-import { storedRunChange } from '../../../src/runner/stored-run-changes.ts';
+import { hashRunSources } from '../../../src/runner/run-sources.ts';
+import { findStoredRunChange } from '../../../src/runner/stored-run-changes.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('the bound files of a stored run', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   /** Records a run with an executable script, then changes the script's mode. */
   function changeAfterChmod(mode, omitted = {}) {
@@ -17,9 +17,9 @@ describe('the bound files of a stored run', () => {
     writeFileSync(script, '#!/bin/sh\n');
     chmodSync(script, 0o755);
     const run = { ...flakyWanRun(1).run, scenarioText: '', labText: '' };
-    const sources = { ...runSources(run, lab), ...omitted };
+    const sources = { ...hashRunSources(run, lab), ...omitted };
     chmodSync(script, mode);
-    return storedRunChange(directory.path(), { ...run, sources });
+    return findStoredRunChange(directory.path(), { ...run, sources });
   }
 
   it('reports a script that is no longer executable', async () => {

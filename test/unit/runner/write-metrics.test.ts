@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeMetrics } from '../../../src/runner/write-metrics.ts';
-import { madeRun } from '../history/made-runs.ts';
+import { makeRunEntry } from '../history/made-runs.ts';
 
 describe('metrics.prom', () => {
   let directory = '';
@@ -13,7 +13,7 @@ describe('metrics.prom', () => {
   it('is rewritten, but never replaces a file that chaos did not create', () => {
     const path = join(directory, 'metrics.prom');
     writeMetrics(directory, { runs: [] });
-    writeMetrics(directory, { runs: [madeRun()] });
+    writeMetrics(directory, { runs: [makeRunEntry()] });
     assert.match(readFileSync(path, 'utf8'), /^chaos_runs\{scenario="flaky-wan"/m);
     writeFileSync(path, 'node_up 1\n');
     assert.throws(

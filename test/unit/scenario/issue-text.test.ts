@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { allKinds } from '../../../src/plan/kinds.ts';
 import { PLAIN_MESSAGES } from '../../../src/scenario/issue-text.ts';
-import { changed, kinds, problemAtMark } from '../plan/fixture.ts';
+import { replaceInBase, kinds, getProblemAtMark } from '../plan/fixture.ts';
 
 describe('messages for values that a schema rejects', () => {
   const cases: readonly (readonly [z.ZodType, unknown, string])[] = [
@@ -29,7 +29,7 @@ describe('messages for values that a schema rejects', () => {
 
   const options = { kinds: { ...kinds, observers: allKinds.observers } };
   const problemIn = (from: string, to: string) =>
-    problemAtMark(changed(from, to), 'invalid', options);
+    getProblemAtMark(replaceInBase(from, to), 'invalid', options);
 
   it('rejects an empty name or former name of a check', () => {
     assert.equal(problemIn('name: one master', "name: ¶''").message, 'the value must not be empty');

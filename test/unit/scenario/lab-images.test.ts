@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { labImages } from '../../../src/scenario/lab-environment.ts';
+import { resolveLabImages } from '../../../src/scenario/lab-environment.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 import { expandSweep } from '../../../src/scenario/sweep.ts';
 
@@ -16,26 +16,26 @@ const scenario = (image: string) =>
 
 describe('image overrides in a scenario', () => {
   it('substitute swept versions, and keep trailing zeros', () => {
-    const read = scenario('frrouting/frr:$version');
-    const images = expandSweep(read).map(({ params }) => labImages(read, params));
+    const parsed = scenario('frrouting/frr:$version');
+    const images = expandSweep(parsed).map(({ params }) => resolveLabImages(parsed, params));
     const expected = ['8.4', '10.10'].map((version) => ({ 'frr-ssh': `frrouting/frr:${version}` }));
     assert.deepEqual(images, expected);
   });
 
   it('accept two-part and three-part versions for the same parameter', () => {
-    const read = readScenario(
+    const parsed = readScenario(
       "name: v\nlab: {file: a.clab.yml, images: {frr: 'frr:$v'}}\nparams: {v: 8.4}\nsweep: {v: [8.4, 10.2.1, 10.10]}",
       'v.yml',
     );
-    const images = expandSweep(read).map(({ params }) => labImages(read, params)['frr']);
+    const images = expandSweep(parsed).map(({ params }) => resolveLabImages(parsed, params)['frr']);
     assert.deepEqual(images, ['frr:8.4', 'frr:10.2.1', 'frr:10.10']);
-    assert.deepEqual(labImages(read, { v: '10.5.1' }), { frr: 'frr:10.5.1' });
-    assert.throws(() => labImages(read, { v: '30%' }), /v=30%/);
+    assert.deepEqual(resolveLabImages(parsed, { v: '10.5.1' }), { frr: 'frr:10.5.1' });
+    assert.throws(() => resolveLabImages(parsed, { v: '30%' }), /v=30%/);
   });
 
   it('reject an unknown parameter, with its position', () => {
     assert.throws(
-      () => labImages(scenario('frr:$versoin')),
+      () => resolveLabImages(scenario('frr:$versoin')),
       (error: { problems: { position: { line: number }; message: string; near: string }[] }) => {
         const [problem] = error.problems;
         assert.equal(problem?.position.line, 2);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { nearName } from '../../../src/scenario/near-name.ts';
+import { suggestName } from '../../../src/scenario/near-name.ts';
 
 describe('suggestName', () => {
   const names = ['impair', 'black-hole', 'carrier-loss', 'admin-down', 'dci', 'users-a.ok'];
@@ -13,7 +13,8 @@ describe('suggestName', () => {
     ['zebra', undefined],
     ['x', undefined],
   ];
-  for (const [word, want] of cases) {
-    it(`${word} → ${want ?? 'nothing'}`, () => assert.equal(nearName(word, names), want));
+  for (const [word, expected] of cases) {
+    it(`${word} → ${expected ?? 'nothing'}`, () =>
+      assert.equal(suggestName(word, names), expected));
   }
 });

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { ChaosError } from '../../../src/errors.ts';
 import { resolveParams, substituteParams } from '../../../src/scenario/params.ts';
-import { Problems } from '../../../src/scenario/problems.ts';
+import { ProblemCollector } from '../../../src/scenario/problems.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 
 /** What becomes of a fault's text; or what is said of it. */
-function substituted(written: string): unknown {
+function substitute(written: string): unknown {
   const fault = `exec: { node: r1, argv: [sh, -c, ${JSON.stringify(written)}], undo: [] }`;
   const lines = ['name: s', 'lab: x', 'params: { n: 3 }', 'timeline:'];
   const text = [...lines, `  - { id: e, at: 1s, for: 1s, ${fault} }`, ''].join('\n');
   const scenario = readScenario(text, 's.yml');
-  const problems = new Problems(scenario.document);
+  const problems = new ProblemCollector(scenario.document);
   const at = ['timeline', 0, 'exec', 'argv', 2];
   const value = substituteParams(problems, at, written, resolveParams(scenario, {}));
   try {
@@ -24,33 +24,33 @@ function substituted(written: string): unknown {
 
 describe('strings with a $', () => {
   it('are evaluated as expressions', () => {
-    assert.equal(substituted('2 * $n'), 6);
+    assert.equal(substitute('2 * $n'), 6);
   });
 
   it('stay literal if the $ is doubled or not followed by a name', () => {
-    assert.equal(substituted('for i in 1 2; do echo $$i; done'), 'for i in 1 2; do echo $i; done');
-    assert.equal(substituted('echo $$ $1 ${HOME}'), 'echo $$ $1 ${HOME}');
-    assert.equal(substituted('a=$$(id) $${a} $$1 $$? $$'), 'a=$(id) ${a} $1 $? $$');
+    assert.equal(substitute('for i in 1 2; do echo $$i; done'), 'for i in 1 2; do echo $i; done');
+    assert.equal(substitute('echo $$ $1 ${HOME}'), 'echo $$ $1 ${HOME}');
+    assert.equal(substitute('a=$$(id) $${a} $$1 $$? $$'), 'a=$(id) ${a} $1 $? $$');
   });
 
   it('are rejected if a parameter has braces, which a shell would expand to nothing', () => {
     assert.equal(
-      substituted('echo ${n}'),
+      substitute('echo ${n}'),
       "parameters are written without braces: '${n}'; write $n for the parameter, or $${n} for a shell variable",
     );
   });
 
   it('can be converted to a plain number in a unit', () => {
-    assert.equal(substituted('$n * 2s in ms'), '6000');
+    assert.equal(substitute('$n * 2s in ms'), '6000');
   });
 
   it('get an escaping hint if they are not expressions', () => {
     const hint = 'write $$ for a literal dollar sign';
     assert.match(
-      String(substituted('echo $HOME; ls')),
+      String(substitute('echo $HOME; ls')),
       new RegExp(`; ${hint.replaceAll('$', '\\$')}$`),
     );
     // a slip of the pen, for which there is a better hint
-    assert.equal(substituted('$m'), "unknown parameter '$m'; ");
+    assert.equal(substitute('$m'), "unknown parameter '$m'; ");
   });
 });

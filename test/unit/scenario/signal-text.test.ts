@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describeEvent } from '../../../src/cli/run/describe-event.ts';
-import { conditionText } from '../../../src/check/conditions-text.ts';
-import { signalText } from '../../../src/scenario/signal-text.ts';
+import { formatConditionState } from '../../../src/check/conditions-text.ts';
+import { formatSignalValue } from '../../../src/scenario/signal-text.ts';
 
 describe('formatSignalValue', () => {
   const cases = [
@@ -14,7 +14,8 @@ describe('formatSignalValue', () => {
     [3, undefined, '3'],
   ];
   for (const [value, type, text] of cases) {
-    it(`${value} of type ${type} is '${text}'`, () => assert.equal(signalText(value, type), text));
+    it(`${value} of type ${type} is '${text}'`, () =>
+      assert.equal(formatSignalValue(value, type), text));
   }
 
   it('shows the unit in live output and in the reason of a result', () => {
@@ -24,6 +25,6 @@ describe('formatSignalValue', () => {
       ...{ text: 'p.rtt < 50ms', value: false, signals: { 'p.rtt': 60_000_681 } },
       shown: { 'p.rtt': '60.001 ms' },
     };
-    assert.equal(conditionText(condition), 'p.rtt < 50ms is false (p.rtt = 60.001 ms)');
+    assert.equal(formatConditionState(condition), 'p.rtt < 50ms is false (p.rtt = 60.001 ms)');
   });
 });

@@ -138,11 +138,11 @@ describe('quantities and units', () => {
     ['duration', duration(), { dimension: 'duration', value: 7, text: '$d' }, 7],
     ['duration', duration(), { dimension: 'ratio', value: 7, text: '$r' }, /\$r is a percentage/],
   ];
-  for (const [name, schema, input, want] of schemas) {
+  for (const [name, schema, input, expected] of schemas) {
     it(`${name}() validates ${JSON.stringify(input)}`, () => {
       const result = schema.safeParse(input);
-      if (typeof want === 'number') assert.equal(result.data, want);
-      else assert.match(result.error?.issues[0]?.message ?? 'no error', want);
+      if (typeof expected === 'number') assert.equal(result.data, expected);
+      else assert.match(result.error?.issues[0]?.message ?? 'no error', expected);
     });
   }
 

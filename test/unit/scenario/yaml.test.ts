@@ -6,7 +6,7 @@ import type { Problem } from '../../../src/errors.ts';
 import { readYaml } from '../../../src/scenario/yaml.ts';
 import type { YamlOptions } from '../../../src/scenario/yaml.ts';
 
-function problemOf(text: string, options?: YamlOptions): Problem {
+function getProblem(text: string, options?: YamlOptions): Problem {
   try {
     readYaml(text, 'x.yml', options);
   } catch (error) {
@@ -70,10 +70,10 @@ describe('readYaml', () => {
     ['literal block', 'a: |\n  bc\n  de', 3, '3:3'],
     ['folded block', 'a: >\n  bc\n  de', 4, '3:4'],
   ];
-  for (const [name, text, index, want] of inside) {
+  for (const [name, text, index, expected] of inside) {
     it(`finds a character inside a ${name} scalar`, () => {
       const { line, column } = readYaml(text, 'x.yml').positionInside(['a'], index);
-      assert.equal(`${String(line)}:${String(column)}`, want);
+      assert.equal(`${String(line)}:${String(column)}`, expected);
     });
   }
 
@@ -96,7 +96,7 @@ describe('readYaml', () => {
     }),
   ].join('\n');
 
-  const refused: readonly (readonly [string, string, string, RegExp, RegExp?])[] = [
+  const invalidCases: readonly (readonly [string, string, string, RegExp, RegExp?])[] = [
     [
       'a fence of Markdown',
       '```yaml\na: b\n```\n',
@@ -144,9 +144,9 @@ describe('readYaml', () => {
     ['a bracket in a flow list', 'a: [x["p","q"] == 1]', '1:6', /comma or bracket/, /quotes/],
     ['something else', 'a: |\n  b\n c', '3:2', /invalid YAML/],
   ];
-  for (const [name, text, where, message, hint] of refused) {
+  for (const [name, text, where, message, hint] of invalidCases) {
     it(`rejects ${name}`, () => {
-      const problem = problemOf(text);
+      const problem = getProblem(text);
       assert.ok(at(problem).startsWith(where), `${at(problem)} ${problem.message}`);
       assert.match(problem.message, message);
       if (hint !== undefined) assert.match(problem.hint ?? '', hint);
@@ -159,8 +159,8 @@ describe('readYaml', () => {
       'a: &a {k0: 1, k1: 1, k2: 1, k3: 1, k4: 1, k5: 1, k6: 1, k7: 1, k8: 1}',
       ...Array.from({ length: 100 }, (_, i) => `m${String(i)}: [{<<: *a}, {<<: *a}]`),
     ].join('\n');
-    assert.match(problemOf(merges, { maxExpansion: 1000 }).message, /expand to more than 1000/);
-    assert.match(problemOf('a: 12345', { maxBytes: 4 }).message, /larger than 4/);
+    assert.match(getProblem(merges, { maxExpansion: 1000 }).message, /expand to more than 1000/);
+    assert.match(getProblem('a: 12345', { maxBytes: 4 }).message, /larger than 4/);
   });
 
   it('gives hints for a comment, a comma and a missing space', () => {

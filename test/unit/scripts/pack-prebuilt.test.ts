@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const program = fileURLToPath(new URL('../../../scripts/pack-prebuilt.mjs', import.meta.url));
 
@@ -14,7 +14,7 @@ const FORMS = {
 };
 
 describe('scripts/pack-prebuilt.mjs', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   for (const [form, change] of Object.entries(FORMS)) {
     it(`finds the tarball when npm pack --json prints ${form}`, () => {

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { selectTests } from '../../../scripts/test-suites.mjs';
-import { scratch } from '../../scratch.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const VERDICTS = {
@@ -30,7 +30,7 @@ function testFile(outcome) {
 }
 
 describe('tests that tolerate a slow host', () => {
-  const project = scratch();
+  const project = useTempDirectory();
 
   /** Runs one test file per outcome, in a copy of the test scripts. */
   function run(program, ...outcomes) {

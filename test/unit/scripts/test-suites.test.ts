@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yaml from 'js-yaml';
 import { globSync } from 'tinyglobby';
-import { selectTests, suiteOf } from '../../../scripts/test-suites.mjs';
+import { selectTests, getSuite } from '../../../scripts/test-suites.mjs';
 import { timeoutFor } from '../../../scripts/test-timeouts.cjs';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -13,7 +13,7 @@ const everyTest = globSync('test/**/*.test.*', { cwd: root }).sort();
 const { scripts } = JSON.parse(read('package.json'));
 
 /** The test files that a shell line runs through an npm script. */
-function testsOf(line) {
+function testsRunBy(line) {
   const [, script, rest = ''] =
     /\bnpm (?:run )?(?:--silent )?(test[:\w]*)(?: --silent)?(?: -- (.*))?$/u.exec(line) ?? [];
   if (script === undefined) return [];
@@ -26,7 +26,7 @@ function testsOf(line) {
 
 describe('test suites', () => {
   it('put a lab test that is not declared into the real-time suite', () => {
-    assert.equal(suiteOf('test/lab/fault/new.test.ts'), 'real-time');
+    assert.equal(getSuite('test/lab/fault/new.test.ts'), 'real-time');
   });
 
   it('reject a test outside the known layers', () => {
@@ -55,9 +55,9 @@ describe('test suites', () => {
 
 describe('npm test', () => {
   it('runs the fast tests and the lab test that requires every kind of fault', () => {
-    const files = testsOf('npm test');
+    const files = testsRunBy('npm test');
     assert.ok(files.includes('test/lab/fault/physical.test.ts'));
-    assert.deepEqual(new Set(files.map(suiteOf)), new Set(['fast', 'quick']));
+    assert.deepEqual(new Set(files.map(getSuite)), new Set(['fast', 'quick']));
   });
 });
 
@@ -65,13 +65,13 @@ describe('continuous integration', () => {
   const { jobs } = yaml.load(read('.github/workflows/ci.yml'));
 
   it('runs every test in npm run test:all', () => {
-    assert.deepEqual(testsOf('npm run test:all').sort(), everyTest);
+    assert.deepEqual(testsRunBy('npm run test:all').sort(), everyTest);
   });
 
   it('runs every test exactly once in .ci/run or at the start of the soak tests', () => {
     const lines = read('.ci/run').match(/^ *part npm .*$/gmu);
     const [soak] = scripts['test:soak'].split(' && ');
-    assert.deepEqual([...lines, soak].flatMap(testsOf).sort(), everyTest);
+    assert.deepEqual([...lines, soak].flatMap(testsRunBy).sort(), everyTest);
   });
 
   it('runs every test in the GitHub workflow', () => {
@@ -80,7 +80,7 @@ describe('continuous integration', () => {
         steps.map(({ run = '' }) => run.replace('${{ matrix.suite }}', suite)),
       ),
     );
-    assert.deepEqual([...new Set(lines.flatMap(testsOf))].sort(), everyTest);
+    assert.deepEqual([...new Set(lines.flatMap(testsRunBy))].sort(), everyTest);
   });
 
   it('runs the checks and fast tests on each major Node version that package.json names', () => {

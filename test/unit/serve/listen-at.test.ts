@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { listenAt } from '../../../src/serve/listen-at.ts';
+import { parseServeListenAddress } from '../../../src/serve/listen-at.ts';
 
 describe('the listen address of chaos serve', () => {
   it('defaults to loopback', () => {
-    const loopback = { hosts: ['127.0.0.1', '::1'], isOpen: false };
-    assert.deepEqual(listenAt(undefined, undefined), { ...loopback, port: 8642 });
-    assert.deepEqual(listenAt(undefined, '0'), { ...loopback, port: 0 });
-    assert.deepEqual(listenAt('localhost:80', undefined), { ...loopback, port: 80 });
+    const loopback = { hosts: ['127.0.0.1', '::1'], isPublic: false };
+    assert.deepEqual(parseServeListenAddress(undefined, undefined), { ...loopback, port: 8642 });
+    assert.deepEqual(parseServeListenAddress(undefined, '0'), { ...loopback, port: 0 });
+    assert.deepEqual(parseServeListenAddress('localhost:80', undefined), { ...loopback, port: 80 });
   });
 
   it('accepts an address with or without a port, and is public unless it is loopback', () => {
@@ -19,26 +19,30 @@ describe('the listen address of chaos serve', () => {
       ['127.0.0.2:0', '127.0.0.2', 0, false],
       ['ci-1.lan:81', 'ci-1.lan', 81, true],
     ] as const) {
-      assert.deepEqual(listenAt(listen, undefined), { hosts: [host], port, isOpen }, listen);
+      assert.deepEqual(
+        parseServeListenAddress(listen, undefined),
+        { hosts: [host], port, isPublic: isOpen },
+        listen,
+      );
     }
-    assert.equal(listenAt('0.0.0.0', '81').port, 81);
+    assert.equal(parseServeListenAddress('0.0.0.0', '81').port, 81);
   });
 
   it('rejects invalid input with a specific message', () => {
-    const refused = (
+    const assertRejected = (
       listen: string | undefined,
       port: string | undefined,
       message: RegExp,
     ): void => {
-      assert.throws(() => listenAt(listen, port), { code: 'usage', message });
+      assert.throws(() => parseServeListenAddress(listen, port), { code: 'usage', message });
     };
-    refused(undefined, '65536', /--port: "65536" is not a valid port/);
-    refused(undefined, '80x', /--port: "80x" is not a valid port/);
-    refused('0.0.0.0:', undefined, /--listen: "" is not a valid port/);
-    refused('0.0.0.0:1', '2', /already has a port/);
-    refused('8642', undefined, /"8642" is not a valid address/);
-    refused('http://x/', undefined, /is not a valid address/);
-    refused('[1.2.3.4]', undefined, /is not a valid address/);
-    refused('a b', undefined, /is not a valid address/);
+    assertRejected(undefined, '65536', /--port: "65536" is not a valid port/);
+    assertRejected(undefined, '80x', /--port: "80x" is not a valid port/);
+    assertRejected('0.0.0.0:', undefined, /--listen: "" is not a valid port/);
+    assertRejected('0.0.0.0:1', '2', /already has a port/);
+    assertRejected('8642', undefined, /"8642" is not a valid address/);
+    assertRejected('http://x/', undefined, /is not a valid address/);
+    assertRejected('[1.2.3.4]', undefined, /is not a valid address/);
+    assertRejected('a b', undefined, /is not a valid address/);
   });
 });

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { othersMayRead } from '../../../src/serve/others-may-read.ts';
-import { scratch } from '../../scratch.ts';
+import { isWorldReadableDirectory } from '../../../src/serve/others-may-read.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
 describe('isWorldReadableDirectory', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('is true only if other users can read the directory and enter its parents', () => {
     const runs = join(directory.path(), 'a', 'reports');
     mkdirSync(runs, { recursive: true });
-    const readable = (top: number, own: number): boolean => {
-      chmodSync(directory.path(), top);
-      chmodSync(runs, own);
-      return othersMayRead(runs);
+    const readable = (parentMode: number, mode: number): boolean => {
+      chmodSync(directory.path(), parentMode);
+      chmodSync(runs, mode);
+      return isWorldReadableDirectory(runs);
     };
     assert.equal(readable(0o755, 0o755), true);
     assert.equal(readable(0o711, 0o755), true);

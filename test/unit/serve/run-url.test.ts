@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { pathOf, reportPathOf, targetOf } from '../../../src/serve/run-url.ts';
+import { toUrlPath, reportUrlPath, parseRequestTarget } from '../../../src/serve/run-url.ts';
 
 describe('run URLs', () => {
   it('are split into names that are decoded once', () => {
-    assert.deepEqual(targetOf('/a%20b/%252e%252e/report.html?live'), {
+    assert.deepEqual(parseRequestTarget('/a%20b/%252e%252e/report.html?live'), {
       directory: ['a b', '%2e%2e'],
       file: 'report.html',
       query: 'live',
     });
-    assert.deepEqual(targetOf('/'), { directory: [], file: '', query: '' });
+    assert.deepEqual(parseRequestTarget('/'), { directory: [], file: '', query: '' });
   });
 
   for (const url of [
@@ -30,15 +30,15 @@ describe('run URLs', () => {
     '',
   ]) {
     it(`are rejected for ${JSON.stringify(url)}`, () => {
-      assert.equal(targetOf(url), undefined);
+      assert.equal(parseRequestTarget(url), undefined);
     });
   }
 
   it('round-trip any directory name', () => {
     for (const name of ['a b', 'a#b', 'a?live', '100%', '%2e%2e', 'é☃', '"<&>\'', '...', 'a\nb']) {
-      assert.deepEqual(targetOf(pathOf([name, 'report.html']))?.directory, [name]);
+      assert.deepEqual(parseRequestTarget(toUrlPath([name, 'report.html']))?.directory, [name]);
     }
-    assert.equal(reportPathOf('night 1/run#2'), '/night%201/run%232/report.html');
-    assert.equal(reportPathOf(''), '/report.html');
+    assert.equal(reportUrlPath('night 1/run#2'), '/night%201/run%232/report.html');
+    assert.equal(reportUrlPath(''), '/report.html');
   });
 });

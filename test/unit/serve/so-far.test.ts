@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { judgeLogs } from '../../../src/report/render-reports.ts';
+import { evaluateLogs } from '../../../src/report/render-reports.ts';
 import { readEvents } from '../../../src/check/read-log.ts';
-import { soFar } from '../../../src/serve/so-far.ts';
+import { toInProgressReport } from '../../../src/serve/so-far.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { run, events, host } = flakyWanRun(1);
@@ -9,14 +9,14 @@ const lines = events.split('\n');
 
 describe('a run in progress', () => {
   // the last: all is written but the seal of the runner
-  for (const share of [0, 0.1, 0.5, 0.9, 1]) {
-    it(`has no result after ${String(share * 100)} % of its events`, () => {
-      const text = lines.slice(0, Math.floor(lines.length * share)).join('\n');
-      const { report, result } = judgeLogs({
-        ...{ run, host, digest: '', isGoingOn: true },
+  for (const fraction of [0, 0.1, 0.5, 0.9, 1]) {
+    it(`has no result after ${String(fraction * 100)} % of its events`, () => {
+      const text = lines.slice(0, Math.floor(lines.length * fraction)).join('\n');
+      const { report, result } = evaluateLogs({
+        ...{ run, host, digest: '', isInProgress: true },
         events: readEvents(`${text}\n`).records,
       });
-      const shown = soFar(report, result);
+      const shown = toInProgressReport(report, result);
       assert.equal(shown.verdict.outcome, 'inconclusive');
       assert.equal(shown.verdict.reason, 'the run is still in progress');
       assert.equal(shown.verdict.answer, undefined);

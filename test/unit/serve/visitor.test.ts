@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
-import { cookieOf, isOurHost, isSame, newToken } from '../../../src/serve/visitor.ts';
+import {
+  getCookie,
+  isAllowedHostHeader,
+  tokensEqual,
+  generateServeToken,
+} from '../../../src/serve/visitor.ts';
 
 describe('request authentication', () => {
   it('allows IP addresses and known host names, on any port', () => {
@@ -12,7 +17,7 @@ describe('request authentication', () => {
       'LOCALHOST:1',
       'ci-1:80',
     ]) {
-      assert.equal(isOurHost(host, names), true, host);
+      assert.equal(isAllowedHostHeader(host, names), true, host);
     }
     for (const host of [
       undefined,
@@ -25,23 +30,23 @@ describe('request authentication', () => {
       'ci-1.evil.example',
       '[::1].evil.example',
     ]) {
-      assert.equal(isOurHost(host, names), false, host);
+      assert.equal(isAllowedHostHeader(host, names), false, host);
     }
   });
 
   it('accepts only the exact token', () => {
-    const token = newToken();
+    const token = generateServeToken();
     assert.match(token, /^[\w-]{43}$/);
-    assert.notEqual(token, newToken());
-    assert.equal(isSame(token, token), true);
+    assert.notEqual(token, generateServeToken());
+    assert.equal(tokensEqual(token, token), true);
     for (const other of ['', token.slice(1), `${token}x`])
-      assert.equal(isSame(other, token), false);
+      assert.equal(tokensEqual(other, token), false);
   });
 
   it('finds the token cookie among other cookies', () => {
     const headers = { cookie: 'chaos-1=a; xchaos-2=b; chaos-2=c=d' };
-    assert.equal(cookieOf(headers, 'chaos-2'), 'c=d');
-    assert.equal(cookieOf(headers, 'chaos-3'), '');
-    assert.equal(cookieOf({}, 'chaos-3'), '');
+    assert.equal(getCookie(headers, 'chaos-2'), 'c=d');
+    assert.equal(getCookie(headers, 'chaos-3'), '');
+    assert.equal(getCookie({}, 'chaos-3'), '');
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TopologyNode } from '../../../src/lab/topology.ts';
-import { complaintsIn } from '../../../src/service/complaints.ts';
+import { findLogWarnings } from '../../../src/service/complaints.ts';
 import { images } from '../../../src/service/registry.ts';
 
 const position = { file: 'lab.yml', line: 1, column: 1 };
@@ -10,13 +10,13 @@ const node: TopologyNode = {
 };
 
 /** 'x': it spoils a run, '-': it does not. */
-function heard(image: string, service: string, log: string, files = {}): readonly string[] {
+function classifyLog(image: string, service: string, log: string, files = {}): readonly string[] {
   const bound = new Map(Object.entries({ '/etc/haproxy/haproxy.cfg': '', ...files }));
   const { services = [] } = images[image]?.start(node, [], (path) => bound.get(path)) ?? {};
   const spec = services.find(({ name }) => name === service);
   assert.ok(spec?.complaints, service);
-  return complaintsIn(log, spec.complaints).map(
-    ({ message, isOtherLab }) => `${isOtherLab ? 'x' : '-'} ${message}`,
+  return findLogWarnings(log, spec.complaints).map(
+    ({ message, changesLab: isOtherLab }) => `${isOtherLab ? 'x' : '-'} ${message}`,
   );
 }
 
@@ -32,7 +32,7 @@ Tue Nov 14 22:13:20 2023: (/etc/keepalived/keepalived.conf: Line 14) Unknown key
 Tue Nov 14 22:13:20 2023: (site) Entering BACKUP STATE (init)
 Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should result in better keepalived performance
 `;
-    assert.deepEqual(heard('keepalived', 'keepalived', log), [
+    assert.deepEqual(classifyLog('keepalived', 'keepalived', log), [
       'x Cannot find script killall in path - disabling',
       'x Disabling track script web_runs since not found/accessible',
       "x (/etc/keepalived/keepalived.conf: Line 14) Unknown keyword 'foo'",
@@ -45,25 +45,27 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
 2023/11/14 22:13:20 PIM: [T83RR-8SM5G] pimd 8.4.4 starting: vty@2611
 `;
     const files = { '/etc/frr/daemons': 'pimd=yes' };
-    const said = 'x Could not enable mroute on socket fd=9: errno=92: Protocol not available';
-    assert.deepEqual(heard('frr', 'pimd', `${pim}${pim}`, files), [said]);
+    const expected = 'x Could not enable mroute on socket fd=9: errno=92: Protocol not available';
+    assert.deepEqual(classifyLog('frr', 'pimd', `${pim}${pim}`, files), [expected]);
     const mpls =
       '2023/11/14 22:13:20 ZEBRA: [NNACN-54BDA][EC 4043309110] Disabling MPLS support (no kernel support)';
-    assert.deepEqual(heard('frr', 'zebra', mpls), []);
+    assert.deepEqual(classifyLog('frr', 'zebra', mpls), []);
     const ldp = { '/etc/frr/frr.conf': 'mpls ldp\n' };
-    assert.deepEqual(heard('frr', 'zebra', mpls, ldp), [
+    assert.deepEqual(classifyLog('frr', 'zebra', mpls, ldp), [
       'x Disabling MPLS support (no kernel support)',
     ]);
   });
 
   it('treats unknown FRR commands as inconclusive, except for logging and management', () => {
     const { configureSays } = images['frr']?.start(node, [], () => undefined) ?? {};
-    const spoils = (line: string): boolean =>
-      complaintsIn(line, configureSays).some(({ isOtherLab }) => isOtherLab);
-    assert.ok(spoils('line 13: % Unknown command[17]:  ip ospf nonsense'));
-    assert.ok(!spoils('line 3: % Unknown command[17]: log commands'));
+    const isInconclusive = (line: string): boolean =>
+      findLogWarnings(line, configureSays).some(({ changesLab: isOtherLab }) => isOtherLab);
+    assert.ok(isInconclusive('line 13: % Unknown command[17]:  ip ospf nonsense'));
+    assert.ok(!isInconclusive('line 3: % Unknown command[17]: log commands'));
     assert.ok(
-      !spoils('line 29: Failure to communicate[13] to bgpd, line:  neighbor x peer-group y'),
+      !isInconclusive(
+        'line 29: Failure to communicate[13] to bgpd, line:  neighbor x peer-group y',
+      ),
     );
   });
 
@@ -106,7 +108,7 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
   ] as const)
     // prettier-ignore
     it(`classifies ${image}: ${line.slice(0, 60)}`, () => {
-      assert.deepEqual(heard(image, image, line), expected === undefined ? [] : [expected]);
+      assert.deepEqual(classifyLog(image, image, line), expected === undefined ? [] : [expected]);
     });
 
   it('truncates the list and puts inconclusive warnings first', () => {
@@ -115,7 +117,7 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
       [/8/, 'other-lab'],
       [/./, 'notice'],
     ] as const;
-    const all = complaintsIn(lines, { stamp: /^a /, messages }).map(({ message }) => message);
+    const all = findLogWarnings(lines, { stamp: /^a /, messages }).map(({ message }) => message);
     assert.deepEqual(all, ['8', '0', '1', '2', '3', '4 more lines like these in its log']);
   });
 });

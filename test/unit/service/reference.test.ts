@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import {
   canonicalReference,
-  isOnLoopback,
-  isReference,
-  withoutTagOfDigest,
+  isLoopbackRegistry,
+  isImageReference,
+  dropTagIfDigest,
 } from '../../../src/service/reference.ts';
 
 describe('image references', () => {
@@ -23,9 +23,9 @@ describe('image references', () => {
 
   it('recognizes loopback registries', () => {
     const local = ['localhost/a', 'localhost:5000/a', '127.0.0.1:5000/a:1', '[::1]:5000/a'];
-    assert.deepEqual(local.filter(isOnLoopback), local);
+    assert.deepEqual(local.filter(isLoopbackRegistry), local);
     const others = ['a', 'localhost.example/a', '127.0.0.1.example/a', 'quay.io/127.0.0.1/a'];
-    assert.deepEqual(others.filter(isOnLoopback), []);
+    assert.deepEqual(others.filter(isLoopbackRegistry), []);
   });
 
   it('accepts only valid references', () => {
@@ -37,7 +37,7 @@ describe('image references', () => {
       `a@${digest}`,
       '[::1]:5/a',
     ];
-    assert.deepEqual(good.filter(isReference), good);
+    assert.deepEqual(good.filter(isImageReference), good);
     const bad = [
       'NGINX',
       'Acme/router:1',
@@ -50,15 +50,15 @@ describe('image references', () => {
       `a@${digest}x`,
       '-a',
     ];
-    assert.deepEqual(bad.filter(isReference), []);
+    assert.deepEqual(bad.filter(isImageReference), []);
   });
 
   it('drops the tag if there is a digest', () => {
     const digest = `sha256:${'0'.repeat(64)}`;
     for (const name of ['acme/router', 'localhost:5000/acme/router']) {
-      assert.equal(withoutTagOfDigest(`${name}:7.1@${digest}`), `${name}@${digest}`);
-      assert.equal(withoutTagOfDigest(`${name}@${digest}`), `${name}@${digest}`);
-      assert.equal(withoutTagOfDigest(`${name}:7.1`), `${name}:7.1`);
+      assert.equal(dropTagIfDigest(`${name}:7.1@${digest}`), `${name}@${digest}`);
+      assert.equal(dropTagIfDigest(`${name}@${digest}`), `${name}@${digest}`);
+      assert.equal(dropTagIfDigest(`${name}:7.1`), `${name}:7.1`);
     }
   });
 });

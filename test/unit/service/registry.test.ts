@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { repositoryOf } from '../../../src/service/reference.ts';
-import { imageFor, imageNames, images } from '../../../src/service/registry.ts';
+import { getRepository } from '../../../src/service/reference.ts';
+import { findBuiltInImage, listKnownImageNames, images } from '../../../src/service/registry.ts';
 
 describe('built-in image registry', () => {
   const references: readonly (readonly [string, string])[] = [
@@ -15,21 +15,21 @@ describe('built-in image registry', () => {
   ];
   for (const [reference, repository] of references) {
     it(`extracts ${repository} from ${reference}`, () => {
-      assert.equal(repositoryOf(reference), repository);
+      assert.equal(getRepository(reference), repository);
     });
   }
 
   it('matches built-in images exactly, with or without namespace and tag', () => {
     for (const name of ['frr', 'chaos/frr', 'chaos/frr:1']) {
-      assert.deepEqual(imageFor(name), { image: images['frr'], exact: true });
+      assert.deepEqual(findBuiltInImage(name), { image: images['frr'], exact: true });
     }
   });
 
   it('maps a public image to a built-in image as an inexact match', () => {
-    const found = imageFor('quay.io/frrouting/frr:10.5.1');
+    const found = findBuiltInImage('quay.io/frrouting/frr:10.5.1');
     assert.equal(found?.image.name, 'frr');
     assert.equal(found.exact, false);
-    assert.equal(imageFor('ghcr.io/srl-labs/network-multitool')?.image.name, 'multitool');
+    assert.equal(findBuiltInImage('ghcr.io/srl-labs/network-multitool')?.image.name, 'multitool');
   });
 
   it('maps custom builds, private registries and tool images to built-in images', () => {
@@ -44,7 +44,8 @@ describe('built-in image registry', () => {
       ['docker.io/library/ubuntu:24.04', 'tools'],
       ['osixia/keepalived:2.0.20', 'keepalived'],
     ];
-    for (const [reference, name] of expected) assert.equal(imageFor(reference)?.image.name, name);
+    for (const [reference, name] of expected)
+      assert.equal(findBuiltInImage(reference)?.image.name, name);
   });
 
   it('finds nothing for unknown names and object prototype properties', () => {
@@ -56,12 +57,12 @@ describe('built-in image registry', () => {
       'acme/firewall',
       '',
     ]) {
-      assert.equal(imageFor(name), undefined);
+      assert.equal(findBuiltInImage(name), undefined);
     }
   });
 
   it('maps each name to only one image', () => {
-    const names = imageNames();
+    const names = listKnownImageNames();
     assert.deepEqual([...new Set(names)], names);
   });
 

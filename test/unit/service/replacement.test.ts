@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { images } from '../../../src/service/registry.ts';
-import { ignoredByBuiltIn, missingCommand } from '../../../src/service/replacement.ts';
+import { findIgnoredByBuiltIn, missingCommandNotice } from '../../../src/service/replacement.ts';
 
-function nodeOf(definition, mapImage = (image) => image) {
+function createNode(definition, mapImage = (image) => image) {
   const lab = { name: 'lab', topology: { nodes: { a: { kind: 'linux', ...definition } } } };
   return readTopology(JSON.stringify(lab), 'lab.yml', { environment: {}, mapImage }).nodes[0];
 }
@@ -11,8 +11,8 @@ function nodeOf(definition, mapImage = (image) => image) {
 /** @param files their texts, by path in the node */
 function ignored(definition, files = {}, mapImage?) {
   const binds = Object.keys(files).map((path) => `file:${path}`);
-  const node = nodeOf({ ...definition, binds }, mapImage);
-  return ignoredByBuiltIn(node, () => new Map(Object.entries(files)));
+  const node = createNode({ ...definition, binds }, mapImage);
+  return findIgnoredByBuiltIn(node, () => new Map(Object.entries(files)));
 }
 
 /** The messages that make a run inconclusive. */
@@ -53,7 +53,7 @@ describe('variables of a replaced image', () => {
       const names = Object.keys(environment).filter((variable) => !variable.includes('<'));
       const env = Object.fromEntries([...names, 'TZ'].map((variable) => [variable, '1']));
       for (const image of standsFor) {
-        const found = ignoredByBuiltIn({ ...nodeOf({ image }), env }, () => new Map());
+        const found = findIgnoredByBuiltIn({ ...createNode({ image }), env }, () => new Map());
         assert.deepEqual(
           found.filter(({ key }) => key === 'env'),
           [],
@@ -165,7 +165,7 @@ describe('commands of a replaced image', () => {
     ['osixia/keepalived', '--copy-service', false],
   ] as const) {
     it(`${isLost ? 'does not accept' : 'accepts'} the missing command '${cmd}' of ${image}`, () => {
-      assert.equal(missingCommand(nodeOf({ image, cmd })).otherLab === true, isLost);
+      assert.equal(missingCommandNotice(createNode({ image, cmd })).otherLab === true, isLost);
     });
   }
 
@@ -176,12 +176,12 @@ describe('commands of a replaced image', () => {
   });
 
   it('serves port 8080 for the unprivileged nginx images', () => {
-    const serverOf = (image) =>
-      images.nginx.start(nodeOf({ image }), [], () => undefined).files[
+    const defaultServerConfig = (image) =>
+      images.nginx.start(createNode({ image }), [], () => undefined).files[
         '/etc/nginx/conf.d/default.conf'
       ];
-    assert.match(serverOf('bitnami/nginx:1.25'), /listen 8080;/);
-    assert.doesNotMatch(serverOf('nginx'), /8080/);
+    assert.match(defaultServerConfig('bitnami/nginx:1.25'), /listen 8080;/);
+    assert.doesNotMatch(defaultServerConfig('nginx'), /8080/);
   });
 });
 

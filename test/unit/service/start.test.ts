@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';
 import { images } from '../../../src/service/registry.ts';
-import type { Image, ImageStart } from '../../../src/service/service.ts';
+import type { ImageDefinition, ImageStartPlan } from '../../../src/service/service.ts';
 
 const position = { file: 'lab.yml', line: 1, column: 1 };
 
-function image(name: string): Image {
+function image(name: string): ImageDefinition {
   const found = images[name];
   assert.ok(found);
   return found;
@@ -29,24 +29,24 @@ function link(interfaceName: string, mac: string): TopologyLink {
   };
 }
 
-function start(name: string, files: Record<string, string>, of = node()): ImageStart {
-  return image(name).start(of, [], (path) => files[path]);
+function start(name: string, files: Record<string, string>, topologyNode = node()): ImageStartPlan {
+  return image(name).start(topologyNode, [], (path) => files[path]);
 }
 
 /** Those that every version has. */
-const names = (started: ImageStart): readonly string[] =>
+const names = (started: ImageStartPlan): readonly string[] =>
   started.services.filter((s) => s.ifPresent !== true).map((s) => s.name);
 
 describe('bridge image', () => {
   const links = [link('eth2', 'aa:c1:ab:00:00:02'), link('eth10', 'aa:c1:ab:00:00:01')];
-  const batchOf = (env: Record<string, string>): readonly string[] => {
+  const batchLines = (env: Record<string, string>): readonly string[] => {
     const started = image('bridge').start(node(env), links, () => undefined);
     assert.deepEqual(started.setUp, [['ip', '-batch', '/run/bridge.ip']]);
     return (started.files['/run/bridge.ip'] ?? '').trimEnd().split('\n');
   };
 
   it('creates a bridge without STP by default, with the lowest port address', () => {
-    assert.deepEqual(batchOf({}), [
+    assert.deepEqual(batchLines({}), [
       'link add name br0 address aa:c1:ab:00:00:01 type bridge mcast_snooping 0 stp_state 0' +
         ' priority 32768 hello_time 200 max_age 2000 forward_delay 1500 ageing_time 30000',
       'link set dev eth10 master br0',
@@ -58,35 +58,35 @@ describe('bridge image', () => {
   });
 
   it('reads timers, priorities and costs from the environment', () => {
-    const lines = batchOf({
+    const lines = batchLines({
       STP: 'on',
       BRIDGE_PRIORITY: '4096',
       HELLO_TIME: '1.5',
       PORT_COST_eth2: '100',
     });
     assert.match(lines[0] ?? '', /stp_state 1 priority 4096 hello_time 150 /);
-    assert.match(batchOf({ HELLO_TIME: '10' })[0] ?? '', /hello_time 1000 max_age 2200 /);
+    assert.match(batchLines({ HELLO_TIME: '10' })[0] ?? '', /hello_time 1000 max_age 2200 /);
     assert.equal(lines[4], 'link set dev eth2 type bridge_slave cost 100 priority 32');
   });
 
   it('rejects invalid values', () => {
-    const refuse = (env: Record<string, string>): readonly string[] =>
+    const validate = (env: Record<string, string>): readonly string[] =>
       (image('bridge').refuse?.(node(env), links) ?? []).map((c) => c.message);
     assert.deepEqual(
-      refuse({ STP: 'on', HELLO_TIME: '1', PORT_PRIORITY_eth2: '63', OTHER: 'x' }),
+      validate({ STP: 'on', HELLO_TIME: '1', PORT_PRIORITY_eth2: '63', OTHER: 'x' }),
       [],
     );
-    assert.deepEqual(refuse({ STP: 'true' }), ["invalid value 'true' for STP"]);
-    assert.deepEqual(refuse({ MAX_AGE: '41' }), ["invalid value '41' for MAX_AGE"]);
+    assert.deepEqual(validate({ STP: 'true' }), ["invalid value 'true' for STP"]);
+    assert.deepEqual(validate({ MAX_AGE: '41' }), ["invalid value '41' for MAX_AGE"]);
     // the root would be forgotten between two of its hellos
     const timers = { STP: 'on', HELLO_TIME: '10', MAX_AGE: '6' };
-    assert.deepEqual(refuse(timers), ['MAX_AGE 6 is too short for a HELLO_TIME of 10']);
-    assert.deepEqual(refuse({ ...timers, MAX_AGE: '22' }), []);
-    assert.deepEqual(refuse({ BRIDGE_PRIORITY: '1.5' }), [
+    assert.deepEqual(validate(timers), ['MAX_AGE 6 is too short for a HELLO_TIME of 10']);
+    assert.deepEqual(validate({ ...timers, MAX_AGE: '22' }), []);
+    assert.deepEqual(validate({ BRIDGE_PRIORITY: '1.5' }), [
       "invalid value '1.5' for BRIDGE_PRIORITY",
     ]);
-    assert.deepEqual(refuse({ PORT_COST_eth2: '0' }), ["invalid value '0' for PORT_COST_eth2"]);
-    assert.deepEqual(refuse({ PORT_COST_eth3: '1' }), [
+    assert.deepEqual(validate({ PORT_COST_eth2: '0' }), ["invalid value '0' for PORT_COST_eth2"]);
+    assert.deepEqual(validate({ PORT_COST_eth3: '1' }), [
       "'PORT_COST_eth3': switch 'n' has no link on interface 'eth3'",
     ]);
   });
@@ -152,8 +152,8 @@ nhrpd=yes#no
 });
 
 describe('frr image: required daemons', () => {
-  const notices = (files: Record<string, string>, of = node()): readonly string[] =>
-    image('frr').notices?.(of, (path) => files[path]) ?? [];
+  const notices = (files: Record<string, string>, topologyNode = node()): readonly string[] =>
+    image('frr').notices?.(topologyNode, (path) => files[path]) ?? [];
   const config = `frr defaults traditional
 !router rip
 interface eth1
@@ -168,12 +168,12 @@ exit
 segment-routing
  srv6
 `;
-  const spoken = ['bgpd', 'ospfd', 'ospf6d', 'bfdd'];
+  const required = ['bgpd', 'ospfd', 'ospf6d', 'bfdd'];
 
   it('starts them with a notice if no daemons file is bound', () => {
     const files = { '/etc/frr/frr.conf': config };
     const started = start('frr', files);
-    assert.deepEqual(names(started), ['zebra', ...spoken]);
+    assert.deepEqual(names(started), ['zebra', ...required]);
     assert.match(started.files['/etc/frr/daemons'] ?? '', /^bgpd=yes\nripd=no$/m);
     assert.match(
       notices(files)[0] ?? '',
@@ -193,10 +193,13 @@ segment-routing
   });
 
   it("does not start them if the lab's commands do", () => {
-    const byHand = { ...node(), exec: [['sed', '-i', 's/bgpd=no/bgpd=yes/', '/etc/frr/daemons']] };
+    const manualNode = {
+      ...node(),
+      exec: [['sed', '-i', 's/bgpd=no/bgpd=yes/', '/etc/frr/daemons']],
+    };
     const files = { '/etc/frr/frr.conf': config };
-    assert.deepEqual(names(start('frr', files, byHand)), ['zebra']);
-    assert.deepEqual(notices(files, byHand), []);
+    assert.deepEqual(names(start('frr', files, manualNode)), ['zebra']);
+    assert.deepEqual(notices(files, manualNode), []);
   });
 
   for (const [daemon, text] of Object.entries({
@@ -255,7 +258,7 @@ describe('keepalived and firewall images', () => {
 
 describe('etcd image', () => {
   const CLUSTER = 'etcd-a=http://10.0.0.1:2380,n=http://10.0.0.2:2380';
-  const complaints = (cluster: string): readonly string[] =>
+  const validate = (cluster: string): readonly string[] =>
     (image('etcd').refuse?.(node({ ETCD_INITIAL_CLUSTER: cluster }), []) ?? []).map(
       ({ message }) => message,
     );
@@ -275,12 +278,12 @@ describe('etcd image', () => {
   });
 
   it('rejects a cluster without the node, and invalid members', () => {
-    assert.deepEqual(complaints(CLUSTER), []);
-    assert.deepEqual(complaints('etcd-a=http://10.0.0.1:2380'), [
+    assert.deepEqual(validate(CLUSTER), []);
+    assert.deepEqual(validate('etcd-a=http://10.0.0.1:2380'), [
       "ETCD_INITIAL_CLUSTER has no member 'n'",
     ]);
     for (const wrong of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
-      assert.match(complaints(wrong)[0] ?? '', /is not a valid cluster member/);
+      assert.match(validate(wrong)[0] ?? '', /is not a valid cluster member/);
     }
   });
 });

@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
-import { dockerAt, socketOf } from '../../../src/undo/docker.ts';
+import { createDockerClient, parseDockerSocketPath } from '../../../src/undo/docker.ts';
 
 describe('createDockerClient', () => {
   /** What it was made with: docker-modem keeps it. */
-  const madeWith = async (address: string, timeoutMs?: number): Promise<unknown> =>
-    (await dockerAt(address, timeoutMs)).modem;
+  const getClientOptions = async (address: string, timeoutMs?: number): Promise<unknown> =>
+    (await createDockerClient(address, timeoutMs)).modem;
 
   it('accepts a Unix socket with any characters in its path', async () => {
     for (const path of ['/var/run/docker.sock', '/tmp/a b/%41#?.sock']) {
-      assert.equal(socketOf(`unix://${path}`), path);
-      assert.deepEqual(pick(await madeWith(`unix://${path}`), ['socketPath']), [path]);
+      assert.equal(parseDockerSocketPath(`unix://${path}`), path);
+      assert.deepEqual(pick(await getClientOptions(`unix://${path}`), ['socketPath']), [path]);
     }
   });
 
   it('accepts a TCP address', async () => {
-    assert.equal(socketOf('tcp://192.0.2.1:2375'), undefined);
-    const modem = await madeWith('tcp://192.0.2.1:2375');
+    assert.equal(parseDockerSocketPath('tcp://192.0.2.1:2375'), undefined);
+    const modem = await getClientOptions('tcp://192.0.2.1:2375');
     assert.deepEqual(pick(modem, ['host', 'port', 'socketPath']), ['192.0.2.1', '2375', undefined]);
   });
 
   it('sets a timeout only if one is given', async () => {
     const address = 'unix:///var/run/docker.sock';
-    assert.deepEqual(pick(await madeWith(address, 5000), ['timeout']), [5000]);
-    assert.deepEqual(pick(await madeWith(address), ['timeout']), [undefined]);
+    assert.deepEqual(pick(await getClientOptions(address, 5000), ['timeout']), [5000]);
+    assert.deepEqual(pick(await getClientOptions(address), ['timeout']), [undefined]);
   });
 });
 

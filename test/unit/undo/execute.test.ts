@@ -3,17 +3,17 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collect } from '../../../src/host/commands.ts';
+import { collectCommandResult } from '../../../src/host/commands.ts';
 import { readProcess } from '../../../src/host/processes.ts';
 import { executeUndo } from '../../../src/undo/execute.ts';
-import type { NodeMark, UndoActOf } from '../../../src/undo/undo-act.ts';
-import type { UndoPlace } from '../../../src/undo/undo-place.ts';
-import { scratch } from '../../scratch.ts';
+import type { NodeRef, UndoActionOf } from '../../../src/undo/undo-act.ts';
+import type { UndoContext } from '../../../src/undo/undo-place.ts';
+import { useTempDirectory } from '../../scratch.ts';
 
-const mark: NodeMark = { name: 'r1', init: null };
+const nodeRef: NodeRef = { name: 'r1', init: null };
 
 /** A node whose commands run here. */
-const here: UndoPlace = {
+const localContext: UndoContext = {
   engine: null,
   node: () =>
     Promise.resolve({
@@ -21,32 +21,32 @@ const here: UndoPlace = {
       initPid: null,
       inNet: (body) => body(),
       exec: ([program = '', ...args], options) =>
-        collect(spawn(program, args), [program, ...args], options),
+        collectCommandResult(spawn(program, args), [program, ...args], options),
     }),
 };
 
 describe('executeUndo', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const at = (name: string): string => join(directory.path(), name);
 
-  const sh = (script: string, more: Partial<UndoActOf<'run'>> = {}): UndoActOf<'run'> => {
-    return { do: 'run', node: mark, argv: ['sh', '-c', script], rc: 0, ...more };
+  const sh = (script: string, more: Partial<UndoActionOf<'run'>> = {}): UndoActionOf<'run'> => {
+    return { do: 'run', node: nodeRef, argv: ['sh', '-c', script], rc: 0, ...more };
   };
 
   it('runs a command and returns its output', async () => {
-    const said = await executeUndo(sh('echo well; exit 3', { rc: 3 }), here);
-    assert.equal(said, 'r1: sh -c echo well; exit 3: well');
-    await assert.rejects(executeUndo(sh('echo no >&2; false'), here), /exit code 1: no/);
+    const output = await executeUndo(sh('echo well; exit 3', { rc: 3 }), localContext);
+    assert.equal(output, 'r1: sh -c echo well; exit 3: well');
+    await assert.rejects(executeUndo(sh('echo no >&2; false'), localContext), /exit code 1: no/);
   });
 
   it('skips the command if the snapshot is unchanged', async () => {
     const look = { argv: ['cat', at('state')], said: 'b\n\na\n' };
-    const act = sh(`echo ran >${at('ran')}`, { look, shown: 'as it was' });
+    const action = sh(`echo ran >${at('ran')}`, { look, shown: 'as it was' });
     writeFileSync(at('state'), 'a\nb\n');
-    assert.equal(await executeUndo(act, here), 'as it was');
+    assert.equal(await executeUndo(action, localContext), 'as it was');
     assert.equal(existsSync(at('ran')), false);
     writeFileSync(at('state'), 'a\nb\nc\n');
-    await executeUndo(act, here);
+    await executeUndo(action, localContext);
     assert.equal(existsSync(at('ran')), true);
   });
 
@@ -54,26 +54,26 @@ describe('executeUndo', () => {
     const look = { argv: ['cat', at('state')], said: 'a\n', of: 'its state' };
     writeFileSync(at('state'), 'b\n');
     const otherwise = ['sh', '-c', `echo a >${at('state')}`];
-    const act = sh('echo stopped; false', { look, otherwise, shown: 'back' });
-    assert.equal(await executeUndo(act, here), 'back');
+    const action = sh('echo stopped; false', { look, otherwise, shown: 'back' });
+    assert.equal(await executeUndo(action, localContext), 'back');
   });
 
   it('decides by the snapshot, not by the exit code', async () => {
     const look = { argv: ['cat', at('state')], said: 'a\n', of: 'its state' };
     writeFileSync(at('state'), 'b\n');
     const back = sh(`echo a >${at('state')}; false`, { look, shown: 'back' });
-    assert.equal(await executeUndo(back, here), 'back');
+    assert.equal(await executeUndo(back, localContext), 'back');
     writeFileSync(at('state'), 'b\n');
-    await assert.rejects(executeUndo(sh('echo done', { look }), here), {
+    await assert.rejects(executeUndo(sh('echo done', { look }), localContext), {
       message: 'its state was not restored: + b, - a (done)',
     });
   });
 
   it('notices a line that has moved to another block', async () => {
-    const said = 'interface a\n cost 5\ninterface b\n';
-    const look = { argv: ['cat', at('state')], said, of: 'its state' };
+    const output = 'interface a\n cost 5\ninterface b\n';
+    const look = { argv: ['cat', at('state')], said: output, of: 'its state' };
     writeFileSync(at('state'), 'interface a\ninterface b\n cost 5\n');
-    await assert.rejects(executeUndo(sh('true', { look }), here), {
+    await assert.rejects(executeUndo(sh('true', { look }), localContext), {
       message: 'its state was not restored: + interface b > cost 5, - interface a > cost 5',
     });
   });
@@ -81,18 +81,21 @@ describe('executeUndo', () => {
   it('compares only the lines with the given words', async () => {
     const look = { argv: ['cat', at('state')], said: 'net a\n', of: 'its state', only: ['a'] };
     writeFileSync(at('state'), 'net a\nnet ab\n');
-    assert.equal(await executeUndo(sh('false', { look, shown: 'back' }), here), 'back');
+    assert.equal(await executeUndo(sh('false', { look, shown: 'back' }), localContext), 'back');
     writeFileSync(at('state'), 'net ab\n');
-    await assert.rejects(executeUndo(sh('true', { look }), here), /was not restored: - net a$/);
+    await assert.rejects(
+      executeUndo(sh('true', { look }), localContext),
+      /was not restored: - net a$/,
+    );
   });
 
   it('does nothing in a node that is gone', async () => {
-    const absent = (keepsFiles: boolean): UndoPlace => ({
+    const absent = (keepsFiles: boolean): UndoContext => ({
       engine: null,
-      node: () => Promise.resolve({ absent: true, why: 'is gone', keepsFiles }),
+      node: () => Promise.resolve({ absent: true, reason: 'is gone', keepsFiles }),
     });
     assert.equal(await executeUndo(sh('false'), absent(false)), 'r1: is gone');
-    const file = { do: 'file', node: mark, path: '/etc/x', base64: null, made: [] } as const;
+    const file = { do: 'file', node: nodeRef, path: '/etc/x', base64: null, made: [] } as const;
     assert.equal(await executeUndo(file, absent(false)), 'r1: is gone');
     await assert.rejects(executeUndo(file, absent(true)), /its file could not be restored/);
   });
@@ -101,15 +104,18 @@ describe('executeUndo', () => {
     const child = spawn('sleep', ['60']);
     try {
       const { pid = 0 } = child;
-      const seen = readProcess(pid);
-      assert(seen !== undefined);
+      const processInfo = readProcess(pid);
+      assert(processInfo !== undefined);
       child.kill('SIGSTOP');
       while (readProcess(pid)?.state !== 'T') await new Promise(setImmediate);
-      const { startTicks, command } = seen;
+      const { startTicks, command } = processInfo;
       const other = { pid, startTicks: `${startTicks}0`, command };
-      await executeUndo({ do: 'go-on', processes: [other], group: null }, here);
+      await executeUndo({ do: 'go-on', processes: [other], group: null }, localContext);
       assert.equal(readProcess(pid)?.state, 'T');
-      await executeUndo({ do: 'go-on', processes: [{ ...other, startTicks }], group: null }, here);
+      await executeUndo(
+        { do: 'go-on', processes: [{ ...other, startTicks }], group: null },
+        localContext,
+      );
       while (readProcess(pid)?.state === 'T') await new Promise(setImmediate);
     } finally {
       child.kill('SIGKILL');
@@ -118,22 +124,25 @@ describe('executeUndo', () => {
   });
 
   it('removes only directories with a chaos name', async () => {
-    const ours = at('clab-chaos-x');
+    const chaosDirectory = at('clab-chaos-x');
     const other = at('other');
-    for (const path of [ours, other]) mkdirSync(join(path, 'in'), { recursive: true });
-    await executeUndo({ do: 'remove-directories', paths: [ours] }, here);
-    assert.equal(existsSync(ours), false);
-    const act = { do: 'remove-directories', paths: [other] } as const;
-    await assert.rejects(executeUndo(act, here), /its name is not that of a chaos directory/);
+    for (const path of [chaosDirectory, other]) mkdirSync(join(path, 'in'), { recursive: true });
+    await executeUndo({ do: 'remove-directories', paths: [chaosDirectory] }, localContext);
+    assert.equal(existsSync(chaosDirectory), false);
+    const action = { do: 'remove-directories', paths: [other] } as const;
+    await assert.rejects(
+      executeUndo(action, localContext),
+      /its name is not that of a chaos directory/,
+    );
     assert.equal(existsSync(other), true);
   });
 
   it('rejects actions that only the engine can execute', async () => {
-    const acts = [
+    const actions = [
       { do: 'start-service', node: 'r1', service: 'zebra' },
       { do: 'turn-on', node: 'r1' },
-      { do: 'size', node: mark, path: '/run', at: '/run/nodes/r1', bytes: 4096, in: 'engine' },
+      { do: 'size', node: nodeRef, path: '/run', at: '/run/nodes/r1', bytes: 4096, in: 'engine' },
     ] as const;
-    for (const act of acts) await assert.rejects(executeUndo(act, here), /engine/);
+    for (const action of actions) await assert.rejects(executeUndo(action, localContext), /engine/);
   });
 });

@@ -5,19 +5,19 @@ import { mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { collect } from '../../../src/host/commands.ts';
-import { argvOf, readProcess } from '../../../src/host/processes.ts';
+import { collectCommandResult } from '../../../src/host/commands.ts';
+import { readArgv, readProcess } from '../../../src/host/processes.ts';
 import { executeUndo } from '../../../src/undo/execute.ts';
 import { startPrograms } from '../../../src/undo/programs.ts';
 import { saveProgram } from '../../../src/undo/saved-program.ts';
-import { StartedAgain } from '../../../src/undo/started-again.ts';
+import { RestartTracker } from '../../../src/undo/started-again.ts';
 
 /** This machine's own network stands in for that of a node. */
 const node = {
   name: 'srv',
   initPid: null,
   inNet: (body) => body(),
-  exec: (argv, options) => collect(spawn(argv[0], argv.slice(1)), argv, options),
+  exec: (argv, options) => collectCommandResult(spawn(argv[0], argv.slice(1)), argv, options),
 };
 
 describe('startPrograms', () => {
@@ -26,20 +26,20 @@ describe('startPrograms', () => {
     // nobody else on this machine sleeps for so long
     const argv = ['sleep', `98.${process.pid}`];
     const child = spawn(argv[0], argv.slice(1), { env, cwd: '/usr' });
-    while (argvOf(child.pid)[0] !== 'sleep') await wait(5);
+    while (readArgv(child.pid)[0] !== 'sleep') await wait(5);
     const mark = saveProgram(readProcess(child.pid), null);
-    const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [mark] };
+    const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [mark] };
     assert.match(
-      await startPrograms(act, node),
+      await startPrograms(action, node),
       new RegExp(`sleep \\(pid ${child.pid}\\) is running`),
     );
     child.kill('SIGKILL');
     await once(child, 'exit');
-    const said = await startPrograms(act, node);
-    const pid = Number(/pid (\d+)\) is running again/.exec(said)[1]);
+    const message = await startPrograms(action, node);
+    const pid = Number(/pid (\d+)\) is running again/.exec(message)[1]);
     try {
       assert.notEqual(pid, child.pid);
-      assert.deepEqual(argvOf(pid), argv);
+      assert.deepEqual(readArgv(pid), argv);
       assert.equal(readlinkSync(`/proc/${pid}/cwd`), '/usr');
       assert.match(readFileSync(`/proc/${pid}/environ`, 'utf8'), /WORDS=it's a \$test\0/);
     } finally {
@@ -55,10 +55,10 @@ describe('startPrograms', () => {
       ...{ command: 'a-script-with-a', argv: ['/bin/sh', '-e', script], env: [] },
       directory: '/',
     };
-    const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [program] };
+    const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [program] };
     try {
-      const said = await startPrograms(act, node);
-      const pid = Number(/a-script-with-a \(pid (\d+)\) is running again/.exec(said)[1]);
+      const message = await startPrograms(action, node);
+      const pid = Number(/a-script-with-a \(pid (\d+)\) is running again/.exec(message)[1]);
       process.kill(-pid, 'SIGKILL');
     } finally {
       rmSync(directory, { recursive: true });
@@ -66,9 +66,9 @@ describe('startPrograms', () => {
   });
 
   it('fails if the program exits immediately', async () => {
-    const gone = { command: 'false', argv: ['false'], env: [], directory: '/' };
-    const act = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [gone] };
-    await assert.rejects(startPrograms(act, node), /srv: false failed to restart/);
+    const exiting = { command: 'false', argv: ['false'], env: [], directory: '/' };
+    const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [exiting] };
+    await assert.rejects(startPrograms(action, node), /srv: false failed to restart/);
   });
 
   describe('with a program that exits after its restart', () => {
@@ -79,38 +79,40 @@ describe('startPrograms', () => {
       directory: '/',
     };
     const mark = { name: 'srv', init: null };
-    const act = { do: 'start-programs', node: mark, programs: [program] };
-    const place = { engine: null, node: () => Promise.resolve(node) };
+    const action = { do: 'start-programs', node: mark, programs: [program] };
+    const context = { engine: null, node: () => Promise.resolve(node) };
 
     /** Started by an undo, and dead. */
-    async function endedAgain(): Promise<StartedAgain> {
-      const again = new StartedAgain(place);
-      const said = await executeUndo(act, place);
-      await again.note(act);
-      process.kill(Number(/pid (\d+)\) is running again/.exec(said)[1]), 'SIGKILL');
-      return again;
+    async function restartAndKill(): Promise<RestartTracker> {
+      const tracker = new RestartTracker(context);
+      const message = await executeUndo(action, context);
+      await tracker.track(action);
+      process.kill(Number(/pid (\d+)\) is running again/.exec(message)[1]), 'SIGKILL');
+      return tracker;
     }
 
     it('restarts it even if it was still visible a moment ago', async () => {
-      for (let i = 0; i < 5; i++) await endedAgain();
+      for (let i = 0; i < 5; i++) await restartAndKill();
     });
 
     it('reports the exit', async () => {
-      const again = await endedAgain();
-      assert.deepEqual(await again.ended(), ['srv: sleep was restarted but is no longer running']);
-      assert.deepEqual(await again.ended(), [], 'reported only once');
+      const tracker = await restartAndKill();
+      assert.deepEqual(await tracker.findExited(), [
+        'srv: sleep was restarted but is no longer running',
+      ]);
+      assert.deepEqual(await tracker.findExited(), [], 'reported only once');
     });
 
     it('does not report it if a fault terminated it permanently', async () => {
-      const again = await endedAgain();
-      await again.note({ do: 'nothing', ended: [{ node: 'srv', name: 'sleep' }] });
-      assert.deepEqual(await again.ended(), []);
+      const tracker = await restartAndKill();
+      await tracker.track({ do: 'nothing', ended: [{ node: 'srv', name: 'sleep' }] });
+      assert.deepEqual(await tracker.findExited(), []);
     });
 
     it('does not report it after its node has rebooted', async () => {
-      const again = await endedAgain();
-      await again.note({ do: 'turn-on', node: 'srv' });
-      assert.deepEqual(await again.ended(), []);
+      const tracker = await restartAndKill();
+      await tracker.track({ do: 'turn-on', node: 'srv' });
+      assert.deepEqual(await tracker.findExited(), []);
     });
   });
 });

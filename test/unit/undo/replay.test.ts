@@ -16,23 +16,24 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { argvOf, listProcesses, readProcess } from '../../../src/host/processes.ts';
-import { ActingRuns, isActing, readRun } from '../../../src/undo/acting-runs.ts';
-import { endSession } from '../../../src/undo/end-session.ts';
-import { journalFile, JournalBusy } from '../../../src/undo/journal-file.ts';
+import { readArgv, listProcesses, readProcess } from '../../../src/host/processes.ts';
+import { ActiveRunRegistry, isRunActive, readActiveRun } from '../../../src/undo/acting-runs.ts';
+import { endEngineSession } from '../../../src/undo/end-session.ts';
+import { createJournalFile, JournalBusyError } from '../../../src/undo/journal-file.ts';
 import { UndoJournal, type UndoScope } from '../../../src/undo/journal.ts';
-import { replayJournal, stepsLeftIn } from '../../../src/undo/replay.ts';
-import type { ProcessMark, UndoAct } from '../../../src/undo/undo-act.ts';
-import { undoRun } from '../../../src/undo/undo-run.ts';
+import { replayJournal, readRemainingSteps } from '../../../src/undo/replay.ts';
+import type { ProcessRef, UndoAction } from '../../../src/undo/undo-act.ts';
+import { cleanUpAbandonedRun } from '../../../src/undo/undo-run.ts';
 
-const never = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 const canEnterNamespaces = process.getuid?.() === 0;
 
 describe('replayJournal', () => {
   let directory = '';
   let path = '';
   const at = (name: string): string => join(directory, name);
-  const made = (): string[] => readdirSync(directory).filter((name) => name.startsWith('chaos-'));
+  const listCreated = (): string[] =>
+    readdirSync(directory).filter((name) => name.startsWith('chaos-'));
   const states = (): string[] =>
     readFileSync(path, 'utf8')
       .split('\n')
@@ -47,10 +48,14 @@ describe('replayJournal', () => {
   });
 
   /** Makes a directory that undoing removes. */
-  async function make(scope: UndoScope, name: string, undo?: UndoAct): Promise<void> {
+  async function createDirectoryStep(
+    scope: UndoScope,
+    name: string,
+    undo?: UndoAction,
+  ): Promise<void> {
     await scope.step({
       about: `remove ${name}`,
-      act: () => {
+      apply: () => {
         mkdirSync(at(name));
       },
       undo: undo ?? { do: 'remove-directories', paths: [at(name)] },
@@ -58,31 +63,31 @@ describe('replayJournal', () => {
   }
 
   /** What an engine that is killed then leaves behind. */
-  async function leave(
+  async function leaveJournal(
     body: (scope: UndoScope, journal: UndoJournal) => Promise<void>,
   ): Promise<void> {
-    const file = journalFile(path);
+    const file = createJournalFile(path);
     const journal = new UndoJournal(file, () => Promise.resolve(''));
-    await body(journal.scope('cut', never), journal);
+    await body(journal.scope('cut', neverAborted), journal);
     file.close();
   }
 
   it('undoes the remaining steps once, in reverse order', async () => {
-    await leave(async (scope, journal) => {
-      await make(journal.scope('over', never), 'chaos-over');
-      await make(scope, 'chaos-a');
-      await make(scope, 'chaos-b');
+    await leaveJournal(async (scope, journal) => {
+      await createDirectoryStep(journal.scope('over', neverAborted), 'chaos-over');
+      await createDirectoryStep(scope, 'chaos-a');
+      await createDirectoryStep(scope, 'chaos-b');
       await journal.undo('over');
     });
     assert.deepEqual(
-      stepsLeftIn(path).map(({ about }) => about),
+      readRemainingSteps(path).map(({ about }) => about),
       ['remove chaos-b', 'remove chaos-a'],
     );
     const { undone, failures } = await replayJournal(path);
     assert.deepEqual(undone, [`${at('chaos-b')} removed`, `${at('chaos-a')} removed`]);
     assert.deepEqual(failures, []);
     // the engine has undone that, as far as the journal knows
-    assert.deepEqual(made(), ['chaos-over']);
+    assert.deepEqual(listCreated(), ['chaos-over']);
     assert.deepEqual(states().slice(-4), ['3 undoing', '3 undone', '2 undoing', '2 undone']);
     const lines = states().length;
     assert.deepEqual(await replayJournal(path), { undone: [], failures: [] });
@@ -95,9 +100,9 @@ describe('replayJournal', () => {
   });
 
   it('reads a journal that is truncated at any point', async () => {
-    await leave(async (scope) => {
-      await make(scope, 'chaos-a');
-      await make(scope, 'chaos-b');
+    await leaveJournal(async (scope) => {
+      await createDirectoryStep(scope, 'chaos-a');
+      await createDirectoryStep(scope, 'chaos-b');
     });
     const whole = readFileSync(path);
     const secondPlanned = whole.indexOf('{"id":2');
@@ -108,24 +113,28 @@ describe('replayJournal', () => {
       const { failures } = await replayJournal(path);
       assert.deepEqual(failures, []);
       const isPlanned = bytes >= whole.indexOf('\n', secondPlanned);
-      assert.deepEqual(made(), isPlanned ? [] : ['chaos-b'], `truncated at ${bytes}`);
-      assert.equal(stepsLeftIn(path).length, 0);
+      assert.deepEqual(listCreated(), isPlanned ? [] : ['chaos-b'], `truncated at ${bytes}`);
+      assert.equal(readRemainingSteps(path).length, 0);
     }
   });
 
   it('continues after a failure, and keeps the failed step in the journal', async () => {
-    await leave(async (scope) => {
-      await make(scope, 'chaos-a');
-      await make(scope, 'chaos-b', { do: 'start-service', node: 'r1', service: 'zebra' });
-      await make(scope, 'chaos-c');
+    await leaveJournal(async (scope) => {
+      await createDirectoryStep(scope, 'chaos-a');
+      await createDirectoryStep(scope, 'chaos-b', {
+        do: 'start-service',
+        node: 'r1',
+        service: 'zebra',
+      });
+      await createDirectoryStep(scope, 'chaos-c');
     });
     const { failures } = await replayJournal(path);
     assert.deepEqual(failures, [
       'remove chaos-b: start-service: only the original engine process could undo this, and it has exited',
     ]);
-    assert.deepEqual(made(), ['chaos-b']);
+    assert.deepEqual(listCreated(), ['chaos-b']);
     assert.deepEqual(
-      stepsLeftIn(path).map(({ id }) => id),
+      readRemainingSteps(path).map(({ id }) => id),
       [2],
     );
     assert.equal((await replayJournal(path)).failures.length, 1);
@@ -133,17 +142,17 @@ describe('replayJournal', () => {
 
   it('applies a timeout per step and a total timeout', async function () {
     if (!canEnterNamespaces) this.skip();
-    const slow = await started('sh', ['-c', 'trap "" TERM; while :; do sleep 1; done']);
+    const slow = await spawnProcess('sh', ['-c', 'trap "" TERM; while :; do sleep 1; done']);
     const node = { name: 'r1', init: slow.mark };
     try {
-      await leave(async (scope) => {
-        await make(scope, 'chaos-a');
+      await leaveJournal(async (scope) => {
+        await createDirectoryStep(scope, 'chaos-a');
         const argv = ['sleep', '60'];
-        await make(scope, 'chaos-b', { do: 'run', node, argv, rc: 0 });
+        await createDirectoryStep(scope, 'chaos-b', { do: 'run', node, argv, rc: 0 });
       });
       const { failures } = await replayJournal(path, { stepBudgetMs: 100 });
       assert.deepEqual(failures, ['remove chaos-b: the undo timed out after 0.1 s']);
-      assert.deepEqual(made(), ['chaos-b']);
+      assert.deepEqual(listCreated(), ['chaos-b']);
       const none = await replayJournal(path, { budgetMs: 0 });
       assert.deepEqual(none.failures, [
         'remove chaos-b: skipped because the cleanup ran out of time',
@@ -154,56 +163,56 @@ describe('replayJournal', () => {
   });
 
   it('waits for a concurrent replay', async () => {
-    await leave(async (scope) => {
-      for (const name of ['a', 'b', 'c']) await make(scope, `chaos-${name}`);
+    await leaveJournal(async (scope) => {
+      for (const name of ['a', 'b', 'c']) await createDirectoryStep(scope, `chaos-${name}`);
     });
     const both = await Promise.all([replayJournal(path), replayJournal(path)]);
     assert.deepEqual(both.map(({ undone }) => undone.length).sort(), [0, 3]);
-    assert.deepEqual(made(), []);
+    assert.deepEqual(listCreated(), []);
   });
 
   it('does not touch the journal of a running engine', async () => {
-    const file = journalFile(path);
+    const file = createJournalFile(path);
     const journal = new UndoJournal(file, () => Promise.resolve(''));
-    await make(journal.scope('cut', never), 'chaos-a');
-    await assert.rejects(replayJournal(path, { budgetMs: 100 }), JournalBusy);
-    assert.deepEqual(made(), ['chaos-a']);
+    await createDirectoryStep(journal.scope('cut', neverAborted), 'chaos-a');
+    await assert.rejects(replayJournal(path, { budgetMs: 100 }), JournalBusyError);
+    assert.deepEqual(listCreated(), ['chaos-a']);
     file.close();
     await replayJournal(path);
-    assert.deepEqual(made(), []);
+    assert.deepEqual(listCreated(), []);
   });
 
   it('finds a node by its init process, and ignores a reused PID', async function () {
     if (!canEnterNamespaces) this.skip();
-    const one = await started('sleep', ['60']);
+    const sleeper = await spawnProcess('sleep', ['60']);
     const touch = ['touch', at('ran')];
-    const run = (init: ProcessMark): UndoAct => {
+    const run = (init: ProcessRef): UndoAction => {
       return { do: 'run', node: { name: 'r1', init }, argv: touch, rc: 0 };
     };
-    const other = { ...one.mark, startTicks: `${one.mark.startTicks}0` };
+    const other = { ...sleeper.mark, startTicks: `${sleeper.mark.startTicks}0` };
     try {
-      await leave((scope) => make(scope, 'chaos-a', run(other)));
+      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', run(other)));
       assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
       assert.equal(existsSync(at('ran')), false);
-      await leave((scope) => make(scope, 'chaos-b', run(one.mark)));
+      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-b', run(sleeper.mark)));
       assert.deepEqual((await replayJournal(path)).undone, [`r1: ${touch.join(' ')}`]);
       assert.equal(existsSync(at('ran')), true);
     } finally {
-      one.child.kill('SIGKILL');
+      sleeper.child.kill('SIGKILL');
     }
-    await leave((scope) => make(scope, 'chaos-c', run(one.mark)));
-    await once(one.child, 'exit');
+    await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-c', run(sleeper.mark)));
+    await once(sleeper.child, 'exit');
     assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
   });
 
   it('accepts a failing undo command if the engine died during that step', async function () {
     if (!canEnterNamespaces) this.skip();
-    const one = await started('sleep', ['60']);
-    const undo: UndoAct = {
-      ...{ do: 'run', node: { name: 'r1', init: one.mark }, argv: ['false'], rc: 0 },
+    const sleeper = await spawnProcess('sleep', ['60']);
+    const undo: UndoAction = {
+      ...{ do: 'run', node: { name: 'r1', init: sleeper.mark }, argv: ['false'], rc: 0 },
     };
     try {
-      await leave((scope) => make(scope, 'chaos-a', undo));
+      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', undo));
       assert.equal((await replayJournal(path)).failures.length, 1);
       assert.equal((await replayJournal(path)).failures.length, 1);
       const whole = readFileSync(path, 'utf8');
@@ -219,28 +228,29 @@ describe('replayJournal', () => {
         );
       }
     } finally {
-      one.child.kill('SIGKILL');
+      sleeper.child.kill('SIGKILL');
     }
   });
 
   it('fails if a restarted program exits shortly afterwards', async function () {
     if (!canEnterNamespaces) this.skip();
-    const one = await started('sleep', ['60']);
+    const sleeper = await spawnProcess('sleep', ['60']);
     const argv = ['sleep', `96.${String(process.pid)}`];
-    const isIt = ({ pid }: { readonly pid: number }): boolean => argvOf(pid).join() === argv.join();
+    const isTarget = ({ pid }: { readonly pid: number }): boolean =>
+      readArgv(pid).join() === argv.join();
     const killer = setInterval(() => {
-      const found = listProcesses().find(isIt);
+      const found = listProcesses().find(isTarget);
       // it has been seen to run by then, or hasn't: it was not started again either way
       if (found !== undefined) setTimeout(() => kill(found.pid), 300);
     }, 100);
     try {
-      await leave(async (scope) => {
+      await leaveJournal(async (scope) => {
         await scope.step({
           about: 'start sleep',
-          act: () => undefined,
+          apply: () => undefined,
           undo: {
             do: 'start-programs',
-            node: { name: 'r1', init: one.mark },
+            node: { name: 'r1', init: sleeper.mark },
             programs: [{ command: 'sleep', argv, env: [], directory: '/' }],
           },
         });
@@ -251,34 +261,34 @@ describe('replayJournal', () => {
         failures.join(),
         /^start sleep: r1: sleep .*(is no longer running|failed to restart)$/,
       );
-      assert.equal(stepsLeftIn(path).length, 1);
+      assert.equal(readRemainingSteps(path).length, 1);
     } finally {
       clearInterval(killer);
-      one.child.kill('SIGKILL');
+      sleeper.child.kill('SIGKILL');
     }
   });
 
   it('unregisters a run once it is fully undone, and records the cleanup in its host log', async () => {
-    const runs = new ActingRuns(at('runs'));
-    const { mark, child } = await started('sleep', ['60']);
+    const runs = new ActiveRunRegistry(at('runs'));
+    const { mark, child } = await spawnProcess('sleep', ['60']);
     const run = { runDirectory: directory, runner: mark, engine: null };
     const file = runs.add(run);
     assert.deepEqual(
       runs.list().map((each) => each.run),
       [run],
     );
-    assert.equal(isActing(run), true);
+    assert.equal(isRunActive(run), true);
     child.kill('SIGKILL');
     await once(child, 'exit');
-    assert.equal(isActing(run), false);
-    await leave((scope) =>
-      make(scope, 'chaos-a', { do: 'start-service', node: 'r1', service: 'zebra' }),
+    assert.equal(isRunActive(run), false);
+    await leaveJournal((scope) =>
+      createDirectoryStep(scope, 'chaos-a', { do: 'start-service', node: 'r1', service: 'zebra' }),
     );
-    await undoRun(file, run, 'cleanup');
-    assert.deepEqual(readRun(file), run);
-    await leave((scope) => make(scope, 'chaos-b'));
-    await undoRun(file, run, 'watchdog');
-    assert.equal(readRun(file), undefined);
+    await cleanUpAbandonedRun(file, run, 'cleanup');
+    assert.deepEqual(readActiveRun(file), run);
+    await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-b'));
+    await cleanUpAbandonedRun(file, run, 'watchdog');
+    assert.equal(readActiveRun(file), undefined);
     const log = readFileSync(at('host.ndjson'), 'utf8').trimEnd().split('\n');
     assert.deepEqual(
       log.map((line) => (JSON.parse(line) as { by: string }).by),
@@ -288,26 +298,26 @@ describe('replayJournal', () => {
 
   it('neither executes nor writes files that another user controls', async function () {
     if (process.getuid?.() !== 0) this.skip();
-    const runs = new ActingRuns(at('runs'));
+    const runs = new ActiveRunRegistry(at('runs'));
     const runner = { pid: 1, startTicks: '0', command: 'node' };
     const run = { runDirectory: directory, runner, engine: null };
     const file = runs.add(run);
-    await leave((scope) => make(scope, 'chaos-a'));
+    await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a'));
     chownSync(path, 65534, 65534);
     symlinkSync(at('elsewhere'), at('host.ndjson'));
     assert.throws(
-      () => stepsLeftIn(path),
+      () => readRemainingSteps(path),
       /cannot use .*undo.ndjson: it is a file owned by user nobody/,
     );
-    const { undone, failures } = await undoRun(file, run, 'cleanup');
+    const { undone, failures } = await cleanUpAbandonedRun(file, run, 'cleanup');
     assert.deepEqual(undone, []);
     assert.match(
       failures.join('\n'),
       /undo.ndjson: it is a file .*\n.*host.ndjson: it is a link owned by user root/,
     );
-    assert.deepEqual(made(), ['chaos-a']);
+    assert.deepEqual(listCreated(), ['chaos-a']);
     assert.equal(existsSync(at('elsewhere')), false);
-    assert.deepEqual(readRun(file), run);
+    assert.deepEqual(readActiveRun(file), run);
   });
 
   it('registers a run while another process removes its last one', async () => {
@@ -328,20 +338,20 @@ describe('replayJournal', () => {
       detached: true,
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    const other = await started('sleep', ['60']);
+    const other = await spawnProcess('sleep', ['60']);
     await once(engine.stdout, 'data');
     const leader = readProcess(engine.pid ?? 0);
     assert(leader !== undefined);
     engine.kill('SIGKILL');
     await once(engine, 'exit');
-    await endSession({ ...leader, startTicks: `${leader.startTicks}0` });
-    const left = (): number =>
+    await endEngineSession({ ...leader, startTicks: `${leader.startTicks}0` });
+    const countRemaining = (): number =>
       listProcesses().filter(
         ({ session, state }) => session === leader.pid && !['Z', 'X'].includes(state),
       ).length;
-    assert.equal(left(), 2);
-    await endSession(leader);
-    assert.equal(left(), 0);
+    assert.equal(countRemaining(), 2);
+    await endEngineSession(leader);
+    assert.equal(countRemaining(), 0);
     assert.equal(other.child.exitCode, null);
     other.child.kill('SIGKILL');
   });
@@ -355,14 +365,14 @@ function kill(pid: number): void {
   }
 }
 
-async function started(
+async function spawnProcess(
   program: string,
   args: readonly string[],
-): Promise<{ readonly child: ChildProcess; readonly mark: ProcessMark }> {
+): Promise<{ readonly child: ChildProcess; readonly mark: ProcessRef }> {
   const child = spawn(program, args, { stdio: 'ignore' });
   await once(child, 'spawn');
-  const seen = readProcess(child.pid ?? 0);
-  assert(seen !== undefined);
-  const { pid, startTicks, command } = seen;
+  const processInfo = readProcess(child.pid ?? 0);
+  assert(processInfo !== undefined);
+  const { pid, startTicks, command } = processInfo;
   return { child, mark: { pid, startTicks, command } };
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { refuseCombination } from '../../../src/want/combination.ts';
-import type { FrameClass, Impairment, WireWant } from '../../../src/want/want.ts';
-import { anyWants } from '../wire/arbitrary-wants.ts';
+import { findFaultConflict } from '../../../src/want/combination.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../src/want/want.ts';
+import { anyEffects } from '../wire/arbitrary-wants.ts';
 
 const gemodel = { p: 0.01, r: 0.2, lossBad: 1, lossGood: 0 };
 const fourState = { p13: 0.1, p31: 0.5, p32: 0, p23: 0, p14: 0 };
 
-function impair(fault: string, impairment: Impairment, match: FrameClass = {}): WireWant {
+function impair(fault: string, impairment: Impairment, match: FrameClass = {}): DesiredEffect {
   return { link: 'dci', direction: 'a>b', kind: 'impair', fault, match, impairment };
 }
 
@@ -19,15 +19,15 @@ describe('findFaultConflict', () => {
   ];
   for (const [name, first, second] of pairs) {
     it(`rejects ${name} on the same frames and names both faults`, () => {
-      const refusal = refuseCombination([impair('one', first), impair('two', second)]);
-      assert.deepEqual(refusal?.faults, ['one', 'two']);
+      const conflict = findFaultConflict([impair('one', first), impair('two', second)]);
+      assert.deepEqual(conflict?.faults, ['one', 'two']);
     });
 
     it(`accepts ${name} on different frames or directions`, () => {
       const vrrp = impair('two', second, { protocol: 'vrrp' });
-      assert.equal(refuseCombination([impair('one', first), vrrp]), undefined);
-      const back: WireWant = { ...impair('two', second), direction: 'b>a' };
-      assert.equal(refuseCombination([impair('one', first), back]), undefined);
+      assert.equal(findFaultConflict([impair('one', first), vrrp]), undefined);
+      const back: DesiredEffect = { ...impair('two', second), direction: 'b>a' };
+      assert.equal(findFaultConflict([impair('one', first), back]), undefined);
     });
   }
 
@@ -35,23 +35,23 @@ describe('findFaultConflict', () => {
     const classes = [60, 100, 200, 300, 400].map((largerThanBytes, i) =>
       impair(`f${String(i)}`, { delayNs: 1 }, { largerThanBytes }),
     );
-    assert.equal(refuseCombination(classes.slice(0, 4)), undefined);
-    assert.deepEqual(refuseCombination(classes)?.faults, ['f0', 'f4']);
+    assert.equal(findFaultConflict(classes.slice(0, 4)), undefined);
+    assert.deepEqual(findFaultConflict(classes)?.faults, ['f0', 'f4']);
   });
 
   it('does not count classes that have only loss or duplication', () => {
     const classes = [60, 100, 200, 300, 400, 500].map((largerThanBytes, i) =>
       impair(`f${String(i)}`, { lossRatio: 0.1, duplicateRatio: 0.1 }, { largerThanBytes }),
     );
-    assert.equal(refuseCombination(classes), undefined);
+    assert.equal(findFaultConflict(classes), undefined);
   });
 
   it('finds a conflict regardless of the order of the effects', () => {
     fc.assert(
-      fc.property(anyWants, (wants) => {
-        const there = refuseCombination(wants) === undefined;
-        const back = refuseCombination([...wants].reverse()) === undefined;
-        assert.equal(there, back);
+      fc.property(anyEffects, (effects) => {
+        const forward = findFaultConflict(effects) === undefined;
+        const back = findFaultConflict([...effects].reverse()) === undefined;
+        assert.equal(forward, back);
       }),
       { seed: 1 },
     );

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { compose, composeNetem } from '../../../src/want/compose.ts';
+import { composeStates, composeNetem } from '../../../src/want/compose.ts';
 import { NEUTRAL_NETEM, neutralState } from '../../../src/want/direction-state.ts';
 import type { DirectionState } from '../../../src/want/direction-state.ts';
-import type { Impairment, WireWant } from '../../../src/want/want.ts';
-import { anyWant, anyWants } from '../wire/arbitrary-wants.ts';
+import type { Impairment, DesiredEffect } from '../../../src/want/want.ts';
+import { anyEffect, anyEffects } from '../wire/arbitrary-wants.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;
-const impair = (fault: string, impairment: Impairment): WireWant => ({
+const impair = (fault: string, impairment: Impairment): DesiredEffect => ({
   ...at,
   kind: 'impair',
   fault,
@@ -15,25 +15,28 @@ const impair = (fault: string, impairment: Impairment): WireWant => ({
   impairment,
 });
 
-function only(wants: readonly WireWant[]): DirectionState {
-  const [state, ...others] = [...compose(wants).values()];
+function composeSingle(effects: readonly DesiredEffect[]): DirectionState {
+  const [state, ...others] = [...composeStates(effects).values()];
   assert.ok(state !== undefined && others.length === 0);
   return state;
 }
 
 describe('composeStates', () => {
   it('returns no states for no effects', () => {
-    assert.equal(compose([]).size, 0);
+    assert.equal(composeStates([]).size, 0);
   });
 
   it('does not depend on the order of the effects', () => {
     fc.assert(
       fc.property(
-        anyWants.chain((wants) =>
-          fc.tuple(fc.constant(wants), fc.shuffledSubarray(wants, { minLength: wants.length })),
+        anyEffects.chain((effects) =>
+          fc.tuple(
+            fc.constant(effects),
+            fc.shuffledSubarray(effects, { minLength: effects.length }),
+          ),
         ),
-        ([wants, shuffled]) => {
-          assert.deepEqual([...compose(shuffled)], [...compose(wants)]);
+        ([effects, shuffled]) => {
+          assert.deepEqual([...composeStates(shuffled)], [...composeStates(effects)]);
         },
       ),
       { seed: 1 },
@@ -42,11 +45,11 @@ describe('composeStates', () => {
 
   it('keeps directions independent of each other', () => {
     fc.assert(
-      fc.property(anyWants, anyWants, (some, others) => {
-        const here = some.map((want) => ({ ...want, link: 'here' }));
-        const there = others.map((want) => ({ ...want, link: 'there' }));
-        const both = compose([...here, ...there]);
-        for (const [key, state] of compose(here)) assert.deepEqual(both.get(key), state);
+      fc.property(anyEffects, anyEffects, (some, others) => {
+        const here = some.map((effect) => ({ ...effect, link: 'here' }));
+        const there = others.map((effect) => ({ ...effect, link: 'there' }));
+        const both = composeStates([...here, ...there]);
+        for (const [key, state] of composeStates(here)) assert.deepEqual(both.get(key), state);
       }),
       { seed: 1 },
     );
@@ -54,9 +57,9 @@ describe('composeStates', () => {
 
   it('restores the previous state when an effect is removed', () => {
     fc.assert(
-      fc.property(anyWants, anyWant, (wants, guest) => {
-        const before = compose(wants);
-        const after = compose([...wants, guest].filter((want) => want !== guest));
+      fc.property(anyEffects, anyEffect, (effects, extra) => {
+        const before = composeStates(effects);
+        const after = composeStates([...effects, extra].filter((effect) => effect !== extra));
         assert.deepEqual([...after], [...before]);
       }),
       { seed: 1 },
@@ -64,12 +67,12 @@ describe('composeStates', () => {
   });
 
   it('lists each fault that causes a cut once', () => {
-    const cut = (fault: string): WireWant => ({ ...at, kind: 'cut', fault });
-    assert.deepEqual(only([cut('b'), cut('a'), cut('b')]).cut, ['a', 'b']);
+    const cut = (fault: string): DesiredEffect => ({ ...at, kind: 'cut', fault });
+    assert.deepEqual(composeSingle([cut('b'), cut('a'), cut('b')]).cut, ['a', 'b']);
   });
 
   it('adds delays, combines jitters, and takes the lowest rate and queue limit', () => {
-    const state = only([
+    const state = composeSingle([
       impair('x', { delayNs: 10e6, jitterNs: 2e6, rateBitPerSec: 5e6, limitPackets: 50 }),
       impair('y', { delayNs: 5e6, jitterNs: 1e6, distribution: 'normal', rateBitPerSec: 2e6 }),
     ]);
@@ -84,7 +87,7 @@ describe('composeStates', () => {
   });
 
   it('turns loss and duplication into one rule per fault', () => {
-    const state = only([
+    const state = composeSingle([
       impair('x', { lossRatio: 0.3, duplicateRatio: 0.1 }),
       { ...at, kind: 'drop', fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
     ]);
@@ -103,7 +106,7 @@ describe('composeStates', () => {
   });
 
   it('keeps class impairments separate from those for all frames', () => {
-    const state = only([
+    const state = composeSingle([
       impair('x', { delayNs: 1 }),
       { ...at, kind: 'impair', fault: 'y', match: { protocol: 'bgp' }, impairment: { delayNs: 2 } },
       { ...at, kind: 'impair', fault: 'z', match: { protocol: 'bgp' }, impairment: { delayNs: 3 } },
@@ -116,7 +119,7 @@ describe('composeStates', () => {
   });
 
   it('leaves a neutral direction neutral', () => {
-    const state = only([impair('x', {})]);
+    const state = composeSingle([impair('x', {})]);
     assert.deepEqual(state, neutralState('dci', 'a>b'));
   });
 });

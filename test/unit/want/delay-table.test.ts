@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { delayTable, TABLE_LENGTH, TABLE_SCALE } from '../../../src/want/delay-table.ts';
+import { buildDelayTable, TABLE_LENGTH, TABLE_SCALE } from '../../../src/want/delay-table.ts';
 import type { JitterPart } from '../../../src/want/delay-table.ts';
 
 /** Mean, standard deviation and skewness of what netem makes of a table, ns. */
 function moments(parts: readonly JitterPart[]): { mean: number; sd: number; third: number } {
-  const { jitterNs, table } = delayTable(parts);
+  const { jitterNs, table } = buildDelayTable(parts);
   const delays = [...table].map((t) => (t / TABLE_SCALE) * jitterNs);
   const mean = delays.reduce((a, b) => a + b, 0) / delays.length;
   const central = (power: number): number =>
@@ -22,7 +22,7 @@ function near(actual: number, expected: number, tolerance: number): void {
 describe('buildDelayTable', () => {
   it('matches the first, middle and last entries of the iproute2 6.1 tables', () => {
     const of = (distribution: JitterPart['distribution']): Int16Array =>
-      delayTable([{ jitterNs: TABLE_SCALE * 1000, distribution }]).table;
+      buildDelayTable([{ jitterNs: TABLE_SCALE * 1000, distribution }]).table;
     const expected: readonly [JitterPart['distribution'], readonly number[]][] = [
       ['normal', [-32768, -28307, -26871, -5, 5, 26164, 27159, 28858]],
       ['pareto', [-5461, -5460, -5460, -2625, -2620, 32767, 32767, 32767]],
@@ -67,7 +67,7 @@ describe('buildDelayTable', () => {
 
   it('gives a triangular distribution for two equal uniform jitters', () => {
     const part: JitterPart = { jitterNs: 5e6, distribution: 'uniform' };
-    const { jitterNs, table } = delayTable([part, part]);
+    const { jitterNs, table } = buildDelayTable([part, part]);
     for (const p of [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99]) {
       const k = Math.round(p * TABLE_LENGTH - 0.5);
       const share = (k + 0.5) / TABLE_LENGTH;
@@ -78,6 +78,6 @@ describe('buildDelayTable', () => {
   });
 
   it('returns an empty table without jitter', () => {
-    assert.deepEqual(delayTable([]), { jitterNs: 0, table: new Int16Array(0) });
+    assert.deepEqual(buildDelayTable([]), { jitterNs: 0, table: new Int16Array(0) });
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { compose } from '../../../src/want/compose.ts';
+import { composeStates } from '../../../src/want/compose.ts';
 import type { DirectionState } from '../../../src/want/direction-state.ts';
-import { bandNetems, steer } from '../../../src/want/steering.ts';
+import { bandNetems, assignClassBits } from '../../../src/want/steering.ts';
 import type { ProtocolClass } from '../../../src/want/want.ts';
 
 function impaired(...protocols: readonly ProtocolClass[]): DirectionState {
-  const state = compose(
+  const state = composeStates(
     protocols.map((protocol, i) => ({
       link: 'dci',
       direction: 'a>b',
@@ -20,38 +20,38 @@ function impaired(...protocols: readonly ProtocolClass[]): DirectionState {
   return only;
 }
 
-const bits = (steered: ReturnType<typeof steer>): string =>
+const bits = (steered: ReturnType<typeof assignClassBits>): string =>
   steered.map(({ key, bit }) => `${key}:${String(bit)}`).join(' ');
 
 describe('traffic class steering', () => {
   it('gives each class a separate bit', () => {
-    assert.equal(bits(steer([], impaired('vrrp', 'bgp'))), 'bgp:0 vrrp:1');
+    assert.equal(bits(assignClassBits([], impaired('vrrp', 'bgp'))), 'bgp:0 vrrp:1');
   });
 
   it('keeps the bit of an existing class, so that its frames are not overtaken', () => {
-    const before = steer([], impaired('bgp', 'vrrp'));
-    assert.equal(bits(steer(before, impaired('vrrp', 'arp'))), 'arp:0 vrrp:1');
+    const before = assignClassBits([], impaired('bgp', 'vrrp'));
+    assert.equal(bits(assignClassBits(before, impaired('vrrp', 'arp'))), 'arp:0 vrrp:1');
   });
 
   it('steers a cleared class until its band has drained', () => {
-    const before = steer([], impaired('bgp', 'vrrp'));
-    const after = steer(before, impaired('vrrp'), () => false);
+    const before = assignClassBits([], impaired('bgp', 'vrrp'));
+    const after = assignClassBits(before, impaired('vrrp'), () => false);
     assert.equal(bits(after), 'bgp:0 vrrp:1');
     assert.deepEqual(after[0]?.impairments, []);
-    assert.equal(bits(steer(after, impaired('vrrp'), () => true)), 'vrrp:1');
+    assert.equal(bits(assignClassBits(after, impaired('vrrp'), () => true)), 'vrrp:1');
   });
 
   it('reuses the bit of a cleared class only when no other is free', () => {
-    const four = steer([], impaired('bgp', 'vrrp', 'ospf', 'arp'));
-    const lingering = steer(four, impaired('vrrp', 'ospf', 'arp'), () => false);
+    const four = assignClassBits([], impaired('bgp', 'vrrp', 'ospf', 'arp'));
+    const lingering = assignClassBits(four, impaired('vrrp', 'ospf', 'arp'), () => false);
     const freed = lingering.find(({ key }) => key === 'bgp')?.bit;
-    const after = steer(lingering, impaired('vrrp', 'ospf', 'arp', 'bfd'), () => false);
+    const after = assignClassBits(lingering, impaired('vrrp', 'ospf', 'arp', 'bfd'), () => false);
     assert.equal(after.find(({ key }) => key === 'bfd')?.bit, freed);
     assert.equal(after.length, 4);
   });
 
   it('combines the impairments for a frame in several classes', () => {
-    const netems = bandNetems(steer([], impaired('bgp', 'ipv4')));
+    const netems = bandNetems(assignClassBits([], impaired('bgp', 'ipv4')));
     const delays = [...netems].map(([band, { delayNs }]) => [band, delayNs / 1e6]);
     assert.deepEqual(delays, [
       [2, 1],

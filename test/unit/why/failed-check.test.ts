@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { RunResult } from '../../../src/check/result.ts';
 import { ChaosError } from '../../../src/errors.ts';
-import { failedCheck } from '../../../src/why/failed-check.ts';
+import { findFailedCheck } from '../../../src/why/failed-check.ts';
 
 describe('the check to explain', () => {
   it('counts expected failures separately from failed checks', () => {
@@ -9,7 +9,7 @@ describe('the check to explain', () => {
       ([name, outcome]) => ({ name, outcome }),
     );
     assert.throws(
-      () => failedCheck({ checks } as unknown as RunResult, undefined),
+      () => findFailedCheck({ checks } as unknown as RunResult, undefined),
       (error) => {
         assert.ok(error instanceof ChaosError);
         assert.equal(

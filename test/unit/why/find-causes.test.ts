@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { findCauses } from '../../../src/why/find-causes.ts';
-import { findingSentences } from '../../../src/why/finding-text.ts';
+import { describeFinding } from '../../../src/why/finding-text.ts';
 
 const steps = [
   { id: 'a', faults: [{ kind: 'kill' }] },
@@ -10,15 +10,15 @@ const steps = [
 
 /** @param fails of which steps and faults are there, and the draw; null: inconclusive */
 async function find(fails, tries = 3) {
-  const made = [];
+  const runs = [];
   const finding = await findCauses(steps, tries, async (without, draw) => {
-    made.push(`${without} ${draw}`);
+    runs.push(`${without} ${draw}`);
     const has = (name) => !without.includes(name) && !without.includes(name[0]);
     const outcome = { true: 'fails', false: 'holds', null: 'unknown' }[fails(has, draw)];
     return { outcome, observed: '', directory: '' };
   });
-  assert.equal(new Set(made).size, made.length, 'a run was executed twice');
-  return { ...finding, made, text: findingSentences(finding, { steps }).join(' ') };
+  assert.equal(new Set(runs).size, runs.length, 'a run was executed twice');
+  return { ...finding, made: runs, text: describeFinding(finding, { steps }).join(' ') };
 }
 
 describe('findCauses', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { runTimes } from '../../../src/check/run-times.ts';
-import { edgesOf } from '../../../src/engine/timeline/edges.ts';
+import { computeRunTimes } from '../../../src/check/run-times.ts';
+import { computeBoundaries } from '../../../src/engine/timeline/edges.ts';
 import { readPlan } from '../../../src/runner/read/read-plan.ts';
-import { leaveOut } from '../../../src/why/leave-out.ts';
-import { pinnedPlan } from '../../../src/why/pinned-plan.ts';
+import { removeFaults } from '../../../src/why/leave-out.ts';
+import { toPinnedPlan } from '../../../src/why/pinned-plan.ts';
 import { makeRun, S } from '../check/make-run.ts';
 
 const planned = {
@@ -17,7 +17,10 @@ const planned = {
 /** Of a run of 100 s in which `cut` was played from 10 s to 30 s. */
 function pinned(steps) {
   const { run, events } = makeRun({ steps: { cut: [10, 30] }, plan: { steps } });
-  return pinnedPlan(run.plan, events, runTimes(run, events), { name: 'it', form: 'always' });
+  return toPinnedPlan(run.plan, events, computeRunTimes(run, events), {
+    name: 'it',
+    form: 'always',
+  });
 }
 
 describe('toPinnedPlan', () => {
@@ -34,10 +37,10 @@ describe('toPinnedPlan', () => {
     const [[bursts], [blackHole]] = flaky.steps.map(({ faults }) => faults);
     const faults = [blackHole, bursts];
     const plan = pinned([{ ...planned, faults }]);
-    const moments = (steps, seed) => edgesOf(steps, seed).map(({ atNs }) => atNs);
-    const original = moments([{ ...plan.steps[0], faults }], plan.seed);
+    const getTimes = (steps, seed) => computeBoundaries(steps, seed).map(({ atNs }) => atNs);
+    const original = getTimes([{ ...plan.steps[0], faults }], plan.seed);
     assert.ok(original.length > 20);
-    assert.deepEqual(moments(leaveOut(plan, ['cut#0']).steps, plan.seed + 1), original);
-    assert.deepEqual(moments(leaveOut(plan, ['cut']).steps, plan.seed), [10 * S, 30 * S]);
+    assert.deepEqual(getTimes(removeFaults(plan, ['cut#0']).steps, plan.seed + 1), original);
+    assert.deepEqual(getTimes(removeFaults(plan, ['cut']).steps, plan.seed), [10 * S, 30 * S]);
   });
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { isBeyondLuck, sampleOf } from '../../../src/why/trial.ts';
-import { always, calmHost, during, makeRun } from '../check/make-run.ts';
+import { isFailureRateSignificant, toTrialSample } from '../../../src/why/trial.ts';
+import { always, healthyHostEvents, during, makeRun } from '../check/make-run.ts';
 
 describe('toTrialSample', () => {
-  function outcome(value, { known = null, host = calmHost, ...spec } = {}) {
+  function outcome(value, { known = null, host = healthyHostEvents, ...spec } = {}) {
     const checks = [always('x.n == 1', {}, during('cut'), known)];
     const { run, events } = makeRun({
       signals: { 'x.n': [[0, value]] },
@@ -12,7 +12,7 @@ describe('toTrialSample', () => {
       checks,
       ...spec,
     });
-    return sampleOf(evaluateRun(run, events, host), 'it', '').outcome;
+    return toTrialSample(evaluateRun(run, events, host), 'it', '').outcome;
   }
 
   it('counts an expected failure as a failure', () => {
@@ -28,7 +28,7 @@ describe('toTrialSample', () => {
   });
 
   it('returns unknown for a run that a slow host invalidated', () => {
-    const host = [...calmHost, { wall: 1500, type: 'stood-still', t: 8e9, ms: 6000 }];
+    const host = [...healthyHostEvents, { wall: 1500, type: 'stood-still', t: 8e9, ms: 6000 }];
     for (const [value, known] of [[1], [2], [2, 'yes']]) {
       assert.equal(outcome(value, { host, known }), 'unknown');
     }
@@ -37,9 +37,10 @@ describe('toTrialSample', () => {
 
 describe('isFailureRateSignificant', () => {
   it('requires 3 failures in 3 runs, 4 in 10, and 5 in 100', () => {
-    const fewest = (tries) => [0, 1, 2, 3, 4, 5].find((failures) => isBeyondLuck(failures, tries));
+    const fewest = (tries) =>
+      [0, 1, 2, 3, 4, 5].find((failures) => isFailureRateSignificant(failures, tries));
     assert.deepEqual([3, 4, 10, 13, 14, 100].map(fewest), [3, 4, 4, 4, 4, 5]);
-    assert.ok(isBeyondLuck(100, 100));
+    assert.ok(isFailureRateSignificant(100, 100));
   });
 });
 
@@ -53,8 +54,8 @@ describe('a trial run that failed another check and is incomplete', () => {
       checks: [{ name: 'web', outcome: 'pass', observed: '' }],
       host: { outcome: 'valid' },
       dose: { outcome: 'unknown', problems: ['no packet matched'] },
-    } as unknown as Parameters<typeof sampleOf>[0];
-    assert.deepEqual(sampleOf(result, 'web', 'd'), {
+    } as unknown as Parameters<typeof toTrialSample>[0];
+    assert.deepEqual(toTrialSample(result, 'web', 'd'), {
       outcome: 'unknown',
       observed: 'the check passed, but the run does not count: no packet matched',
       directory: 'd',

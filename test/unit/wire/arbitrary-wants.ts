@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { PROTOCOL_CLASSES } from '../../../src/want/want.ts';
-import type { FrameClass, Impairment, WireWant } from '../../../src/want/want.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../src/want/want.ts';
 
 const ratio = fc.integer({ min: 0, max: 1000 }).map((n) => n / 1000);
 const ns = fc.integer({ min: 1, max: 500_000_000 });
@@ -29,16 +29,16 @@ const impairment: fc.Arbitrary<Impairment> = fc.record(
   { requiredKeys: [] },
 );
 
-const place = fc.record({
+const target = fc.record({
   link: fc.constantFrom('dci', 'l2'),
   direction: fc.constantFrom('a>b', 'b>a'),
   fault: fc.constantFrom('one', 'two#0', 'two#1', 'cut[3]'),
 });
 
 /** Wants of kinds that combine with anything. */
-export const anyWant: fc.Arbitrary<WireWant> = fc
+export const anyEffect: fc.Arbitrary<DesiredEffect> = fc
   .tuple(
-    place,
+    target,
     fc.oneof(
       fc.constant({ kind: 'cut' as const }),
       fc.constant({ kind: 'carrier' as const }),
@@ -60,6 +60,6 @@ export const anyWant: fc.Arbitrary<WireWant> = fc
       }),
     ),
   )
-  .map(([at, what]): WireWant => ({ ...at, ...what }));
+  .map(([at, effect]): DesiredEffect => ({ ...at, ...effect }));
 
-export const anyWants: fc.Arbitrary<WireWant[]> = fc.array(anyWant, { maxLength: 12 });
+export const anyEffects: fc.Arbitrary<DesiredEffect[]> = fc.array(anyEffect, { maxLength: 12 });

@@ -1,6 +1,6 @@
 import type { CraftedFrame } from '../../../want/want.ts';
-import { macBytes } from '../../../mac-address.ts';
-import { ethernet, u16 } from './ethernet.ts';
+import { macToBytes } from '../../../mac-address.ts';
+import { buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** IEEE 802.1D-2004 table 7-10: the Bridge Group Address */
 const BRIDGE_GROUP_ADDRESS = '01:80:c2:00:00:00';
@@ -26,20 +26,20 @@ const RST_DESIGNATED = 0b0111_1100;
  * What a bridge sends that takes itself for the root: a Configuration BPDU (802.1D-1998 9.3.1) or an RST BPDU
  * (802.1D-2004 9.3.3), with root path cost 0 and message age 0.
  */
-export function configBpdu(bpdu: ConfigBpdu): CraftedFrame {
+export function buildConfigBpdu(bpdu: ConfigBpdu): CraftedFrame {
   const { mac, priority, version } = bpdu;
-  const bridgeId = Buffer.concat([u16(priority), macBytes(mac)]);
+  const bridgeId = Buffer.concat([encodeU16BE(priority), macToBytes(mac)]);
   const rapid = version === 'rstp';
-  return frame(
+  return buildBpduFrame(
     mac,
     Buffer.concat([
-      u16(0),
+      encodeU16BE(0),
       Buffer.of(rapid ? 2 : 0, rapid ? 0x02 : 0x00, rapid ? RST_DESIGNATED : 0),
       bridgeId,
       Buffer.alloc(4),
       bridgeId,
-      u16(PORT_ID),
-      ...[0, bpdu.maxAgeNs, bpdu.helloNs, bpdu.forwardDelayNs].map(time),
+      encodeU16BE(PORT_ID),
+      ...[0, bpdu.maxAgeNs, bpdu.helloNs, bpdu.forwardDelayNs].map(encodeTimer),
       // version 1 length, which rapid spanning tree has and says is 0
       ...(rapid ? [Buffer.of(0)] : []),
     ]),
@@ -47,16 +47,16 @@ export function configBpdu(bpdu: ConfigBpdu): CraftedFrame {
 }
 
 /** A Topology Change Notification, 802.1D-1998 9.3.2. */
-export function topologyChangeBpdu(mac: string): CraftedFrame {
-  return frame(mac, Buffer.concat([u16(0), Buffer.of(0, 0x80)]));
+export function buildTopologyChangeBpdu(mac: string): CraftedFrame {
+  return buildBpduFrame(mac, Buffer.concat([encodeU16BE(0), Buffer.of(0, 0x80)]));
 }
 
-function frame(mac: string, bpdu: Buffer): CraftedFrame {
+function buildBpduFrame(mac: string, bpdu: Buffer): CraftedFrame {
   const payload = Buffer.concat([LLC, bpdu]);
-  return ethernet(BRIDGE_GROUP_ADDRESS, mac, payload.length, payload);
+  return buildEthernetFrame(BRIDGE_GROUP_ADDRESS, mac, payload.length, payload);
 }
 
 /** in 1/256 s */
-function time(ns: number): Buffer {
-  return u16(Math.round((ns * 256) / 1e9));
+function encodeTimer(ns: number): Buffer {
+  return encodeU16BE(Math.round((ns * 256) / 1e9));
 }

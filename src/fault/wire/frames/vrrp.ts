@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
-import { addressBytes, familyOf } from '../../../ip-address.ts';
+import { addressBytes, getIpFamily } from '../../../ip-address.ts';
 import type { CraftedFrame } from '../../../want/want.ts';
-import { checksum, ETHER_TYPE, ethernet, u16 } from './ethernet.ts';
+import { internetChecksum, ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** IANA protocol number, and the groups and addresses of RFC 5798 5.1.1.2, 5.1.2.2 and 7.3 */
 const VRRP = 112;
@@ -35,58 +35,65 @@ export interface VrrpAdvert {
 export const PASSWORD_BYTES = 8;
 
 /** VRRPv2 (RFC 3768 5.1) or VRRPv3 over IPv4 or IPv6 (RFC 5798 5.1), from the virtual router's MAC address. */
-export function vrrpAdvert(advert: VrrpAdvert, sequence = 0): CraftedFrame {
-  const family = familyOf(advert.source);
+export function buildVrrpAdvert(advert: VrrpAdvert, sequence = 0): CraftedFrame {
+  const family = getIpFamily(advert.source);
   const mac = `00:00:5e:00:0${family === 'ipv6' ? '2' : '1'}:${hexByte(advert.group)}`;
-  const ip = family === 'ipv6' ? ipv6Packet(advert) : ipv4Packet(advert, sequence);
-  return ethernet(GROUP_MAC[family], mac, ETHER_TYPE[family], ip);
+  const ip = family === 'ipv6' ? buildIpv6Packet(advert) : buildIpv4Packet(advert, sequence);
+  return buildEthernetFrame(GROUP_MAC[family], mac, ETHER_TYPE[family], ip);
 }
 
-function ipv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
+function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
   const [source, group] = [addressBytes(advert.source), addressBytes(GROUP.ipv4)];
-  const length = vrrpBytes(advert, 0).length;
+  const length = encodeVrrp(advert, 0).length;
   // version 2 has no pseudo header in its checksum
-  const pseudo = advert.version === 2 ? [] : [source, group, Buffer.of(0, VRRP), u16(length)];
-  const payload = vrrpBytes(advert, checksum(...pseudo, vrrpBytes(advert, 0)));
+  const pseudoHeader =
+    advert.version === 2 ? [] : [source, group, Buffer.of(0, VRRP), encodeU16BE(length)];
+  const payload = encodeVrrp(advert, internetChecksum(...pseudoHeader, encodeVrrp(advert, 0)));
   const isSigned = advert.isSigned === true;
   const header = (sum: number, precedence = INTERNETWORK_CONTROL): Buffer =>
     Buffer.concat([
       Buffer.of(0x45, precedence),
-      u16(20 + length + (isSigned ? AH_BYTES : 0)),
+      encodeU16BE(20 + length + (isSigned ? AH_BYTES : 0)),
       Buffer.of(0, 0, 0, 0, TTL, isSigned ? AH : VRRP),
-      u16(sum),
+      encodeU16BE(sum),
       source,
       group,
     ]);
-  if (!isSigned) return Buffer.concat([header(checksum(header(0))), payload]);
-  const proof = authenticationHeader(source, sequence, Buffer.alloc(ICV_BYTES));
+  if (!isSigned) return Buffer.concat([header(internetChecksum(header(0))), payload]);
+  const zeroedAuthHeader = buildAuthenticationHeader(source, sequence, Buffer.alloc(ICV_BYTES));
   // what routers on the way may change counts as zero
-  const signed = Buffer.concat([header(0, 0), proof, payload]);
-  const digest = createHmac('md5', authentication(advert.password)).update(signed).digest();
+  const signed = Buffer.concat([header(0, 0), zeroedAuthHeader, payload]);
+  const digest = createHmac('md5', encodePassword(advert.password)).update(signed).digest();
   const icv = digest.subarray(0, ICV_BYTES);
   return Buffer.concat([
-    header(checksum(header(0))),
-    authenticationHeader(source, sequence, icv),
+    header(internetChecksum(header(0))),
+    buildAuthenticationHeader(source, sequence, icv),
     payload,
   ]);
 }
 
 /** RFC 4302 2, with HMAC-MD5-96 (RFC 2403). keepalived has the sender's address as the index of its parameters. */
-function authenticationHeader(source: Buffer, sequence: number, icv: Buffer): Buffer {
+function buildAuthenticationHeader(source: Buffer, sequence: number, icv: Buffer): Buffer {
   const number = Buffer.alloc(4);
   number.writeUInt32BE(sequence);
   return Buffer.concat([Buffer.of(VRRP, AH_BYTES / 4 - 2, 0, 0), source, number, icv]);
 }
 
-function ipv6Packet(advert: VrrpAdvert): Buffer {
+function buildIpv6Packet(advert: VrrpAdvert): Buffer {
   const [source, group] = [addressBytes(advert.source), addressBytes(GROUP.ipv6)];
-  const length = vrrpBytes(advert, 0).length;
+  const length = encodeVrrp(advert, 0).length;
   // RFC 8200 8.1
-  const pseudo = [source, group, u16(0), u16(length), Buffer.of(0, 0, 0, VRRP)];
-  const payload = vrrpBytes(advert, checksum(...pseudo, vrrpBytes(advert, 0)));
+  const pseudoHeader = [
+    source,
+    group,
+    encodeU16BE(0),
+    encodeU16BE(length),
+    Buffer.of(0, 0, 0, VRRP),
+  ];
+  const payload = encodeVrrp(advert, internetChecksum(...pseudoHeader, encodeVrrp(advert, 0)));
   const header = Buffer.concat([
     Buffer.of(0x6c, 0, 0, 0),
-    u16(length),
+    encodeU16BE(length),
     Buffer.of(VRRP, TTL),
     source,
     group,
@@ -94,7 +101,7 @@ function ipv6Packet(advert: VrrpAdvert): Buffer {
   return Buffer.concat([header, payload]);
 }
 
-function vrrpBytes(
+function encodeVrrp(
   { version, group, priority, intervalNs, addresses, password, isSigned }: VrrpAdvert,
   sum: number,
 ): Buffer {
@@ -104,18 +111,18 @@ function vrrpBytes(
           isSigned ? 2 : password === undefined ? 0 : 1,
           Math.max(1, Math.round(intervalNs / 1e9)),
         )
-      : u16(Math.min(0x0fff, Math.max(1, Math.round(intervalNs / 1e7))));
+      : encodeU16BE(Math.min(0x0fff, Math.max(1, Math.round(intervalNs / 1e7))));
   return Buffer.concat([
     Buffer.of((version << 4) | ADVERTISEMENT, group, priority, addresses.length),
     interval,
-    u16(sum),
+    encodeU16BE(sum),
     ...addresses.map(addressBytes),
-    ...(version === 2 ? [authentication(isSigned ? '' : password)] : []),
+    ...(version === 2 ? [encodePassword(isSigned ? '' : password)] : []),
   ]);
 }
 
 /** The rest of it is zeros. */
-function authentication(password = ''): Buffer {
+function encodePassword(password = ''): Buffer {
   const data = Buffer.alloc(PASSWORD_BYTES);
   data.write(password, 'latin1');
   return data;

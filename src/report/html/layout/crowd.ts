@@ -1,57 +1,57 @@
-import type { Place } from './graph.ts';
+import type { NodePosition } from './graph.ts';
 
 /** Points that are near each other: the mean of them, and what they are. */
-interface Cell {
+interface PointCluster {
   readonly x: number;
   readonly y: number;
   readonly count: number;
   /** of the longer side of the box around them */
   readonly width: number;
   /** undefined: they are few */
-  readonly halves: readonly [Cell, Cell] | undefined;
-  readonly places: readonly Place[];
+  readonly halves: readonly [PointCluster, PointCluster] | undefined;
+  readonly points: readonly NodePosition[];
 }
 
-const FEW = 6;
+const MAX_LEAF_POINTS = 6;
 
 /** A cell that is this many of its widths away counts as one point. */
-const FAR = 1;
+const FAR_DISTANCE_RATIO = 1;
 
 /**
  * What all points do to one, by looking at few of them: what is far away counts as one point (Barnes and Hut 1986, with
  * halves instead of quarters).
  */
-export class Crowd {
-  readonly #all: Cell;
+export class BarnesHutTree {
+  readonly #root: PointCluster;
 
-  constructor(places: readonly Place[]) {
-    this.#all = cellOf(places);
+  constructor(points: readonly NodePosition[]) {
+    this.#root = buildCluster(points);
   }
 
   /** What pushes this point, each other by the square of how near it is. */
-  pushOn(at: Place): Place {
+  repulsionAt(at: NodePosition): NodePosition {
     const sum = { x: 0, y: 0 };
-    add(this.#all, at, sum);
+    addClusterForce(this.#root, at, sum);
     return sum;
   }
 }
 
-function add(cell: Cell, at: Place, sum: Place): void {
-  const [dx, dy] = [at.x - cell.x, at.y - cell.y];
+function addClusterForce(cluster: PointCluster, at: NodePosition, sum: NodePosition): void {
+  const [dx, dy] = [at.x - cluster.x, at.y - cluster.y];
   const square = dx * dx + dy * dy;
-  if (cell.width * cell.width < FAR * FAR * square) {
-    const force = cell.count / (square * Math.sqrt(square));
+  if (cluster.width * cluster.width < FAR_DISTANCE_RATIO * FAR_DISTANCE_RATIO * square) {
+    const force = cluster.count / (square * Math.sqrt(square));
     sum.x += dx * force;
     sum.y += dy * force;
-  } else if (cell.halves !== undefined) {
-    add(cell.halves[0], at, sum);
-    add(cell.halves[1], at, sum);
+  } else if (cluster.halves !== undefined) {
+    addClusterForce(cluster.halves[0], at, sum);
+    addClusterForce(cluster.halves[1], at, sum);
   } else {
-    for (const place of cell.places) if (place !== at) addOne(place, at, sum);
+    for (const point of cluster.points) if (point !== at) addPointForce(point, at, sum);
   }
 }
 
-function addOne(from: Place, at: Place, sum: Place): void {
+function addPointForce(from: NodePosition, at: NodePosition, sum: NodePosition): void {
   const [dx, dy] = [at.x - from.x, at.y - from.y];
   const square = Math.max(1e-6, dx * dx + dy * dy);
   const force = 1 / (square * Math.sqrt(square));
@@ -59,28 +59,32 @@ function addOne(from: Place, at: Place, sum: Place): void {
   sum.y += dy * force;
 }
 
-function cellOf(places: readonly Place[]): Cell {
+function buildCluster(points: readonly NodePosition[]): PointCluster {
   let [left, right, top, bottom, x, y] = [Infinity, -Infinity, Infinity, -Infinity, 0, 0];
-  for (const place of places) {
-    left = Math.min(left, place.x);
-    right = Math.max(right, place.x);
-    top = Math.min(top, place.y);
-    bottom = Math.max(bottom, place.y);
-    x += place.x;
-    y += place.y;
+  for (const point of points) {
+    left = Math.min(left, point.x);
+    right = Math.max(right, point.x);
+    top = Math.min(top, point.y);
+    bottom = Math.max(bottom, point.y);
+    x += point.x;
+    y += point.y;
   }
   const width = Math.max(right - left, bottom - top);
-  const count = places.length;
+  const count = points.length;
   const isFirst =
     right - left >= bottom - top
-      ? (place: Place) => place.x < (left + right) / 2
-      : (place: Place) => place.y < (top + bottom) / 2;
-  const halves = count <= FEW || width === 0 ? undefined : halve(places, isFirst);
-  return { x: x / count, y: y / count, count, width, halves, places };
+      ? (point: NodePosition) => point.x < (left + right) / 2
+      : (point: NodePosition) => point.y < (top + bottom) / 2;
+  const halves =
+    count <= MAX_LEAF_POINTS || width === 0 ? undefined : splitCluster(points, isFirst);
+  return { x: x / count, y: y / count, count, width, halves, points };
 }
 
-function halve(places: readonly Place[], isFirst: (place: Place) => boolean): [Cell, Cell] {
-  const [first, second]: [Place[], Place[]] = [[], []];
-  for (const place of places) (isFirst(place) ? first : second).push(place);
-  return [cellOf(first), cellOf(second)];
+function splitCluster(
+  points: readonly NodePosition[],
+  isFirst: (point: NodePosition) => boolean,
+): [PointCluster, PointCluster] {
+  const [first, second]: [NodePosition[], NodePosition[]] = [[], []];
+  for (const point of points) (isFirst(point) ? first : second).push(point);
+  return [buildCluster(first), buildCluster(second)];
 }

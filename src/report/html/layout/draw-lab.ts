@@ -1,31 +1,31 @@
 import type { Topology, TopologyNode } from '../../../lab/topology.ts';
-import { bendsOf, type Box } from './bends.ts';
-import { drawnPlaces } from './drawn-places.ts';
-import type { Graph, Place } from './graph.ts';
-import { placeInTiers } from './place-in-tiers.ts';
-import { placeMany } from './place-many.ts';
-import { tiersOf } from './tiers.ts';
+import { computeBends, type NodeBox } from './bends.ts';
+import { findManualPositions } from './drawn-places.ts';
+import type { Graph, NodePosition } from './graph.ts';
+import { layoutInTiers } from './place-in-tiers.ts';
+import { layoutLargeGraph } from './place-many.ts';
+import { assignTiers } from './tiers.ts';
 
 /** A lab as a drawing, which is the same each time. px. */
-export interface LabDrawn {
+export interface LabLayout {
   readonly width: number;
   readonly height: number;
   /** there is room for the names of few nodes only: the others are dots */
   readonly isLarge: boolean;
   /** of the topology's nodes, in its order */
-  readonly places: readonly Readonly<Place>[];
-  readonly boxes: readonly Box[];
+  readonly places: readonly Readonly<NodePosition>[];
+  readonly boxes: readonly NodeBox[];
   /** of the topology's links, in its order: see bendsOf */
   readonly bends: readonly number[];
 }
 
 /** Up to here nodes are drawn with their names. */
-const MOST_NAMED = 40;
-const DOT: Box = { width: 9, height: 9 };
+const MAX_NAMED_NODES = 40;
+const DOT: NodeBox = { width: 9, height: 9 };
 const CARD_HEIGHT = 38;
-const LEAST_CARD = 62;
+const MIN_CARD_WIDTH = 62;
 /** of a text in a card */
-const MOST_CHARACTERS = 24;
+const MAX_CARD_CHARACTERS = 24;
 /** px between two cards, at least */
 const GAP = { x: 18, y: 34 };
 const ROW_PX = 80;
@@ -33,58 +33,58 @@ const MARGIN = 16;
 /** px between neighbours in a row: room for what a fault does to the link that joins them */
 const LINK_GAP = 78;
 /** A ring of more nodes than this is no row. */
-const WIDE_ROW = 4;
-const LONGEST_ROW = 200;
-const MOST_ROWS = 8;
+const MAX_RING_NODES_IN_ROW = 4;
+const MAX_ROW_NODES = 200;
+const MAX_ROWS = 8;
 
-interface DrawOptions {
+interface LabLayoutOptions {
   /** nodes that are users, where no role says who is one */
   readonly users?: ReadonlySet<string>;
   /** the longest text that stands below the name of a node, in characters */
   readonly textBelow?: (node: string) => number;
 }
 
-export function drawLab(topology: Topology, options: DrawOptions = {}): LabDrawn {
+export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): LabLayout {
   const { users = new Set<string>(), textBelow = () => 0 } = options;
   const { nodes, links } = topology;
   const index = new Map(nodes.map((node, i) => [node.name, i]));
-  const joined = links.map(({ a, b }): readonly [number, number] => [
+  const edges = links.map(({ a, b }): readonly [number, number] => [
     index.get(a.node) ?? 0,
     index.get(b.node) ?? 0,
   ]);
-  const graph = { size: nodes.length, edges: joined.filter(([a, b]) => a !== b) };
-  const isLarge = nodes.length > MOST_NAMED;
-  const boxes = nodes.map((node) => (isLarge ? DOT : cardOf(node, textBelow(node.name))));
-  const drawn = drawnPlaces(topology, graph);
-  const withRoom = (found: readonly Readonly<Place>[]): readonly Readonly<Place>[] =>
-    isLarge ? found : apart(found, boxes);
+  const graph = { size: nodes.length, edges: edges.filter(([a, b]) => a !== b) };
+  const isLarge = nodes.length > MAX_NAMED_NODES;
+  const boxes = nodes.map((node) => (isLarge ? DOT : cardSize(node, textBelow(node.name))));
+  const manual = findManualPositions(topology, graph);
+  const separate = (found: readonly Readonly<NodePosition>[]): readonly Readonly<NodePosition>[] =>
+    isLarge ? found : scaleToSeparate(found, boxes);
   const places =
-    drawn === undefined
-      ? (inTiers(nodes, users, graph, boxes) ?? withRoom(placeMany(graph).places))
-      : withRoom(drawn);
-  const bends = isLarge ? joined.map(() => 0) : bendsOf(places, boxes, joined);
-  return { ...framed(places, boxes, bends), isLarge, boxes, bends };
+    manual === undefined
+      ? (tryTieredLayout(nodes, users, graph, boxes) ?? separate(layoutLargeGraph(graph).places))
+      : separate(manual);
+  const bends = isLarge ? edges.map(() => 0) : computeBends(places, boxes, edges);
+  return { ...fitFrame(places, boxes, bends), isLarge, boxes, bends };
 }
 
-function cardOf({ name }: TopologyNode, textBelow: number): Box {
+function cardSize({ name }: TopologyNode, textBelow: number): NodeBox {
   // longer texts are cut off by the page
   const text = Math.max(
-    Math.min(MOST_CHARACTERS, name.length) * 7,
-    Math.min(MOST_CHARACTERS, textBelow) * 6,
+    Math.min(MAX_CARD_CHARACTERS, name.length) * 7,
+    Math.min(MAX_CARD_CHARACTERS, textBelow) * 6,
   );
-  const width = Math.max(LEAST_CARD, text + 18);
+  const width = Math.max(MIN_CARD_WIDTH, text + 18);
   return { width, height: CARD_HEIGHT };
 }
 
 /** undefined: rows would not show what it is, as of a ring or a long chain. */
-function inTiers(
+function tryTieredLayout(
   nodes: readonly TopologyNode[],
   users: ReadonlySet<string>,
   graph: Graph,
-  boxes: readonly Box[],
-): readonly Place[] | undefined {
+  boxes: readonly NodeBox[],
+): readonly NodePosition[] | undefined {
   const isLarge = boxes[0] === DOT;
-  const tiers = tiersOf(
+  const tiers = assignTiers(
     nodes.map(({ name, labels, image }) => {
       const level = Number.parseFloat(labels['graph-level'] ?? '');
       return {
@@ -103,23 +103,30 @@ function inTiers(
     const tier = tiers[a] ?? 0;
     if (tier === tiers[b]) within[tier] = (within[tier] ?? 0) + 1;
   }
-  const isTangled = sizes.some((size, tier) => size > WIDE_ROW && (within[tier] ?? 0) >= size);
+  const isTangled = sizes.some(
+    (size, tier) => size > MAX_RING_NODES_IN_ROW && (within[tier] ?? 0) >= size,
+  );
   const longest = Math.max(...sizes);
-  if (isTangled || longest > LONGEST_ROW || sizes.length > MOST_ROWS) return undefined;
+  if (isTangled || longest > MAX_ROW_NODES || sizes.length > MAX_ROWS) return undefined;
   const rows = nodes.map(({ labels }, i) => {
     const tier = tiers[i] ?? 0;
-    const own = (boxes[i]?.width ?? 0) + (isLarge ? 4 : GAP.x);
+    const nodeWidth = (boxes[i]?.width ?? 0) + (isLarge ? 4 : GAP.x);
     // few above many: they stand apart, so that their links can be told from each other
-    const width = isLarge ? Math.max(own, (0.6 * own * longest) / (sizes[tier] ?? 1)) : own;
+    const width = isLarge
+      ? Math.max(nodeWidth, (0.6 * nodeWidth * longest) / (sizes[tier] ?? 1))
+      : nodeWidth;
     return { site: labels['site'] ?? labels['graph-group'] ?? '', tier, width };
   });
   // links of a wide row to the next one need room to spread
   const rowHeight = isLarge ? Math.max(ROW_PX, longest * 2.5) : ROW_PX;
-  return placeInTiers(rows, graph, rowHeight, isLarge ? 0 : LINK_GAP);
+  return layoutInTiers(rows, graph, rowHeight, isLarge ? 0 : LINK_GAP);
 }
 
 /** The same picture, so much larger that no two nodes touch. */
-function apart(places: readonly Readonly<Place>[], boxes: readonly Box[]): readonly Place[] {
+function scaleToSeparate(
+  places: readonly Readonly<NodePosition>[],
+  boxes: readonly NodeBox[],
+): readonly NodePosition[] {
   const order = [...places.keys()].sort((a, b) => (places[a]?.x ?? 0) - (places[b]?.x ?? 0));
   let scale = 0;
   for (const [at, i] of order.entries()) {
@@ -138,27 +145,27 @@ function apart(places: readonly Readonly<Place>[], boxes: readonly Box[]): reado
 }
 
 /** With its corner at 0, and room for everything that is drawn. */
-function framed(
-  places: readonly Readonly<Place>[],
-  boxes: readonly Box[],
+function fitFrame(
+  places: readonly Readonly<NodePosition>[],
+  boxes: readonly NodeBox[],
   bends: readonly number[],
-): Pick<LabDrawn, 'width' | 'height' | 'places'> {
-  const least = { x: Infinity, y: Infinity };
-  const most = { x: -Infinity, y: -Infinity };
+): Pick<LabLayout, 'width' | 'height' | 'places'> {
+  const min = { x: Infinity, y: Infinity };
+  const max = { x: -Infinity, y: -Infinity };
   for (const [i, { x, y }] of places.entries()) {
     const { width, height } = boxes[i] ?? DOT;
-    [least.x, least.y] = [Math.min(least.x, x - width / 2), Math.min(least.y, y - height / 2)];
-    [most.x, most.y] = [Math.max(most.x, x + width / 2), Math.max(most.y, y + height / 2)];
+    [min.x, min.y] = [Math.min(min.x, x - width / 2), Math.min(min.y, y - height / 2)];
+    [max.x, max.y] = [Math.max(max.x, x + width / 2), Math.max(max.y, y + height / 2)];
   }
   const bent = bends.reduce((widest, bend) => Math.max(widest, Math.abs(bend)), 0);
   const margin = MARGIN + bent / 2;
   const round = (value: number): number => Math.round(value * 10) / 10;
   return {
-    width: Math.ceil(most.x - least.x + 2 * margin),
-    height: Math.ceil(most.y - least.y + 2 * margin),
+    width: Math.ceil(max.x - min.x + 2 * margin),
+    height: Math.ceil(max.y - min.y + 2 * margin),
     places: places.map(({ x, y }) => ({
-      x: round(x - least.x + margin),
-      y: round(y - least.y + margin),
+      x: round(x - min.x + margin),
+      y: round(y - min.y + margin),
     })),
   };
 }

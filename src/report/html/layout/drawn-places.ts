@@ -1,33 +1,36 @@
 import type { Topology } from '../../../lab/topology.ts';
-import { neighboursOf, type Graph, type Place } from './graph.ts';
+import { adjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
 /** Between nodes that nobody has drawn, px. */
-const ASIDE_PX = 90;
+const SPACING_PX = 90;
 
 /**
  * Where people have put the nodes: by an editor's annotations, else by the labels `graph-posX` and `graph-posY`. Nodes that
  * came later stand below, under their neighbours. undefined: most nodes have no place of their own.
  */
-export function drawnPlaces({ nodes, drawing }: Topology, graph: Graph): Place[] | undefined {
-  const drawn = nodes.map(({ name, labels }): Place | undefined => {
-    const own = drawing?.places ?? {};
-    if (Object.hasOwn(own, name)) return own[name];
+export function findManualPositions(
+  { nodes, drawing }: Topology,
+  graph: Graph,
+): NodePosition[] | undefined {
+  const positions = nodes.map(({ name, labels }): NodePosition | undefined => {
+    const annotated = drawing?.places ?? {};
+    if (Object.hasOwn(annotated, name)) return annotated[name];
     const [x, y] = [labels['graph-posX'], labels['graph-posY']].map((text) =>
       text === undefined || text.trim() === '' ? NaN : Number(text),
     );
     return Number.isFinite(x) && Number.isFinite(y) ? { x: x ?? 0, y: y ?? 0 } : undefined;
   });
-  const known = drawn.filter((place) => place !== undefined);
-  const apart = new Set(known.map(({ x, y }) => `${String(x)} ${String(y)}`));
-  if (apart.size < known.length || 2 * known.length <= nodes.length) return undefined;
-  const below = known.reduce((most, { y }) => Math.max(most, y), -Infinity) + ASIDE_PX;
-  const neighbours = neighboursOf(graph);
+  const known = positions.filter((position) => position !== undefined);
+  const distinct = new Set(known.map(({ x, y }) => `${String(x)} ${String(y)}`));
+  if (distinct.size < known.length || 2 * known.length <= nodes.length) return undefined;
+  const below = known.reduce((max, { y }) => Math.max(max, y), -Infinity) + SPACING_PX;
+  const neighbors = adjacencyLists(graph);
   let last = -Infinity;
-  return drawn.map((place, i) => {
-    if (place !== undefined) return place;
-    const around = (neighbours[i] ?? []).flatMap((other) => drawn[other]?.x ?? []);
-    const mean = around.reduce((sum, x) => sum + x, 0) / Math.max(1, around.length);
-    last = Math.max(last + ASIDE_PX, mean);
+  return positions.map((position, i) => {
+    if (position !== undefined) return position;
+    const neighborXs = (neighbors[i] ?? []).flatMap((other) => positions[other]?.x ?? []);
+    const mean = neighborXs.reduce((sum, x) => sum + x, 0) / Math.max(1, neighborXs.length);
+    last = Math.max(last + SPACING_PX, mean);
     return { x: last, y: below };
   });
 }

@@ -5,23 +5,23 @@ export interface Graph {
   readonly edges: readonly (readonly [number, number])[];
 }
 
-export interface Place {
+export interface NodePosition {
   x: number;
   y: number;
 }
 
 /** Where each node stands in a frame, px. */
-export interface Drawing {
+export interface GraphLayout {
   readonly width: number;
   readonly height: number;
-  readonly places: readonly Readonly<Place>[];
+  readonly places: readonly Readonly<NodePosition>[];
 }
 
-export function neighboursOf({ size, edges }: Graph): readonly (readonly number[])[] {
-  const neighbours = Array.from({ length: size }, (): number[] => []);
+export function adjacencyLists({ size, edges }: Graph): readonly (readonly number[])[] {
+  const neighbors = Array.from({ length: size }, (): number[] => []);
   for (const [a, b] of edges) {
-    neighbours[a]?.push(b);
-    neighbours[b]?.push(a);
+    neighbors[a]?.push(b);
+    neighbors[b]?.push(a);
   }
-  return neighbours;
+  return neighbors;
 }

@@ -1,35 +1,39 @@
 import { coarsen } from './coarsen.ts';
-import { Crowd } from './crowd.ts';
-import type { Graph, Place } from './graph.ts';
+import { BarnesHutTree } from './crowd.ts';
+import type { Graph, NodePosition } from './graph.ts';
 
 const ROUNDS = 30;
-const GOLDEN = Math.PI * (3 - Math.sqrt(5));
+const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
 /**
  * Places of a connected graph: first those of a coarser one, then its nodes around them, pushed and pulled in few
  * rounds (Hu 2005). Links are about 1 long.
  */
-export function placeConnected(graph: Graph): readonly Place[] {
+export function layoutConnectedGraph(graph: Graph): readonly NodePosition[] {
   if (graph.size === 1) return [{ x: 0, y: 0 }];
   const { graph: coarser, groupOf } = coarsen(graph);
-  const centres = placeConnected(coarser);
+  const centers = layoutConnectedGraph(coarser);
   const scale = Math.sqrt(graph.size / coarser.size);
-  const seen = centres.map(() => 0);
-  const places = groupOf.map((group): Place => {
-    const { x = 0, y = 0 } = centres[group] ?? {};
-    const n = (seen[group] = (seen[group] ?? 0) + 1);
-    const [turn, away] = [n * GOLDEN, 0.4 * Math.sqrt(n)];
-    return { x: x * scale + away * Math.cos(turn), y: y * scale + away * Math.sin(turn) };
+  const placedCounts = centers.map(() => 0);
+  const positions = groupOf.map((group): NodePosition => {
+    const { x = 0, y = 0 } = centers[group] ?? {};
+    const n = (placedCounts[group] = (placedCounts[group] ?? 0) + 1);
+    const [angle, radius] = [n * GOLDEN_ANGLE, 0.4 * Math.sqrt(n)];
+    return { x: x * scale + radius * Math.cos(angle), y: y * scale + radius * Math.sin(angle) };
   });
-  for (let round = 0; round < ROUNDS; round += 1) relax(places, graph.edges, 1 - round / ROUNDS);
-  return places;
+  for (let round = 0; round < ROUNDS; round += 1) relax(positions, graph.edges, 1 - round / ROUNDS);
+  return positions;
 }
 
-function relax(places: readonly Place[], edges: Graph['edges'], heat: number): void {
-  const crowd = new Crowd(places);
-  const moves = places.map((place) => crowd.pushOn(place));
+function relax(
+  positions: readonly NodePosition[],
+  edges: Graph['edges'],
+  temperature: number,
+): void {
+  const tree = new BarnesHutTree(positions);
+  const moves = positions.map((position) => tree.repulsionAt(position));
   for (const [a, b] of edges) {
-    const [from, to, one, other] = [places[a], places[b], moves[a], moves[b]];
+    const [from, to, one, other] = [positions[a], positions[b], moves[a], moves[b]];
     if (from === undefined || to === undefined || one === undefined || other === undefined)
       continue;
     const [dx, dy] = [to.x - from.x, to.y - from.y];
@@ -39,11 +43,11 @@ function relax(places: readonly Place[], edges: Graph['edges'], heat: number): v
     other.x -= dx * force;
     other.y -= dy * force;
   }
-  for (const [i, place] of places.entries()) {
+  for (const [i, position] of positions.entries()) {
     const { x, y } = moves[i] ?? { x: 0, y: 0 };
     const size = Math.max(1e-9, Math.sqrt(x * x + y * y));
-    const step = Math.min(size, heat + 0.01);
-    place.x += (x / size) * step;
-    place.y += (y / size) * step;
+    const step = Math.min(size, temperature + 0.01);
+    position.x += (x / size) * step;
+    position.y += (y / size) * step;
   }
 }

@@ -1,4 +1,4 @@
-import { neighboursOf, type Graph, type Place } from './graph.ts';
+import { adjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
 export interface RowNode {
   /** '' where it is at none */
@@ -16,14 +16,14 @@ const SWEEPS = 12;
  *
  * @param aside px between nodes of one row that are linked or at two sites, beside their own room
  */
-export function placeInTiers(
+export function layoutInTiers(
   nodes: readonly RowNode[],
   graph: Graph,
   rowHeight: number,
-  aside: number,
-): readonly Place[] {
-  const neighbours = neighboursOf(graph);
-  const sides = sidesOf(nodes, neighbours);
+  extraGap: number,
+): readonly NodePosition[] {
+  const neighbors = adjacencyLists(graph);
+  const sides = computeSiteOrder(nodes, neighbors);
   const rows: number[][] = [];
   for (const [i, { tier }] of nodes.entries()) (rows[tier] ??= []).push(i);
   // where it stands in its row, then px
@@ -32,9 +32,9 @@ export function placeInTiers(
     row.sort((a, b) => (sides[a] ?? 0) - (sides[b] ?? 0) || a - b);
     for (const [at, node] of row.entries()) x[node] = at - (row.length - 1) / 2;
   }
-  const meanOf = (node: number): number => {
+  const meanNeighborX = (node: number): number => {
     const tier = nodes[node]?.tier;
-    const others = (neighbours[node] ?? []).filter((other) => nodes[other]?.tier !== tier);
+    const others = (neighbors[node] ?? []).filter((other) => nodes[other]?.tier !== tier);
     const sum = others.reduce((total, other) => total + (x[other] ?? 0), 0);
     return others.length === 0 ? (x[node] ?? 0) : sum / others.length;
   };
@@ -42,40 +42,43 @@ export function placeInTiers(
     for (const row of sweep % 2 === 0 ? rows : [...rows].reverse()) {
       // crossings first: orders settle before distances do
       if (sweep < SWEEPS / 2) {
-        const means = new Map(row.map((node) => [node, meanOf(node)]));
+        const means = new Map(row.map((node) => [node, meanNeighborX(node)]));
         row.sort(
           (a, b) =>
             (sides[a] ?? 0) - (sides[b] ?? 0) || (means.get(a) ?? 0) - (means.get(b) ?? 0) || a - b,
         );
       }
-      const apart = row.map((node, i) => {
+      const distances = row.map((node, i) => {
         const before = row[i - 1] ?? node;
-        const room = ((nodes[before]?.width ?? 0) + (nodes[node]?.width ?? 0)) / 2;
-        const isAside = nodes[before]?.site !== nodes[node]?.site;
-        return room + (isAside || neighbours[node]?.includes(before) === true ? aside : 0);
+        const spacing = ((nodes[before]?.width ?? 0) + (nodes[node]?.width ?? 0)) / 2;
+        const isOtherSite = nodes[before]?.site !== nodes[node]?.site;
+        return spacing + (isOtherSite || neighbors[node]?.includes(before) === true ? extraGap : 0);
       });
-      for (const [i, at] of spaced(row.map(meanOf), apart).entries()) x[row[i] ?? 0] = at;
+      for (const [i, at] of enforceSpacing(row.map(meanNeighborX), distances).entries())
+        x[row[i] ?? 0] = at;
     }
   }
   return nodes.map(({ tier }, i) => ({ x: x[i] ?? 0, y: tier * rowHeight }));
 }
 
 /** Sites from left to right by their names; who is at none, or alone at one, stands between those that it is linked to. */
-function sidesOf(
+function computeSiteOrder(
   nodes: readonly RowNode[],
-  neighbours: readonly (readonly number[])[],
+  neighbors: readonly (readonly number[])[],
 ): readonly number[] {
   const sizes = new Map<string, number>();
   for (const { site } of nodes) sizes.set(site, (sizes.get(site) ?? 0) + 1);
   const names = [...sizes].filter(([name, size]) => name !== '' && size > 1).map(([name]) => name);
   names.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const own = nodes.map(({ site }) => names.indexOf(site));
-  return own.map((side, node) => {
+  const siteIndexes = nodes.map(({ site }) => names.indexOf(site));
+  return siteIndexes.map((side, node) => {
     if (side >= 0) return side;
-    const around = (neighbours[node] ?? []).map((other) => own[other] ?? -1).filter((s) => s >= 0);
-    return around.length === 0
+    const neighborSites = (neighbors[node] ?? [])
+      .map((other) => siteIndexes[other] ?? -1)
+      .filter((s) => s >= 0);
+    return neighborSites.length === 0
       ? (names.length - 1) / 2
-      : around.reduce((sum, each) => sum + each, 0) / around.length;
+      : neighborSites.reduce((sum, each) => sum + each, 0) / neighborSites.length;
   });
 }
 
@@ -83,11 +86,14 @@ function sidesOf(
  * As near to what is wished as it goes, in this order, each at least so far from the one before it: least squares, by
  * pooling whoever is too near (Kruskal 1964).
  */
-function spaced(wished: readonly number[], apart: readonly number[]): readonly number[] {
+function enforceSpacing(
+  desired: readonly number[],
+  distances: readonly number[],
+): readonly number[] {
   let before = 0;
-  const offsets = apart.map((distance, i) => (before += i === 0 ? 0 : distance));
+  const offsets = distances.map((distance, i) => (before += i === 0 ? 0 : distance));
   const pools: { sum: number; count: number }[] = [];
-  for (const [i, at] of wished.entries()) {
+  for (const [i, at] of desired.entries()) {
     let pool = { sum: at - (offsets[i] ?? 0), count: 1 };
     for (let last = pools.at(-1); last !== undefined; last = pools.at(-1)) {
       if (last.sum / last.count <= pool.sum / pool.count) break;

@@ -1,5 +1,5 @@
-import { neighboursOf, type Drawing, type Graph, type Place } from './graph.ts';
-import { placeConnected } from './place-connected.ts';
+import { adjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
+import { layoutConnectedGraph } from './place-connected.ts';
 
 /** The page is so wide; a picture that is higher than a screen shows no whole. */
 const FRAME = { width: 1180, height: 760, margin: 24 };
@@ -8,12 +8,15 @@ const FRAME = { width: 1180, height: 760, margin: 24 };
 const GAP = 1;
 
 /** Places of a large lab's nodes, by work that grows little faster than the lab. */
-export function placeMany(graph: Graph): Drawing {
-  const parts = partsOf(graph).map((part) => ({ part, box: level(placeConnected(part.graph)) }));
+export function layoutLargeGraph(graph: Graph): GraphLayout {
+  const parts = findComponents(graph).map((part) => ({
+    part,
+    box: rotateToHorizontal(layoutConnectedGraph(part.graph)),
+  }));
   const area = parts.reduce((sum, { box }) => sum + (box.width + GAP) * (box.height + GAP), 0);
-  const widest = parts.reduce((most, { box }) => Math.max(most, box.width), 0);
+  const widest = parts.reduce((max, { box }) => Math.max(max, box.width), 0);
   const rowWidth = Math.max(widest, Math.sqrt((area * FRAME.width) / FRAME.height));
-  const places = Array.from({ length: graph.size }, (): Place => ({ x: 0, y: 0 }));
+  const places = Array.from({ length: graph.size }, (): NodePosition => ({ x: 0, y: 0 }));
   // in rows, the highest first
   let [left, top, rowHeight, width] = [0, 0, 0, 0];
   for (const { part, box } of parts.sort((a, b) => b.box.height - a.box.height)) {
@@ -27,26 +30,26 @@ export function placeMany(graph: Graph): Drawing {
     rowHeight = Math.max(rowHeight, box.height);
     left += box.width + GAP;
   }
-  return fit({ width, height: top + rowHeight, places });
+  return scaleToFrame({ width, height: top + rowHeight, places });
 }
 
-interface Part {
+interface GraphComponent {
   /** numbers in the whole graph */
   readonly nodes: readonly number[];
   readonly graph: Graph;
 }
 
 /** What links connect, each by itself. */
-function partsOf(graph: Graph): readonly Part[] {
-  const neighbours = neighboursOf(graph);
+function findComponents(graph: Graph): readonly GraphComponent[] {
+  const neighbors = adjacencyLists(graph);
   const at = new Map<number, { readonly part: number; readonly number: number }>();
   const parts: { nodes: number[]; edges: (readonly [number, number])[] }[] = [];
-  for (const first of neighbours.keys()) {
+  for (const first of neighbors.keys()) {
     if (at.has(first)) continue;
     const nodes = [first];
     at.set(first, { part: parts.length, number: 0 });
     for (const node of nodes) {
-      for (const next of neighbours[node] ?? []) {
+      for (const next of neighbors[node] ?? []) {
         if (at.has(next)) continue;
         at.set(next, { part: parts.length, number: nodes.length });
         nodes.push(next);
@@ -63,47 +66,53 @@ function partsOf(graph: Graph): readonly Part[] {
 }
 
 /** Turned so that it is widest from left to right, with its corner at 0. */
-function level(places: readonly Place[]): Drawing {
+function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
   const mean = { x: 0, y: 0 };
   for (const { x, y } of places) {
     mean.x += x / places.length;
     mean.y += y / places.length;
   }
   let [xx, yy, xy] = [0, 0, 0];
-  for (const place of places) {
-    const [x, y] = [place.x - mean.x, place.y - mean.y];
+  for (const position of places) {
+    const [x, y] = [position.x - mean.x, position.y - mean.y];
     xx += x * x;
     yy += y * y;
     xy += x * y;
   }
-  const turn = -Math.atan2(2 * xy, xx - yy) / 2;
-  const [cos, sin] = [Math.cos(turn), Math.sin(turn)];
-  const turned = places.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
-  const least = { x: Infinity, y: Infinity };
-  const most = { x: -Infinity, y: -Infinity };
-  for (const { x, y } of turned) {
-    [least.x, least.y] = [Math.min(least.x, x), Math.min(least.y, y)];
-    [most.x, most.y] = [Math.max(most.x, x), Math.max(most.y, y)];
+  const angle = -Math.atan2(2 * xy, xx - yy) / 2;
+  const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
+  const rotated = places.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
+  const min = { x: Infinity, y: Infinity };
+  const max = { x: -Infinity, y: -Infinity };
+  for (const { x, y } of rotated) {
+    [min.x, min.y] = [Math.min(min.x, x), Math.min(min.y, y)];
+    [max.x, max.y] = [Math.max(max.x, x), Math.max(max.y, y)];
   }
   return {
-    width: most.x - least.x,
-    height: most.y - least.y,
-    places: turned.map(({ x, y }) => ({ x: x - least.x, y: y - least.y })),
+    width: max.x - min.x,
+    height: max.y - min.y,
+    places: rotated.map(({ x, y }) => ({ x: x - min.x, y: y - min.y })),
   };
 }
 
 /** Into the frame, as large as it fits. */
-function fit({ width, height, places }: Drawing): Drawing {
-  const room = { width: FRAME.width - 2 * FRAME.margin, height: FRAME.height - 2 * FRAME.margin };
-  const scale = Math.min(room.width / Math.max(width, 1), room.height / Math.max(height, 1));
-  const aside = (FRAME.width - width * scale) / 2;
-  const tenths = (value: number): number => Math.round(value * 10) / 10;
+function scaleToFrame({ width, height, places }: GraphLayout): GraphLayout {
+  const available = {
+    width: FRAME.width - 2 * FRAME.margin,
+    height: FRAME.height - 2 * FRAME.margin,
+  };
+  const scale = Math.min(
+    available.width / Math.max(width, 1),
+    available.height / Math.max(height, 1),
+  );
+  const offsetX = (FRAME.width - width * scale) / 2;
+  const roundToTenths = (value: number): number => Math.round(value * 10) / 10;
   return {
     width: FRAME.width,
     height: Math.ceil(height * scale) + 2 * FRAME.margin,
     places: places.map(({ x, y }) => ({
-      x: tenths(aside + x * scale),
-      y: tenths(FRAME.margin + y * scale),
+      x: roundToTenths(offsetX + x * scale),
+      y: roundToTenths(FRAME.margin + y * scale),
     })),
   };
 }

@@ -1,7 +1,7 @@
-import { neighboursOf, type Graph } from './graph.ts';
+import { adjacencyLists, type Graph } from './graph.ts';
 
 /** Roles whose nodes stand at the edge of a network, where its users are. */
-const USERS = /client|user|host|desktop|phone/iu;
+const USER_ROLES = /client|user|host|desktop|phone/iu;
 
 export interface TieredNode {
   readonly role: string;
@@ -16,50 +16,53 @@ export interface TieredNode {
  * The row that each node stands in, from 0 at the top: users, then what is one link away from them, and so on, so that links
  * join neighbouring rows or stay within one. Where nobody is known to be a user, whoever has the fewest links is at the bottom.
  */
-export function tiersOf(nodes: readonly TieredNode[], graph: Graph): readonly number[] {
+export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonly number[] {
   if (nodes.every(({ tier }) => tier !== undefined)) {
-    return ranked(nodes.map(({ tier = 0 }) => tier));
+    return toRanks(nodes.map(({ tier = 0 }) => tier));
   }
-  const neighbours = neighboursOf(graph);
+  const neighbors = adjacencyLists(graph);
   const tiers = nodes.map((): number | undefined => undefined);
   const spread = (from: readonly number[]): void => {
-    let edge = from;
-    for (let tier = 0; edge.length > 0; tier += 1) {
-      for (const node of edge) tiers[node] = tier;
-      const next = new Set(edge.flatMap((node) => neighbours[node] ?? []));
-      edge = [...next].filter((node) => tiers[node] === undefined);
+    let frontier = from;
+    for (let tier = 0; frontier.length > 0; tier += 1) {
+      for (const node of frontier) tiers[node] = tier;
+      const next = new Set(frontier.flatMap((node) => neighbors[node] ?? []));
+      frontier = [...next].filter((node) => tiers[node] === undefined);
     }
   };
-  const byRole = nodes.flatMap(({ role }, i) => (USERS.test(role) ? [i] : []));
+  const byRole = nodes.flatMap(({ role }, i) => (USER_ROLES.test(role) ? [i] : []));
   // and hosts like them
   const images = new Set(nodes.flatMap(({ isServed, image }) => (isServed ? image : [])));
   const served = nodes.flatMap(({ isServed, image }, i) =>
-    isServed || (images.has(image) && neighbours[i]?.length === 1) ? [i] : [],
+    isServed || (images.has(image) && neighbors[i]?.length === 1) ? [i] : [],
   );
   const users = byRole.length > 0 ? byRole : served;
   spread(users);
   // parts of the lab without any
   for (const start of nodes.keys()) {
     if (tiers[start] !== undefined) continue;
-    const part = reached(start, neighbours);
-    const linksOf = (node: number): number => neighbours[node]?.length ?? 0;
-    const fewest = part.reduce((least, node) => Math.min(least, linksOf(node)), Infinity);
-    spread(part.filter((node) => linksOf(node) === fewest));
+    const component = findReachable(start, neighbors);
+    const degree = (node: number): number => neighbors[node]?.length ?? 0;
+    const minDegree = component.reduce((min, node) => Math.min(min, degree(node)), Infinity);
+    spread(component.filter((node) => degree(node) === minDegree));
   }
   const found = tiers.map((tier) => tier ?? 0);
-  const last = found.reduce((most, tier) => Math.max(most, tier), 0);
+  const last = found.reduce((max, tier) => Math.max(max, tier), 0);
   return users.length > 0 ? found : found.map((tier) => last - tier);
 }
 
 /** 10, 30, 30 are the tiers 0, 1, 1 */
-function ranked(levels: readonly number[]): readonly number[] {
+function toRanks(levels: readonly number[]): readonly number[] {
   const order = [...new Set(levels)].sort((a, b) => a - b);
   const rankOf = new Map(order.map((level, rank) => [level, rank]));
   return levels.map((level) => rankOf.get(level) ?? 0);
 }
 
-function reached(start: number, neighbours: readonly (readonly number[])[]): readonly number[] {
+function findReachable(
+  start: number,
+  neighbors: readonly (readonly number[])[],
+): readonly number[] {
   const found = new Set([start]);
-  for (const node of found) for (const next of neighbours[node] ?? []) found.add(next);
+  for (const node of found) for (const next of neighbors[node] ?? []) found.add(next);
   return [...found];
 }

@@ -1,49 +1,49 @@
-import { doseText } from '../../../check/dose-text.ts';
+import { formatVerificationValue } from '../../../check/dose-text.ts';
 import type { FaultKind } from '../../../fault/fault.ts';
-import type { ShownState } from '../../../observe/shown.ts';
-import type { AskedDose } from '../../../want/want.ts';
-import { ofAnyVersion } from './of-any-version.ts';
+import type { DiagramSignalState } from '../../../observe/shown.ts';
+import type { ExpectedEffect } from '../../../want/want.ts';
+import { tolerateOldParams } from './of-any-version.ts';
 
 /** Longer descriptions stand under the pointer, and the kind's name in the picture. */
-const MOST_CHARACTERS = 24;
+const MAX_CHARACTERS = 24;
 
 /**
  * What a fault does, short enough for the middle of a link: 'cut', 'loss 30%, delay 20 ms'.
  *
  * @param described its own description, as the plan has it
  */
-export function faultState(
+export function toFaultLabel(
   kind: FaultKind<unknown>,
   params: unknown,
-  described: string,
-): ShownState {
-  const asked = ofAnyVersion(() => kind.asks?.(params)) ?? [];
-  const takesAll =
-    asked.some(({ quantity }) => quantity === 'cut' || quantity === 'carrier') ||
+  description: string,
+): DiagramSignalState {
+  const effects = tolerateOldParams(() => kind.asks?.(params)) ?? [];
+  const isTotalOutage =
+    effects.some(({ quantity }) => quantity === 'cut' || quantity === 'carrier') ||
     (kind.acts === 'node' && kind.takes !== undefined);
-  const look = takesAll ? 'bad' : 'wait';
-  if (kind.acts === 'wire' && ofAnyVersion(() => kind.ofClass?.(params)) !== true) {
-    const words = asked.flatMap((dose) => wordsOf(dose, takesAll));
-    if (words.length > 0) return { say: words.join(', '), look };
+  const look = isTotalOutage ? 'bad' : 'wait';
+  if (kind.acts === 'wire' && tolerateOldParams(() => kind.ofClass?.(params)) !== true) {
+    const labels = effects.flatMap((effect) => formatEffect(effect, isTotalOutage));
+    if (labels.length > 0) return { say: labels.join(', '), look };
   }
-  const isShort = described.length <= MOST_CHARACTERS;
-  return { say: isShort ? described : kind.name.replaceAll('-', ' '), look };
+  const isShort = description.length <= MAX_CHARACTERS;
+  return { say: isShort ? description : kind.name.replaceAll('-', ' '), look };
 }
 
-function wordsOf(dose: AskedDose, takesAll: boolean): string | readonly [] {
-  switch (dose.quantity) {
+function formatEffect(effect: ExpectedEffect, isTotalOutage: boolean): string | readonly [] {
+  switch (effect.quantity) {
     case 'cut':
       return 'cut';
     case 'carrier':
       return 'no carrier';
     case 'loss':
-      return takesAll ? [] : `loss ${doseText('loss', dose.ratio)}`;
+      return isTotalOutage ? [] : `loss ${formatVerificationValue('loss', effect.ratio)}`;
     case 'duplicate':
-      return `duplicates ${doseText('duplicate', dose.ratio)}`;
+      return `duplicates ${formatVerificationValue('duplicate', effect.ratio)}`;
     case 'delay':
-      return `delay ${doseText('delay', dose.ns)}`;
+      return `delay ${formatVerificationValue('delay', effect.ns)}`;
     case 'rate':
-      return doseText('rate', dose.bitPerSec);
+      return formatVerificationValue('rate', effect.bitPerSec);
     default:
       return [];
   }

@@ -1,4 +1,4 @@
-import type { ShownPlace, ShownState } from '../../../observe/shown.ts';
+import type { DiagramSignalTarget, DiagramSignalState } from '../../../observe/shown.ts';
 
 /** The lab as a drawing, and what changes in it. Plain JSON; px, and ms since ready. */
 export interface PageNetwork {
@@ -8,9 +8,9 @@ export interface PageNetwork {
   readonly height: number;
   readonly nodes: readonly PageNode[];
   readonly links: readonly PageLink[];
-  readonly shown: readonly PageShown[];
+  readonly shown: readonly PageOverlay[];
   /** what `as` of those says, each once */
-  readonly states: readonly Readonly<Record<string, ShownState>>[];
+  readonly states: readonly Readonly<Record<string, DiagramSignalState>>[];
   /** why nodes do not stand where people have put them */
   readonly problem?: string;
 }
@@ -26,20 +26,20 @@ export interface PageNode {
 
 export interface PageLink {
   readonly id: string;
-  readonly a: PageEnd;
-  readonly b: PageEnd;
+  readonly a: PageLinkEnd;
+  readonly b: PageLinkEnd;
   /** by how much its middle is aside; absent: it is straight */
   readonly bend?: number;
 }
 
-export interface PageEnd {
+export interface PageLinkEnd {
   readonly node: string;
   readonly interface: string;
 }
 
 /** A part of the lab that there is something to say of, at times. */
-export interface PageShown {
-  readonly at: PagePlace;
+export interface PageOverlay {
+  readonly at: PageOverlayTarget;
   /** the signal, or the step whose fault it is */
   readonly by: string;
   readonly sole?: string;
@@ -51,8 +51,8 @@ export interface PageShown {
   readonly about?: string;
 }
 
-export type PagePlace =
-  | ShownPlace
+export type PageOverlayTarget =
+  | DiagramSignalTarget
   /** frames that enter at the first end of the link, or at the second */
   | { readonly type: 'way'; readonly link: string; readonly direction: 'a>b' | 'b>a' };
 

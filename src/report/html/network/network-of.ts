@@ -1,15 +1,15 @@
 import type { RunTimes } from '../../../check/run-times.ts';
 import type { SignalHistories } from '../../../check/signal-history.ts';
 import type { Span } from '../../../check/truth.ts';
-import type { ShownState } from '../../../observe/shown.ts';
+import type { DiagramSignalState } from '../../../observe/shown.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../record/events.ts';
-import { drawLab } from '../layout/draw-lab.ts';
+import { layoutLab } from '../layout/draw-lab.ts';
 import type { PageLane } from '../page-data.ts';
 import type { PageNetwork } from './network-data.ts';
-import { shownFaults } from './shown-faults.ts';
-import { shownLife } from './shown-life.ts';
-import { allShown, shownSignals } from './shown-signals.ts';
+import { buildFaultOverlays } from './shown-faults.ts';
+import { buildLifecycleOverlays } from './shown-life.ts';
+import { collectOverlayDefinitions, buildSignalOverlays } from './shown-signals.ts';
 
 interface NetworkSource {
   readonly plan: Plan;
@@ -22,21 +22,21 @@ interface NetworkSource {
 }
 
 /** The picture of the lab, with all that can be said of its parts at any moment of the run. */
-export function networkOf(source: NetworkSource): PageNetwork {
+export function buildPageNetwork(source: NetworkSource): PageNetwork {
   const { plan, events, times, span } = source;
   const { topology } = plan;
-  const numbers = new Map<string, number>();
-  const states: Readonly<Record<string, ShownState>>[] = [];
-  const stateOf = (as: Readonly<Record<string, ShownState>>): number => {
+  const indexByKey = new Map<string, number>();
+  const states: Readonly<Record<string, DiagramSignalState>>[] = [];
+  const internStates = (as: Readonly<Record<string, DiagramSignalState>>): number => {
     const key = JSON.stringify(as);
-    const known = numbers.get(key);
-    if (known !== undefined) return known;
-    numbers.set(key, states.length);
+    const index = indexByKey.get(key);
+    if (index !== undefined) return index;
+    indexByKey.set(key, states.length);
     return states.push(as) - 1;
   };
-  const ofSignals = allShown(plan);
-  const faults = shownFaults(plan, events, times, stateOf);
-  const isTaken = (node: string, atNs: number): boolean =>
+  const definitions = collectOverlayDefinitions(plan);
+  const faults = buildFaultOverlays(plan, events, times, internStates);
+  const hasNodeFault = (node: string, atNs: number): boolean =>
     faults.some(
       ({ at, by }) =>
         at.type === 'node' &&
@@ -45,18 +45,18 @@ export function networkOf(source: NetworkSource): PageNetwork {
     );
   const shown = [
     ...faults,
-    ...shownLife(events, span, isTaken, stateOf),
-    ...shownSignals(ofSignals, source, stateOf),
+    ...buildLifecycleOverlays(events, span, hasNodeFault, internStates),
+    ...buildSignalOverlays(definitions, source, internStates),
   ];
   // what can hold at once: leader, and has the address
   const longest = new Map<string, number>();
   for (const { at, as } of shown) {
     if (at.type !== 'node') continue;
-    const words = Object.values(states[as] ?? {}).map(({ say }) => say.length + 2);
-    longest.set(at.node, (longest.get(at.node) ?? -2) + Math.max(0, ...words));
+    const labelLengths = Object.values(states[as] ?? {}).map(({ say }) => say.length + 2);
+    longest.set(at.node, (longest.get(at.node) ?? -2) + Math.max(0, ...labelLengths));
   }
-  const { places, boxes, bends, ...frame } = drawLab(topology, {
-    users: new Set(ofSignals.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
+  const { places, boxes, bends, ...frame } = layoutLab(topology, {
+    users: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
     textBelow: (node) => longest.get(node) ?? 0,
   });
   return {

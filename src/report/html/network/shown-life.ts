@@ -1,7 +1,7 @@
 import type { Span } from '../../../check/truth.ts';
-import type { ShownState } from '../../../observe/shown.ts';
+import type { DiagramSignalState } from '../../../observe/shown.ts';
 import type { RunEvent } from '../../../record/events.ts';
-import type { PageShown } from './network-data.ts';
+import type { PageOverlay } from './network-data.ts';
 
 const FENCED = 'fenced';
 
@@ -11,40 +11,40 @@ const FENCED = 'fenced';
  *
  * @param isTaken whether a fault that acts on a node is in force there
  */
-export function shownLife(
+export function buildLifecycleOverlays(
   events: readonly RunEvent[],
   span: Span,
-  isTaken: (node: string, atNs: number) => boolean,
-  stateOf: (as: Readonly<Record<string, ShownState>>) => number,
-): readonly PageShown[] {
-  const lives = new Map<
+  hasNodeFault: (node: string, atNs: number) => boolean,
+  internStates: (as: Readonly<Record<string, DiagramSignalState>>) => number,
+): readonly PageOverlay[] {
+  const histories = new Map<
     string,
     { readonly node: string; readonly steps: (number | string | null)[] }
   >();
-  const set = (node: string, what: string, t: number, value: string | null): void => {
-    const key = JSON.stringify([node, what]);
-    const life = lives.get(key) ?? { node, steps: [] };
-    if (life.steps.length === 0 && value === null) return;
-    lives.set(key, life);
-    life.steps.push(Math.max(t, span.fromNs) / 1e6, value);
+  const set = (node: string, service: string, t: number, value: string | null): void => {
+    const key = JSON.stringify([node, service]);
+    const history = histories.get(key) ?? { node, steps: [] };
+    if (history.steps.length === 0 && value === null) return;
+    histories.set(key, history);
+    history.steps.push(Math.max(t, span.fromNs) / 1e6, value);
   };
   for (const event of events) {
     // what ends with the lab says nothing
     if (event.t > span.toNs) break;
     if (event.type === 'node-down') {
-      const why =
-        event.end !== undefined ? 'exited' : isTaken(event.node, event.t) ? 'off' : FENCED;
-      set(event.node, '', event.t, why);
+      const reason =
+        event.end !== undefined ? 'exited' : hasNodeFault(event.node, event.t) ? 'off' : FENCED;
+      set(event.node, '', event.t, reason);
     } else if (event.type === 'node-up') set(event.node, '', event.t, null);
     else if (event.type === 'service-exited') {
       set(event.node, event.service, event.t, `${event.service} exited`);
     } else if (event.type === 'service-started') set(event.node, event.service, event.t, null);
   }
-  return [...lives.values()].map(({ node, steps }) => {
-    const said = [...new Set(steps.filter((value) => typeof value === 'string'))];
+  return [...histories.values()].map(({ node, steps }) => {
+    const labels = [...new Set(steps.filter((value) => typeof value === 'string'))];
     const as = Object.fromEntries(
-      said.map((say): [string, ShownState] => [say, { say, look: 'bad' }]),
+      labels.map((say): [string, DiagramSignalState] => [say, { say, look: 'bad' }]),
     );
-    return { at: { type: 'node', node }, by: '', as: stateOf(as), steps };
+    return { at: { type: 'node', node }, by: '', as: internStates(as), steps };
   });
 }

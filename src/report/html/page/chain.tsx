@@ -1,10 +1,14 @@
-import { eventText, momentText, omittedText } from '../../chain/chain-lines.ts';
+import {
+  formatChainEvent,
+  formatChainEventTime,
+  formatOmittedEvents,
+} from '../../chain/chain-lines.ts';
 import type { ReportChain } from '../../report.ts';
-import { lookAt } from './state.ts';
-import { glued } from './words.ts';
+import { focusSpan } from './state.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** The chain of events under a failed check; each moment leads to the timeline. */
-export function Chain({
+export function EventChain({
   chain,
   isOpen,
 }: {
@@ -19,19 +23,19 @@ export function Chain({
           <li key={i} class={`chain-${event.type}`}>
             <button
               type="button"
-              aria-label={`Show ${momentText(event)} in the timeline`}
+              aria-label={`Show ${formatChainEventTime(event)} in the timeline`}
               onClick={() => {
-                lookAt({ fromMs: event.atMs, toMs: event.atMs }, eventText(event));
+                focusSpan({ fromMs: event.atMs, toMs: event.atMs }, formatChainEvent(event));
               }}
             >
-              {momentText(event)}
+              {formatChainEventTime(event)}
             </button>
-            <span>{glued(eventText(event))}</span>
+            <span>{withNonBreakingUnits(formatChainEvent(event))}</span>
           </li>
         ))}
       </ol>
       <p class="chain-note">
-        {chain.omitted > 0 && `${omittedText(chain)} `}
+        {chain.omitted > 0 && `${formatOmittedEvents(chain)} `}
         Run <code>chaos why</code> to find the step that caused the failure.
       </p>
     </details>

@@ -1,19 +1,19 @@
-import { countText } from '../../../check/words.ts';
-import { budgetText, marginText, msText, spanMsText } from '../../figures.ts';
+import { formatCount } from '../../../check/words.ts';
+import { formatBudget, formatMargin, formatMs, formatSpanMs } from '../../figures.ts';
 import type { ReportCheck } from '../../report.ts';
-import type { FurtherViolations } from '../page-data.ts';
-import { Chain } from './chain.tsx';
+import type { OmittedViolations } from '../page-data.ts';
+import { EventChain } from './chain.tsx';
 import { CollapsedSection } from './collapsed-section.tsx';
-import { data, lookAt } from './state.ts';
-import { violationText } from './violations.ts';
-import { glued } from './words.ts';
+import { data, focusSpan } from './state.ts';
+import { describeViolation } from './violations.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** more violations than this are in the strip, and not as buttons */
-const MOST_BUTTONS = 5;
+const MAX_BUTTONS = 5;
 
-type Outcome = ReportCheck['outcome'];
+type ReportCheckOutcome = ReportCheck['outcome'];
 
-const OUTCOME_LABELS: Readonly<Record<Outcome, string>> = {
+const CHECK_OUTCOME_LABELS: Readonly<Record<ReportCheckOutcome, string>> = {
   fail: 'Failed',
   inconclusive: 'Inconclusive',
   known: 'Expected failure',
@@ -52,13 +52,13 @@ export function OtherChecks() {
   );
 }
 
-interface GroupProps {
+interface CheckGroupProps {
   readonly id: string;
   readonly title: string;
-  readonly outcome: Outcome;
+  readonly outcome: ReportCheckOutcome;
 }
 
-function OpenChecks({ id, title, outcome }: GroupProps) {
+function OpenChecks({ id, title, outcome }: CheckGroupProps) {
   const checks = checksWith(outcome);
   if (checks.length === 0) return null;
   return (
@@ -69,10 +69,10 @@ function OpenChecks({ id, title, outcome }: GroupProps) {
   );
 }
 
-function CollapsedChecks({ id, title, outcome }: GroupProps) {
+function CollapsedChecks({ id, title, outcome }: CheckGroupProps) {
   const checks = checksWith(outcome);
   if (checks.length === 0) return null;
-  const summary = `${String(checks.length)} of ${countText(data.report.checks.length, 'check')}`;
+  const summary = `${String(checks.length)} of ${formatCount(data.report.checks.length, 'check')}`;
   return (
     <CollapsedSection id={id} title={title} summary={summary}>
       <CheckList checks={checks} />
@@ -80,7 +80,7 @@ function CollapsedChecks({ id, title, outcome }: GroupProps) {
   );
 }
 
-function checksWith(outcome: Outcome): readonly ReportCheck[] {
+function checksWith(outcome: ReportCheckOutcome): readonly ReportCheck[] {
   return data.report.checks.filter((check) => check.outcome === outcome);
 }
 
@@ -88,34 +88,34 @@ function CheckList({ checks }: { readonly checks: readonly ReportCheck[] }) {
   return (
     <ul class="checks">
       {checks.map((check) => (
-        <Check key={check.name} check={check} />
+        <CheckCard key={check.name} check={check} />
       ))}
     </ul>
   );
 }
 
-function Check({ check }: { readonly check: ReportCheck }) {
-  const margin = marginText(check.margin);
+function CheckCard({ check }: { readonly check: ReportCheck }) {
+  const margin = formatMargin(check.margin);
   const isPending = data.isGoingOn === true && check.outcome === 'inconclusive';
   return (
     <li class={`check ${check.outcome}`}>
       <div class="check-what">
         <h3>
           <span class={`badge ${check.outcome}`}>
-            {isPending ? 'Pending' : OUTCOME_LABELS[check.outcome]}
+            {isPending ? 'Pending' : CHECK_OUTCOME_LABELS[check.outcome]}
           </span>{' '}
           “{check.name}”
         </h3>
         <p class="expected">
-          Expected: <code>{glued(check.expected)}</code>
+          Expected: <code>{withNonBreakingUnits(check.expected)}</code>
         </p>
         <p class="observed">
-          <span class="dim">Observed:</span> {glued(check.observed)}{' '}
-          {margin !== '' && <span class="margin">(margin: {glued(margin)})</span>}
+          <span class="dim">Observed:</span> {withNonBreakingUnits(check.observed)}{' '}
+          {margin !== '' && <span class="margin">(margin: {withNonBreakingUnits(margin)})</span>}
         </p>
         {check.notes.map((note) => (
           <p class="note" key={note}>
-            {glued(note)}
+            {withNonBreakingUnits(note)}
           </p>
         ))}
       </div>
@@ -123,13 +123,13 @@ function Check({ check }: { readonly check: ReportCheck }) {
         {check.budget
           .filter(({ allowed }) => allowed > 0)
           .map((use) => (
-            <Meter key={use.of} use={use} outcome={check.outcome} />
+            <BudgetMeter key={use.of} use={use} outcome={check.outcome} />
           ))}
-        <Strip check={check} />
-        <Violations check={check} />
+        <WindowStrip check={check} />
+        <ViolationButtons check={check} />
       </div>
       {check.chain !== undefined && (
-        <Chain chain={check.chain} isOpen={check.outcome === 'known'} />
+        <EventChain chain={check.chain} isOpen={check.outcome === 'known'} />
       )}
       {check.excerpt.length > 0 && (
         <details class="excerpt">
@@ -152,40 +152,40 @@ function lineClass(line: string): string {
   return line.includes('  LOST') ? 'lost' : '';
 }
 
-interface MeterProps {
+interface BudgetMeterProps {
   readonly use: ReportCheck['budget'][number];
   readonly outcome: string;
 }
 
 /** What was spent of a budget; the line is what was allowed. */
-function Meter({ use, outcome }: MeterProps) {
+function BudgetMeter({ use, outcome }: BudgetMeterProps) {
   const observed = use.observed ?? Infinity;
   const over = observed > use.allowed;
   const full =
     Math.max(use.allowed, Number.isFinite(observed) ? observed : use.allowed * 1.25) * 1.12;
-  const share = Math.min(1, observed / full) * 100;
+  const percent = Math.min(1, observed / full) * 100;
   return (
     <div class={`meter ${over ? 'over' : 'within'} ${outcome}`}>
       <span class="meter-name">{LIMIT_LABELS[use.of]}</span>
       <span class="meter-bar" aria-hidden="true">
-        <span class="meter-fill" style={{ width: `${String(share)}%` }} />
+        <span class="meter-fill" style={{ width: `${String(percent)}%` }} />
         <span class="meter-limit" style={{ left: `${String((use.allowed / full) * 100)}%` }} />
       </span>
-      <span class="meter-text">{useText(use)}</span>
+      <span class="meter-text">{formatBudgetUse(use)}</span>
     </div>
   );
 }
 
-function useText(use: ReportCheck['budget'][number]): string {
+function formatBudgetUse(use: ReportCheck['budget'][number]): string {
   if (use.unit === 'episodes') return `${String(use.observed ?? 0)} (limit ${String(use.allowed)})`;
   const missing = data.isGoingOn === true ? 'pending' : 'never';
-  return `${use.observed === null ? missing : msText(use.observed)} (limit ${msText(use.allowed)})`;
+  return `${use.observed === null ? missing : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
 }
 
 /** The whole run as a strip: the window that was judged, and what went wrong in it. */
-function Strip({ check }: { readonly check: ReportCheck }) {
+function WindowStrip({ check }: { readonly check: ReportCheck }) {
   const { window } = check;
-  const violations = [...check.violations, ...furtherOf(check).spans];
+  const violations = [...check.violations, ...getOmittedViolations(check).spans];
   const whole = data.span;
   if (window === null) return null;
   const width = whole.toMs - whole.fromMs;
@@ -193,11 +193,11 @@ function Strip({ check }: { readonly check: ReportCheck }) {
   const path = violations
     .map(
       ({ fromMs, toMs }) =>
-        `M${at(x(fromMs))} 1h${at(Math.max(1.5, x(toMs) - x(fromMs)))}v10h-${at(Math.max(1.5, x(toMs) - x(fromMs)))}z`,
+        `M${formatPx(x(fromMs))} 1h${formatPx(Math.max(1.5, x(toMs) - x(fromMs)))}v10h-${formatPx(Math.max(1.5, x(toMs) - x(fromMs)))}z`,
     )
     .join('');
   const isMoment = window.fromMs === window.toMs;
-  const said = `Evaluated ${isMoment ? 'at' : 'during'} ${spanMsText(window)}: ${budgetText(check.budget) || check.observed}`;
+  const label = `Evaluated ${isMoment ? 'at' : 'during'} ${formatSpanMs(window)}: ${formatBudget(check.budget) || check.observed}`;
   return (
     <div class="meter">
       <span class="meter-name">{isMoment ? 'At' : 'Window'}</span>
@@ -206,48 +206,48 @@ function Strip({ check }: { readonly check: ReportCheck }) {
         viewBox="0 0 400 12"
         preserveAspectRatio="none"
         role="img"
-        aria-label={said}
+        aria-label={label}
       >
         <rect class="strip-run" x="0" y="5" width="400" height="2" />
         <rect
           class="strip-window"
-          x={at(x(window.fromMs))}
+          x={formatPx(x(window.fromMs))}
           y="3"
-          width={at(Math.max(2, x(window.toMs) - x(window.fromMs)))}
+          width={formatPx(Math.max(2, x(window.toMs) - x(window.fromMs)))}
           height="6"
         />
         {path !== '' && <path class="strip-bad" d={path} />}
       </svg>
-      <span class="meter-text dim">{spanMsText(window)}</span>
+      <span class="meter-text dim">{formatSpanMs(window)}</span>
     </div>
   );
 }
 
-function furtherOf(check: ReportCheck): FurtherViolations {
+function getOmittedViolations(check: ReportCheck): OmittedViolations {
   return data.further[data.report.checks.indexOf(check)] ?? { count: 0, spans: [] };
 }
 
-function at(px: number): string {
+function formatPx(px: number): string {
   return px.toFixed(1);
 }
 
-function Violations({ check }: { readonly check: ReportCheck }) {
+function ViolationButtons({ check }: { readonly check: ReportCheck }) {
   const { violations } = check;
   if (violations.length === 0) return null;
-  const more = violations.length + furtherOf(check).count - MOST_BUTTONS;
+  const more = violations.length + getOmittedViolations(check).count - MAX_BUTTONS;
   return (
     <p class="when">
       <span>{`${violations.length === 1 ? 'Violation' : 'Violations'}${check.outcome === 'pass' ? ' within the limits,' : ''} at`}</span>
-      {violations.slice(0, MOST_BUTTONS).map((violation) => (
+      {violations.slice(0, MAX_BUTTONS).map((violation) => (
         <button
           type="button"
           key={violation.fromMs}
-          aria-label={`Show the violation at ${spanMsText(violation)} in the timeline`}
+          aria-label={`Show the violation at ${formatSpanMs(violation)} in the timeline`}
           onClick={() => {
-            lookAt(violation, violationText(check, violation));
+            focusSpan(violation, describeViolation(check, violation));
           }}
         >
-          {spanMsText({ fromMs: violation.fromMs, toMs: violation.fromMs })}
+          {formatSpanMs({ fromMs: violation.fromMs, toMs: violation.fromMs })}
         </button>
       ))}
       {more > 0 && <span>and {more} more</span>}

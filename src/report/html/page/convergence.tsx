@@ -1,17 +1,17 @@
 import { useSignal } from '@preact/signals';
-import { countText } from '../../../check/words.ts';
+import { formatCount } from '../../../check/words.ts';
 import {
   convergenceNotes,
-  eventText,
-  firstText,
-  fullText,
-  harmText,
-  lossText,
-  phaseLengths,
-  phasesText,
-  STAGE_WORDS,
+  formatConvergenceEvent,
+  formatFirstRouteTime,
+  formatFullConvergence,
+  formatRoutingImpact,
+  formatFlowLoss,
+  phaseDurations,
+  formatPhases,
+  STAGE_LABELS,
 } from '../../convergence-words.ts';
-import { msText } from '../../figures.ts';
+import { formatMs } from '../../figures.ts';
 import type {
   ReportConvergenceEvent,
   ReportFlow,
@@ -19,33 +19,33 @@ import type {
   ReportTables,
 } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
-import { isPrinted } from './printed.ts';
+import { isPrinting } from './printed.ts';
 import { data } from './state.ts';
-import { glued } from './words.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** What is drawn before somebody asks for more. */
-const FIRST_EVENTS = 4;
-const FIRST_NODES = 1;
+const INITIAL_EVENTS = 4;
+const INITIAL_NODES = 1;
 
 /** For each edge of a fault: how long flows and tables took, and where the time went. */
 export function Convergence() {
-  const isWhole = useSignal(false);
+  const isExpanded = useSignal(false);
   const { convergence } = data.report;
   if (convergence === undefined) return null;
   const { events } = convergence;
-  const shown = isWhole.value || isPrinted.value ? events : events.slice(0, FIRST_EVENTS);
+  const shown = isExpanded.value || isPrinting.value ? events : events.slice(0, INITIAL_EVENTS);
   return (
     <CollapsedSection
       id="convergence"
       class="convergence"
       title="Convergence"
-      summary={`rerouting times for ${countText(events.length, 'event')}`}
+      summary={`rerouting times for ${formatCount(events.length, 'event')}`}
     >
       <p class="lead">
         Phases, each named after the event that ends it:{' '}
-        {Object.entries(STAGE_WORDS).map(([stage, words]) => (
+        {Object.entries(STAGE_LABELS).map(([stage, label]) => (
           <span key={stage} class="phase-key">
-            <i class={`phase-${stage}`} /> {words}
+            <i class={`phase-${stage}`} /> {label}
           </span>
         ))}
       </p>
@@ -53,13 +53,13 @@ export function Convergence() {
         <EventTable key={event.span.fromMs} {...event} />
       ))}
       {shown.length < events.length && (
-        <button type="button" onClick={() => (isWhole.value = true)}>
+        <button type="button" onClick={() => (isExpanded.value = true)}>
           Show all {events.length} events
         </button>
       )}
       {convergenceNotes(convergence).map((note) => (
         <p key={note} class="hint">
-          {glued(note)}
+          {withNonBreakingUnits(note)}
         </p>
       ))}
     </CollapsedSection>
@@ -73,11 +73,11 @@ function EventTable(event: ReportConvergenceEvent) {
     ...tables.map(({ nodes }) => nodes[0]?.lastMs ?? 0),
   );
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label={eventText(event)}>
+    <div class="scroll" tabIndex={0} role="group" aria-label={formatConvergenceEvent(event)}>
       <table class="stacked">
         <thead>
           <tr>
-            <th scope="col">{glued(eventText(event))}</th>
+            <th scope="col">{withNonBreakingUnits(formatConvergenceEvent(event))}</th>
             {['Loss of connectivity', 'First route', 'Full convergence', 'Phases'].map((title) => (
               <th scope="col" key={title}>
                 {title}
@@ -98,21 +98,27 @@ function EventTable(event: ReportConvergenceEvent) {
   );
 }
 
-interface RowProps {
+interface ConvergenceRowProps {
   readonly event: ReportConvergenceEvent;
   readonly scaleMs: number;
 }
 
-function FullCell({ of, event }: { of: ReportFlow | ReportTables; event: ReportConvergenceEvent }) {
+function FullConvergenceCell({
+  of,
+  event,
+}: {
+  of: ReportFlow | ReportTables;
+  event: ReportConvergenceEvent;
+}) {
   const isRemark = of.outcome === 'no-reroute' || of.outcome === 'too-early';
   return (
     <td class={isRemark ? 'remark' : 'value'} data-label="Full convergence">
-      {fullText(of, event)}
+      {formatFullConvergence(of, event)}
     </td>
   );
 }
 
-function FlowRow({ flow, event, scaleMs }: RowProps & { flow: ReportFlow }) {
+function FlowRow({ flow, event, scaleMs }: ConvergenceRowProps & { flow: ReportFlow }) {
   const { name, loss, ways, phases, fullMs } = flow;
   return (
     <tr>
@@ -121,12 +127,12 @@ function FlowRow({ flow, event, scaleMs }: RowProps & { flow: ReportFlow }) {
         class={loss !== null && loss.count > 0 ? 'lost' : 'dim'}
         data-label="Loss of connectivity"
       >
-        {glued(lossText(flow))}
+        {withNonBreakingUnits(formatFlowLoss(flow))}
       </td>
-      <td data-label="First route">{firstText(flow)}</td>
-      <FullCell of={flow} event={event} />
+      <td data-label="First route">{formatFirstRouteTime(flow)}</td>
+      <FullConvergenceCell of={flow} event={event} />
       <td>
-        {fullMs !== null && <Phases phases={phases} endMs={fullMs} scaleMs={scaleMs} />}
+        {fullMs !== null && <PhaseBar phases={phases} endMs={fullMs} scaleMs={scaleMs} />}
         {ways !== null && ways.before !== ways.after && (
           <span class="fault-kind">
             Path changed from <code>{ways.before}</code> to <code>{ways.after}</code>
@@ -137,21 +143,23 @@ function FlowRow({ flow, event, scaleMs }: RowProps & { flow: ReportFlow }) {
   );
 }
 
-function TableRows({ tables, event, scaleMs }: RowProps & { tables: ReportTables }) {
-  const isWhole = useSignal(false);
+function TableRows({ tables, event, scaleMs }: ConvergenceRowProps & { tables: ReportTables }) {
+  const isExpanded = useSignal(false);
   const { name, nodes } = tables;
-  const shown = isWhole.value ? nodes : nodes.slice(0, FIRST_NODES);
+  const shown = isExpanded.value ? nodes : nodes.slice(0, INITIAL_NODES);
   return (
     <>
       <tr>
         <th scope="row">{name}</th>
-        <td data-label="Loss of connectivity">{glued(harmText(tables))}</td>
-        <td data-label="First route">{firstText(tables)}</td>
-        <FullCell of={tables} event={event} />
+        <td data-label="Loss of connectivity">
+          {withNonBreakingUnits(formatRoutingImpact(tables))}
+        </td>
+        <td data-label="First route">{formatFirstRouteTime(tables)}</td>
+        <FullConvergenceCell of={tables} event={event} />
         <td class="dim">
-          {countText(nodes.length, 'forwarding table')} changed{' '}
+          {formatCount(nodes.length, 'forwarding table')} changed{' '}
           {shown.length < nodes.length && (
-            <button type="button" onClick={() => (isWhole.value = true)}>
+            <button type="button" onClick={() => (isExpanded.value = true)}>
               Show all nodes, slowest first
             </button>
           )}
@@ -160,15 +168,15 @@ function TableRows({ tables, event, scaleMs }: RowProps & { tables: ReportTables
       {shown.map((each) => (
         <tr key={each.node} class="of-node">
           <th scope="row">
-            {each.node} <span class="dim">{countText(each.changes, 'change')}</span>
+            {each.node} <span class="dim">{formatCount(each.changes, 'change')}</span>
           </th>
           <td />
-          <td data-label="First route">{firstText(each)}</td>
+          <td data-label="First route">{formatFirstRouteTime(each)}</td>
           <td data-label="Full convergence">
-            {tables.outcome === 'converged' ? msText(each.lastMs) : '-'}
+            {tables.outcome === 'converged' ? formatMs(each.lastMs) : '-'}
           </td>
           <td>
-            <Phases phases={each.phases} endMs={each.lastMs} scaleMs={scaleMs} />
+            <PhaseBar phases={each.phases} endMs={each.lastMs} scaleMs={scaleMs} />
           </td>
         </tr>
       ))}
@@ -176,29 +184,29 @@ function TableRows({ tables, event, scaleMs }: RowProps & { tables: ReportTables
   );
 }
 
-interface PhasesProps {
+interface PhaseBarProps {
   readonly phases: readonly ReportPhase[];
   readonly endMs: number;
   /** the longest of the event, which fills the column */
   readonly scaleMs: number;
 }
 
-function Phases({ phases, endMs, scaleMs }: PhasesProps) {
+function PhaseBar({ phases, endMs, scaleMs }: PhaseBarProps) {
   return (
     <>
       <div class="phase-bar" aria-hidden="true">
-        {phaseLengths(phases, endMs).map(({ stage, lengthMs }) => (
+        {phaseDurations(phases, endMs).map(({ stage, lengthMs }) => (
           <i
             key={stage}
             class={`phase-${stage}`}
             style={{ width: `${(100 * lengthMs) / scaleMs}%` }}
-            title={`${STAGE_WORDS[stage]}: ${msText(lengthMs)}`}
+            title={`${STAGE_LABELS[stage]}: ${formatMs(lengthMs)}`}
           />
         ))}
       </div>
       {phases.length > 0 && (
         <details class="fault-kind">
-          <summary>{glued(phasesText(phases, endMs))}</summary>
+          <summary>{withNonBreakingUnits(formatPhases(phases, endMs))}</summary>
           <ol>
             {phases.map(({ stage, node, what, afterMs }) => (
               <li key={stage}>

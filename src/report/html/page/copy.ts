@@ -1,29 +1,29 @@
 import { signal, type Signal } from '@preact/signals';
-import { addressNow } from './address.ts';
+import { currentViewUrl } from './address.ts';
 
 /** What became of the last link that was to be copied; '' after a while. */
-export const copied: Signal<string> = signal('');
+export const copyStatus: Signal<string> = signal('');
 
 const SHOWN_MS = 4000;
 let timer = 0;
 
 /** Puts a link to the moment that is looked at into the clipboard. */
-export function copyAddress(): void {
-  const say = (text: string): void => {
-    copied.value = text;
+export function copyViewLink(): void {
+  const showStatus = (text: string): void => {
+    copyStatus.value = text;
     window.clearTimeout(timer);
     timer = window.setTimeout(() => {
-      copied.value = '';
+      copyStatus.value = '';
     }, SHOWN_MS);
   };
   // a page that came by plain http has no clipboard
   const clipboard = navigator.clipboard as Clipboard | undefined;
-  const refused = (): void => {
-    say('Cannot use the clipboard. Copy the link from the address bar.');
+  const showFailure = (): void => {
+    showStatus('Cannot use the clipboard. Copy the link from the address bar.');
   };
-  if (clipboard === undefined) refused();
+  if (clipboard === undefined) showFailure();
   else
-    clipboard.writeText(addressNow()).then(() => {
-      say('Link copied');
-    }, refused);
+    clipboard.writeText(currentViewUrl()).then(() => {
+      showStatus('Link copied');
+    }, showFailure);
 }

@@ -1,24 +1,29 @@
-import { doseText } from '../../../check/dose-text.ts';
-import { countText } from '../../../check/words.ts';
-import { countedDoses, framesOf, gotText } from '../../counted-doses.ts';
-import { spanMsText } from '../../figures.ts';
+import { formatVerificationValue } from '../../../check/dose-text.ts';
+import { formatCount } from '../../../check/words.ts';
+import {
+  relevantMeasurements,
+  sampleFrameCount,
+  formatMeasuredEffect,
+} from '../../counted-doses.ts';
+import { formatSpanMs } from '../../figures.ts';
 import type { ReportDose, ReportFault } from '../../report.ts';
-import { effectText, verificationText } from '../../judged.ts';
+import { formatEffectName, formatVerificationResult } from '../../judged.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
-import { data, lookAt } from './state.ts';
-import { DOSE_RESULTS } from './words.ts';
+import { data, focusSpan } from './state.ts';
+import { VERIFICATION_LABELS } from './words.ts';
 
 /** What each fault was asked to do, and what it did, by direction, counted where it acts. */
-export function Dose() {
+export function FaultVerificationSection() {
   const { report } = data;
   if (report.faults.length === 0) return null;
-  const result = data.isGoingOn === true ? ' so far' : `: ${DOSE_RESULTS[report.dose.outcome]}`;
+  const result =
+    data.isGoingOn === true ? ' so far' : `: ${VERIFICATION_LABELS[report.dose.outcome]}`;
   return (
     <CollapsedSection
       id="dose"
       class="dose"
       title="Fault verification"
-      summary={`${countText(report.faults.length, 'fault')}${result}`}
+      summary={`${formatCount(report.faults.length, 'fault')}${result}`}
     >
       <p class="lead">
         chaos measures the effect of each fault and compares it with the configured value.
@@ -43,15 +48,15 @@ export function Dose() {
               <th scope="col">Result</th>
             </tr>
           </thead>
-          <tbody>{report.faults.flatMap((fault) => rows(fault))}</tbody>
+          <tbody>{report.faults.flatMap((fault) => renderFaultRows(fault))}</tbody>
         </table>
       </div>
     </CollapsedSection>
   );
 }
 
-function rows(fault: ReportFault) {
-  const counted = countedDoses(fault);
+function renderFaultRows(fault: ReportFault) {
+  const counted = relevantMeasurements(fault);
   const doses = counted.length === 0 ? [undefined] : counted;
   return doses.map((dose, i) => (
     <tr key={`${fault.id} ${String(i)}`} class={i === 0 ? 'first' : ''}>
@@ -64,7 +69,7 @@ function rows(fault: ReportFault) {
             </span>
           </th>
           <td rowSpan={doses.length} data-label="When">
-            <When fault={fault} />
+            <FaultTime fault={fault} />
           </td>
         </>
       )}
@@ -75,36 +80,36 @@ function rows(fault: ReportFault) {
           {fault.measured}
         </td>
       ) : (
-        <DoseCells dose={dose} />
+        <MeasurementCells dose={dose} />
       )}
     </tr>
   ));
 }
 
-function DoseCells({ dose }: { readonly dose: ReportDose }) {
+function MeasurementCells({ dose }: { readonly dose: ReportDose }) {
   return (
     <>
       <td class="way" data-label="Direction">
         {dose.way}
       </td>
-      <td data-label="Effect">{effectText(dose)}</td>
+      <td data-label="Effect">{formatEffectName(dose)}</td>
       <td class="num" data-label="Configured">
-        {doseText(dose.quantity, dose.asked)}
+        {formatVerificationValue(dose.quantity, dose.asked)}
       </td>
       <td class="num" data-label="Measured">
-        {gotText(dose)}
+        {formatMeasuredEffect(dose)}
       </td>
       <td class="num" data-label="Packets">
-        {framesOf(dose)}
+        {sampleFrameCount(dose)}
       </td>
       <td class={`judged ${dose.judged}`} data-label="Result">
-        {verificationText(dose)}
+        {formatVerificationResult(dose)}
       </td>
     </>
   );
 }
 
-function When({ fault }: { readonly fault: ReportFault }) {
+function FaultTime({ fault }: { readonly fault: ReportFault }) {
   const { startMs, endMs } = fault;
   if (startMs === null || endMs === null) return <>not injected</>;
   const span = { fromMs: startMs, toMs: endMs };
@@ -113,10 +118,10 @@ function When({ fault }: { readonly fault: ReportFault }) {
       type="button"
       class="link"
       onClick={() => {
-        lookAt(span, `fault ${fault.id}: ${fault.asked}`);
+        focusSpan(span, `fault ${fault.id}: ${fault.asked}`);
       }}
     >
-      {spanMsText(span)}
+      {formatSpanMs(span)}
     </button>
   );
 }

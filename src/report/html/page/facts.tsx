@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks';
-import { countText } from '../../../check/words.ts';
-import { commandText, msText } from '../../figures.ts';
+import { formatCount } from '../../../check/words.ts';
+import { formatShellCommand, formatMs } from '../../figures.ts';
 import { isDaemonPackage } from '../daemon-packages.ts';
 import { data } from './state.ts';
 
-type Row = readonly [name: string, value: string];
+type DetailRow = readonly [name: string, value: string];
 
-const BUILD_PARTS: Readonly<Record<string, string>> = {
+const BUILD_LABELS: Readonly<Record<string, string>> = {
   chaos: 'chaos version',
   kernel: 'Kernel build',
   root: 'Root filesystem digest',
@@ -14,23 +14,23 @@ const BUILD_PARTS: Readonly<Record<string, string>> = {
 };
 
 /** How to run it again, and what it was made of. */
-export function Facts() {
+export function RunDetails() {
   const { report } = data;
   const { run } = report;
   const { kernel, node, ...packages } = run.versions;
   const daemons = Object.entries(packages).filter(([name]) => isDaemonPackage(name));
   const tools = Object.entries(packages).filter(([name]) => !isDaemonPackage(name));
   const linux = kernel === undefined ? '' : `, Linux ${kernel}`;
-  const rows: readonly Row[] = [
+  const rows: readonly DetailRow[] = [
     ['Scenario', run.file],
     [
       'Lab',
-      `${run.lab.file} (${countText(run.lab.nodes, 'node')}, ${countText(run.lab.links, 'link')})`,
+      `${run.lab.file} (${formatCount(run.lab.nodes, 'node')}, ${formatCount(run.lab.links, 'link')})`,
     ],
     ['Seed', String(run.seed)],
     ['Started', run.startedAt],
-    ['Lab time', msText(run.durationMs)],
-    ['Wall-clock time', run.wallMs === null ? 'not recorded' : msText(run.wallMs)],
+    ['Lab time', formatMs(run.durationMs)],
+    ['Wall-clock time', run.wallMs === null ? 'not recorded' : formatMs(run.wallMs)],
     ['Kernel', `${run.kernel}${linux}`],
     [
       'Clock',
@@ -46,16 +46,19 @@ export function Facts() {
           ] as const,
         ]),
   ];
-  const build: readonly Row[] = [
+  const build: readonly DetailRow[] = [
     ['Run checksum', report.digest],
-    ...Object.entries(run.build).map(([name, value]): Row => [BUILD_PARTS[name] ?? name, value]),
+    ...Object.entries(run.build).map(([name, value]): DetailRow => [
+      BUILD_LABELS[name] ?? name,
+      value,
+    ]),
     ...(node === undefined ? [] : [['Node.js version', node] as const]),
   ];
   return (
     <section aria-labelledby="facts" class="run-details">
       <h2 id="facts">Run details</h2>
       <p class="lead">To reproduce this run:</p>
-      <Command />
+      <ReproduceCommand />
       {report.notes.length > 0 && (
         <ul class="notes">
           {report.notes.map((note) => (
@@ -66,13 +69,13 @@ export function Facts() {
       {daemons.length > 0 && (
         <>
           <h3>Daemon versions</h3>
-          <Rows class="facts daemons" rows={daemons} />
+          <DetailList class="facts daemons" rows={daemons} />
         </>
       )}
-      <Rows class="facts" rows={rows} />
+      <DetailList class="facts" rows={rows} />
       <details class="print-open">
         <summary>Checksum and build</summary>
-        <Rows class="facts" rows={build} />
+        <DetailList class="facts" rows={build} />
       </details>
       {tools.length > 0 && (
         <details class="print-open">
@@ -84,7 +87,7 @@ export function Facts() {
   );
 }
 
-function Rows(props: { readonly class: string; readonly rows: readonly Row[] }) {
+function DetailList(props: { readonly class: string; readonly rows: readonly DetailRow[] }) {
   return (
     <dl class={props.class}>
       {props.rows.map(([name, value]) => (
@@ -97,8 +100,8 @@ function Rows(props: { readonly class: string; readonly rows: readonly Row[] }) 
   );
 }
 
-function Command() {
-  const command = commandText(data.report.run.command);
+function ReproduceCommand() {
+  const command = formatShellCommand(data.report.run.command);
   const [copied, setCopied] = useState(false);
   const copy = (): void => {
     // a page from file:// may have no clipboard: the text can be selected all the same

@@ -1,9 +1,9 @@
-import { spanMsText } from '../../figures.ts';
+import { formatSpanMs } from '../../figures.ts';
 import type { ReportSpan } from '../../report.ts';
 import type { PageStep } from '../page-data.ts';
-import type { Selection } from './drag.ts';
-import { momentLabel, scaleOf, ticksOf } from './scale.ts';
-import { cursorMs, data, domain, hoverMs, moveTo } from './state.ts';
+import type { DragSelection } from './drag.ts';
+import { formatAxisTime, createTimeScale, computeTimeTicks } from './scale.ts';
+import { cursorMs, data, visibleSpan, hoverMs, moveCursor } from './state.ts';
 
 interface WidthProps {
   readonly width: number;
@@ -12,8 +12,8 @@ interface WidthProps {
 const STEP_PX = 22;
 
 /** Where faults are in force: behind everything, from top to bottom. */
-export function Shades({ width }: WidthProps) {
-  const x = scaleOf(domain.value, width);
+export function FaultShading({ width }: WidthProps) {
+  const x = createTimeScale(visibleSpan.value, width);
   const spans = data.steps.flatMap(({ active }) => active);
   const recovery = data.recoveryFromMs;
   return (
@@ -24,7 +24,7 @@ export function Shades({ width }: WidthProps) {
       preserveAspectRatio="none"
       aria-hidden="true"
     >
-      <path class="shade" d={rects(spans, x, 0, 100)} />
+      <path class="shade" d={spansToPath(spans, x, 0, 100)} />
       {recovery !== null && (
         <line class="recovery" x1={x(recovery)} x2={x(recovery)} y1="0" y2="100" />
       )}
@@ -33,7 +33,7 @@ export function Shades({ width }: WidthProps) {
 }
 
 /** One path for many spans; none thinner than `minWidth` px, none outside the drawing. */
-export function rects(
+export function spansToPath(
   spans: readonly ReportSpan[],
   x: (ms: number) => number,
   top: number,
@@ -51,10 +51,10 @@ export function rects(
   return path;
 }
 
-export function Axis({ width }: WidthProps) {
-  const span = domain.value;
-  const x = scaleOf(span, width);
-  const ticks = ticksOf(span, width);
+export function TimeAxis({ width }: WidthProps) {
+  const span = visibleSpan.value;
+  const x = createTimeScale(span, width);
+  const ticks = computeTimeTicks(span, width);
   return (
     <div class="tl-row tl-axis">
       <div class="tl-label">Lab time</div>
@@ -66,7 +66,7 @@ export function Axis({ width }: WidthProps) {
             <g key={ms}>
               <line x1={at} x2={at} y1="19" y2="24" />
               <text x={at} y="14" text-anchor={anchor}>
-                {momentLabel(ms, span)}
+                {formatAxisTime(ms, span)}
               </text>
             </g>
           );
@@ -77,18 +77,20 @@ export function Axis({ width }: WidthProps) {
 }
 
 /** The steps of the timeline, each in a row of its own where they overlap; dark where its faults are in force. */
-export function Steps({ width }: WidthProps) {
-  const rows = pack(data.steps);
-  const x = scaleOf(domain.value, width);
+export function StepRows({ width }: WidthProps) {
+  const rows = packIntoRows(data.steps);
+  const x = createTimeScale(visibleSpan.value, width);
   const height = Math.max(1, rows.length) * STEP_PX + 4;
-  const said = data.steps.map((step) => `${step.id}: ${step.describe}, ${spanMsText(step.span)}`);
+  const labels = data.steps.map(
+    (step) => `${step.id}: ${step.describe}, ${formatSpanMs(step.span)}`,
+  );
   return (
     <div class="tl-row steps">
       <div class="tl-label">Steps</div>
-      <svg width={width} height={height} role="img" aria-label={said.join('; ') || 'no steps'}>
+      <svg width={width} height={height} role="img" aria-label={labels.join('; ') || 'no steps'}>
         {rows.flatMap((row, i) =>
           row.map((step) => (
-            <Step key={step.id} step={step} x={x} top={i * STEP_PX + 2} width={width} />
+            <StepBar key={step.id} step={step} x={x} top={i * STEP_PX + 2} width={width} />
           )),
         )}
         {rows.length === 0 && (
@@ -101,25 +103,26 @@ export function Steps({ width }: WidthProps) {
   );
 }
 
-interface StepProps {
+interface StepBarProps {
   readonly step: PageStep;
   readonly x: (ms: number) => number;
   readonly top: number;
   readonly width: number;
 }
 
-function Step({ step, x, top, width }: StepProps) {
+function StepBar({ step, x, top, width }: StepBarProps) {
   const left = Math.max(0, x(step.span.fromMs));
   const right = Math.min(width, Math.max(left + 2, x(step.span.toMs)));
   if (right <= 0 || left >= width) return null;
-  const room = right - left - 12;
+  const availablePx = right - left - 12;
   const full = `${step.id}  ${step.describe}`;
-  const label = full.length * 5.8 < room ? full : step.id.length * 6.6 < room ? step.id : '';
+  const label =
+    full.length * 5.8 < availablePx ? full : step.id.length * 6.6 < availablePx ? step.id : '';
   return (
     <g class="step-bar" data-thing={`step ${step.id}`}>
-      <title>{`${step.id}: ${step.describe}, on ${step.target}, ${spanMsText(step.span)}`}</title>
+      <title>{`${step.id}: ${step.describe}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
       <rect class="step-window" x={left} y={top} width={right - left} height={STEP_PX - 4} rx="3" />
-      <path class="step-active" d={rects(step.active, x, top, STEP_PX - 4)} />
+      <path class="step-active" d={spansToPath(step.active, x, top, STEP_PX - 4)} />
       {label !== '' && (
         <text x={left + 6} y={top + 13}>
           <tspan class="step-id">{step.id}</tspan>
@@ -130,7 +133,7 @@ function Step({ step, x, top, width }: StepProps) {
   );
 }
 
-function pack(steps: readonly PageStep[]): readonly (readonly PageStep[])[] {
+function packIntoRows(steps: readonly PageStep[]): readonly (readonly PageStep[])[] {
   const rows: PageStep[][] = [];
   for (const step of steps) {
     const free = rows.find((row) => (row.at(-1)?.span.toMs ?? 0) <= step.span.fromMs);
@@ -141,21 +144,21 @@ function pack(steps: readonly PageStep[]): readonly (readonly PageStep[])[] {
 }
 
 /** The moment that is looked at: a line through everything, and a slider for hands and keyboards. */
-export function Cursor({
+export function TimelineCursor({
   width,
   selection,
-}: WidthProps & { readonly selection: Selection | null }) {
-  const span = domain.value;
+}: WidthProps & { readonly selection: DragSelection | null }) {
+  const span = visibleSpan.value;
   const at = cursorMs.value;
-  const x = scaleOf(span, width);
-  const isSeen = (ms: number | null): ms is number =>
+  const x = createTimeScale(span, width);
+  const isVisible = (ms: number | null): ms is number =>
     ms !== null && ms >= span.fromMs && ms <= span.toMs;
-  const under = hoverMs.value;
+  const hover = hoverMs.value;
   return (
     <>
       <div class="tl-over" aria-hidden="true">
-        {isSeen(under) && <div class="tl-hover" style={{ left: `${String(x(under))}px` }} />}
-        {isSeen(at) && <div class="tl-cursor" style={{ left: `${String(x(at))}px` }} />}
+        {isVisible(hover) && <div class="tl-hover" style={{ left: `${String(x(hover))}px` }} />}
+        {isVisible(at) && <div class="tl-cursor" style={{ left: `${String(x(at))}px` }} />}
         {selection !== null && (
           <div
             class="tl-selection"
@@ -170,13 +173,13 @@ export function Cursor({
         class="tl-slider"
         type="range"
         aria-label="Cursor time"
-        aria-valuetext={at === null ? 'none' : momentLabel(at, span)}
+        aria-valuetext={at === null ? 'none' : formatAxisTime(at, span)}
         min={span.fromMs}
         max={span.toMs}
         step={(span.toMs - span.fromMs) / 1000}
         value={at ?? span.fromMs}
         onInput={(event) => {
-          moveTo(Number(event.currentTarget.value));
+          moveCursor(Number(event.currentTarget.value));
         }}
       />
     </>

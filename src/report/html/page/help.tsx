@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { isHelpOpen, PAGE_KEYS } from './keys.ts';
+import { isHelpOpen, KEYBOARD_SHORTCUTS } from './keys.ts';
 
 export function HelpButton() {
   return (
@@ -18,7 +18,7 @@ export function HelpButton() {
 }
 
 /** What the keyboard does. */
-export function Help() {
+export function HelpDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
   const open = isHelpOpen.value;
   useEffect(() => {
@@ -35,7 +35,7 @@ export function Help() {
     >
       <h2 id="keys">Keyboard shortcuts</h2>
       <dl>
-        {PAGE_KEYS.map(({ shown, about }) => (
+        {KEYBOARD_SHORTCUTS.map(({ label: shown, about }) => (
           <div key={about}>
             <dt>
               {shown.split(' ').map((key) => (

@@ -1,35 +1,36 @@
 import type { ComponentChildren } from 'preact';
-import { countText } from '../../../check/words.ts';
-import { kernelText, paceText } from '../../figures.ts';
-import { sentencesOf } from '../../ledger-words.ts';
+import { formatCount } from '../../../check/words.ts';
+import { formatKernelAndClock, formatRunSpeed } from '../../figures.ts';
+import { allLedgerSentences } from '../../ledger-words.ts';
 import { DASHBOARD_META, dashboardHref } from '../dashboard-link.ts';
-import { verdictWord } from '../verdict-word.ts';
+import { formatResultLabel } from '../verdict-word.ts';
 import { data } from './state.ts';
-import { DOSE_RESULTS, glued } from './words.ts';
+import { VERIFICATION_LABELS, withNonBreakingUnits } from './words.ts';
 
 /** The verdict in a sentence, and the four axes that it is made of. */
-export function Hero() {
+export function ReportHeader() {
   const { report } = data;
   const { run, verdict } = report;
   return (
     <header class={`hero ${verdict.outcome}`}>
       <div class="hero-in">
-        <Brand />
+        <ReportBreadcrumb />
         <div class="title">
           <h1>{run.scenario}</h1>
-          <span class={`pill ${verdict.outcome}`}>{verdictWord(data)}</span>
+          <span class={`pill ${verdict.outcome}`}>{formatResultLabel(data)}</span>
         </div>
         {run.about !== '' && <p class="about">{run.about}</p>}
-        <Said />
+        <ResultSummary />
         {verdict.details.length > 0 && (
           <pre class="details" tabIndex={0}>
             {verdict.details.join('\n')}
           </pre>
         )}
-        {data.isGoingOn !== true && <Axes />}
-        <Problems />
+        {data.isGoingOn !== true && <ResultTiles />}
+        <RunProblemList />
         <p class="ran">
-          {glued(paceText(run))} · {kernelText(run)} · seed {run.seed}
+          {withNonBreakingUnits(formatRunSpeed(run))} · {formatKernelAndClock(run)} · seed{' '}
+          {run.seed}
           {run.variant.length > 0 && ` · ${run.variant.join(', ')}`}
           {run.noFaults && ' · control run, no faults'}
         </p>
@@ -39,7 +40,7 @@ export function Hero() {
 }
 
 /** A breadcrumb if the run has a dashboard, and plain text otherwise. */
-function Brand() {
+function ReportBreadcrumb() {
   const recorded = document
     .querySelector(`meta[name="${DASHBOARD_META}"]`)
     ?.getAttribute('content');
@@ -59,52 +60,56 @@ function Brand() {
   );
 }
 
-function Axes() {
+function ResultTiles() {
   const { verdict, dose, host, clean } = data.report;
   return (
     <dl class="axes">
-      <Axis name="Checks" outcome={verdict.checks}>
-        {checksText()}
-      </Axis>
-      <Axis name="Fault verification" outcome={dose.outcome}>
-        {DOSE_RESULTS[dose.outcome]}
-      </Axis>
-      <Axis name="Host" outcome={host.outcome}>
-        {HOST[host.outcome]}
-      </Axis>
-      <Axis name="Cleanup" outcome={clean.outcome}>
-        {CLEAN[clean.outcome]}
-      </Axis>
+      <ResultTile name="Checks" outcome={verdict.checks}>
+        {formatCheckCounts()}
+      </ResultTile>
+      <ResultTile name="Fault verification" outcome={dose.outcome}>
+        {VERIFICATION_LABELS[dose.outcome]}
+      </ResultTile>
+      <ResultTile name="Host" outcome={host.outcome}>
+        {HOST_LABELS[host.outcome]}
+      </ResultTile>
+      <ResultTile name="Cleanup" outcome={clean.outcome}>
+        {CLEANUP_LABELS[clean.outcome]}
+      </ResultTile>
     </dl>
   );
 }
 
 /** The answer to the scenario's question, what clients of a store lost, and what was made of the checks: each once. */
-function Said() {
+function ResultSummary() {
   const { verdict } = data.report;
   const { answer, judgement } = verdict;
-  const users = sentencesOf(data.report).filter(
-    (one) => answer?.includes(withoutEnd(one)) !== true,
+  const ledgerSentences = allLedgerSentences(data.report).filter(
+    (text) => answer?.includes(stripPeriod(text)) !== true,
   );
   const [first, ...more] = [
-    ...(answer === undefined ? [] : [`${withoutEnd(answer)}.`]),
-    ...(users.length === 0 ? [] : [users.join(' ')]),
-    sentence(judgement),
+    ...(answer === undefined ? [] : [`${stripPeriod(answer)}.`]),
+    ...(ledgerSentences.length === 0 ? [] : [ledgerSentences.join(' ')]),
+    toSentence(judgement),
   ];
   return (
     <>
-      <p class={more.length === 0 ? 'answer alone' : 'answer'}>{glued(first)}</p>
+      <p class={more.length === 0 ? 'answer alone' : 'answer'}>{withNonBreakingUnits(first)}</p>
       {more.map((text) => (
         <p class="judgement" key={text}>
-          {glued(text)}
+          {withNonBreakingUnits(text)}
         </p>
       ))}
     </>
   );
 }
 
-const HOST = { valid: 'fast enough', spoiled: 'too slow', unknown: 'not monitored' } as const;
-const CLEAN = { clean: 'OK', 'not-clean': 'failed', unknown: 'not verified' } as const;
+const HOST_LABELS = {
+  valid: 'fast enough',
+  spoiled: 'too slow',
+  unknown: 'not monitored',
+} as const;
+const CLEANUP_LABELS = { clean: 'OK', 'not-clean': 'failed', unknown: 'not verified' } as const;
 
 const TONES: Readonly<Record<string, 'good' | 'bad' | 'unsure' | 'quiet'>> = {
   pass: 'good',
@@ -118,13 +123,13 @@ const TONES: Readonly<Record<string, 'good' | 'bad' | 'unsure' | 'quiet'>> = {
   spoiled: 'unsure',
 };
 
-interface AxisProps {
+interface ResultTileProps {
   readonly name: string;
   readonly outcome: string;
   readonly children: ComponentChildren;
 }
 
-function Axis({ name, outcome, children }: AxisProps) {
+function ResultTile({ name, outcome, children }: ResultTileProps) {
   return (
     <div class={`axis ${TONES[outcome] ?? 'quiet'}`}>
       <dt>{name}</dt>
@@ -133,7 +138,7 @@ function Axis({ name, outcome, children }: AxisProps) {
   );
 }
 
-function checksText(): string {
+function formatCheckCounts(): string {
   const { checks } = data.report;
   if (checks.length === 0) return 'none defined';
   const count = (outcome: string): number =>
@@ -141,14 +146,14 @@ function checksText(): string {
   return [
     `${String(count('fail'))} failed`,
     `${String(count('inconclusive'))} inconclusive`,
-    countText(count('known'), 'expected failure'),
+    formatCount(count('known'), 'expected failure'),
     `${String(count('pass'))} passed`,
   ]
     .filter((text) => !text.startsWith('0 '))
     .join(', ');
 }
 
-function Problems() {
+function RunProblemList() {
   const { report } = data;
   const problems = [...report.dose.problems, ...report.host.problems, ...report.clean.left];
   if (problems.length === 0) return null;
@@ -162,15 +167,15 @@ function Problems() {
 }
 
 /** Capitalizes the text and adds a period. A name from the lab or the scenario keeps its case. */
-function sentence(text: string): string {
+function toSentence(text: string): string {
   const [word = ''] = text.split(/[ :,]/u, 1);
   const isName =
     !/^[a-z]+$/u.test(word) ||
     data.network.nodes.some(({ name }) => name === word) ||
     data.steps.some(({ id }) => id === word);
-  return `${isName ? text.charAt(0) : text.charAt(0).toUpperCase()}${withoutEnd(text.slice(1))}.`;
+  return `${isName ? text.charAt(0) : text.charAt(0).toUpperCase()}${stripPeriod(text.slice(1))}.`;
 }
 
-function withoutEnd(sentence: string): string {
+function stripPeriod(sentence: string): string {
   return sentence.replace(/[.]$/u, '');
 }

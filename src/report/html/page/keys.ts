@@ -1,15 +1,22 @@
 import { signal, type Signal } from '@preact/signals';
-import { copyAddress } from './copy.ts';
-import { stepTo, togglePlay } from './player.ts';
-import { cursorMs, domain, isEvidenceOpen, moveTo, showAll, zoom } from './state.ts';
+import { copyViewLink } from './copy.ts';
+import { stepToChange, togglePlay } from './player.ts';
+import {
+  cursorMs,
+  visibleSpan,
+  isEventPanelOpen,
+  moveCursor,
+  showWholeRun,
+  zoom,
+} from './state.ts';
 import { showViolation } from './violations.ts';
 
 /** What a key does, wherever the page has the focus but where somebody types. */
-export interface PageKey {
+export interface KeyboardShortcut {
   /** as KeyboardEvent.key says it; any of these */
   readonly keys: readonly string[];
   /** as people read them, with a space between two */
-  readonly shown: string;
+  readonly label: string;
   readonly about: string;
   readonly press: (event: KeyboardEvent) => void;
 }
@@ -20,30 +27,30 @@ const LARGE_STEP = 1 / 20;
 
 export const isHelpOpen: Signal<boolean> = signal(false);
 
-export const PAGE_KEYS: readonly PageKey[] = [
+export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
   {
     keys: ['ArrowLeft', 'ArrowRight'],
-    shown: '← →',
+    label: '← →',
     about: 'Move the cursor. Hold Shift for larger steps.',
     press: ({ key, shiftKey }) => {
-      const { fromMs, toMs } = domain.value;
+      const { fromMs, toMs } = visibleSpan.value;
       const byMs = (toMs - fromMs) * (shiftKey ? LARGE_STEP : STEP);
       const ms = cursorMs.value ?? fromMs;
-      moveTo(key === 'ArrowRight' ? ms + byMs : ms - byMs);
+      moveCursor(key === 'ArrowRight' ? ms + byMs : ms - byMs);
     },
   },
-  { keys: [' '], shown: 'Space', about: 'Play or pause', press: togglePlay },
+  { keys: [' '], label: 'Space', about: 'Play or pause', press: togglePlay },
   {
     keys: ['.', ','],
-    shown: ', .',
+    label: ', .',
     about: 'Go to the previous or next topology change',
     press: ({ key }) => {
-      stepTo(key === '.' ? 1 : -1);
+      stepToChange(key === '.' ? 1 : -1);
     },
   },
   {
     keys: ['n', 'p'],
-    shown: 'n p',
+    label: 'n p',
     about: 'Go to the next or previous violation',
     press: ({ key }) => {
       showViolation(key === 'n' ? 1 : -1);
@@ -51,35 +58,35 @@ export const PAGE_KEYS: readonly PageKey[] = [
   },
   {
     keys: ['+', '=', '-'],
-    shown: '+ −',
+    label: '+ −',
     about: 'Zoom in or out around the cursor',
     press: ({ key }) => {
       zoom(key === '-' ? 2 : 0.5);
     },
   },
-  { keys: ['0'], shown: '0', about: 'Show the whole run', press: showAll },
+  { keys: ['0'], label: '0', about: 'Show the whole run', press: showWholeRun },
   {
     keys: ['e'],
-    shown: 'e',
+    label: 'e',
     about: 'Show the events around the cursor',
     press: () => {
-      if (cursorMs.value === null) moveTo(domain.value.fromMs);
-      isEvidenceOpen.value = true;
+      if (cursorMs.value === null) moveCursor(visibleSpan.value.fromMs);
+      isEventPanelOpen.value = true;
     },
   },
-  { keys: ['c'], shown: 'c', about: 'Copy a link to the current view', press: copyAddress },
+  { keys: ['c'], label: 'c', about: 'Copy a link to the current view', press: copyViewLink },
   {
     keys: ['Escape'],
-    shown: 'Esc',
+    label: 'Esc',
     about: 'Close the event panel. Press again to remove the cursor.',
     press: () => {
-      if (!isEvidenceOpen.value) cursorMs.value = null;
-      isEvidenceOpen.value = false;
+      if (!isEventPanelOpen.value) cursorMs.value = null;
+      isEventPanelOpen.value = false;
     },
   },
   {
     keys: ['?'],
-    shown: '?',
+    label: '?',
     about: 'Show this list',
     press: () => {
       isHelpOpen.value = true;
@@ -88,22 +95,22 @@ export const PAGE_KEYS: readonly PageKey[] = [
 ];
 
 /** Takes keys that nothing else on the page wants. */
-export function listenToKeys(): void {
+export function installShortcuts(): void {
   document.addEventListener('keydown', (event) => {
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
-    const bound = PAGE_KEYS.find(({ keys }) => keys.includes(event.key));
-    if (bound === undefined || isWanted(event)) return;
+    const shortcut = KEYBOARD_SHORTCUTS.find(({ keys }) => keys.includes(event.key));
+    if (shortcut === undefined || isHandledByTarget(event)) return;
     event.preventDefault();
-    bound.press(event);
+    shortcut.press(event);
   });
 }
 
-const TYPED_IN = 'input:not([type=checkbox], [type=range]), select, textarea, dialog';
+const TEXT_INPUT_SELECTOR = 'input:not([type=checkbox], [type=range]), select, textarea, dialog';
 
 /** Somebody types, moves a slider, or scrolls a wide table with it. */
-function isWanted({ key, target }: KeyboardEvent): boolean {
+function isHandledByTarget({ key, target }: KeyboardEvent): boolean {
   if (!(target instanceof HTMLElement)) return false;
-  if (target.closest(TYPED_IN) !== null) return true;
+  if (target.closest(TEXT_INPUT_SELECTOR) !== null) return true;
   if (key === ' ') return target.closest('button, summary, a, input, [tabindex]') !== null;
   if (!key.startsWith('Arrow')) return false;
   return target.closest('[type=range]') !== null || target.scrollWidth > target.clientWidth;

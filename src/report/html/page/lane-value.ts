@@ -5,24 +5,27 @@ import { data } from './state.ts';
 export type LaneValue = PageLane['steps'][number];
 
 /** A stretch in which a signal has one value. */
-export interface Episode extends ReportSpan {
+export interface LaneEpisode extends ReportSpan {
   readonly value: LaneValue;
   /** Set on an episode of many values if one of them is bad. */
   readonly includesBad?: boolean;
 }
 
 /** the value of a bucket in which there were several (lanes.ts) */
-export const MANY = '~';
+export const MIXED_VALUE = '~';
 
 /** What of a lane lies in a span, cut to it. */
-export function episodesIn({ steps }: PageLane, { fromMs, toMs }: ReportSpan): readonly Episode[] {
-  const episodes: Episode[] = [];
-  for (let i = Math.max(0, stepAt(steps, fromMs)); i < steps.length; i += 2) {
+export function episodesInSpan(
+  { steps }: PageLane,
+  { fromMs, toMs }: ReportSpan,
+): readonly LaneEpisode[] {
+  const episodes: LaneEpisode[] = [];
+  for (let i = Math.max(0, findStepIndex(steps, fromMs)); i < steps.length; i += 2) {
     const start = Number(steps[i]);
     if (start > toMs) break;
     episodes.push({
       fromMs: Math.max(start, fromMs),
-      toMs: Math.min(endOf(steps, i), toMs),
+      toMs: Math.min(stepEndMs(steps, i), toMs),
       value: steps[i + 1] ?? null,
     });
   }
@@ -33,23 +36,23 @@ export function episodesIn({ steps }: PageLane, { fromMs, toMs }: ReportSpan): r
  * The same for a picture of which a column is this wide: episodes beside each other that are thinner than that are one, of many
  * values. One by itself stays, however short it was.
  */
-export function drawnEpisodes(
+export function mergeThinEpisodes(
   lane: PageLane,
   span: ReportSpan,
   columnMs: number,
-): readonly Episode[] {
-  const drawn: Episode[] = [];
+): readonly LaneEpisode[] {
+  const drawn: LaneEpisode[] = [];
   let isThin = false;
-  for (const episode of episodesIn(lane, span)) {
+  for (const episode of episodesInSpan(lane, span)) {
     const last = drawn.at(-1);
     const wasThin = isThin;
     isThin = episode.toMs - episode.fromMs < columnMs;
     if (last !== undefined && wasThin && isThin) {
-      const includesBad = isBad(lane, last) || isBad(lane, episode);
+      const includesBad = isBadEpisode(lane, last) || isBadEpisode(lane, episode);
       drawn[drawn.length - 1] = {
         fromMs: last.fromMs,
         toMs: episode.toMs,
-        value: MANY,
+        value: MIXED_VALUE,
         includesBad,
       };
     } else drawn.push(episode);
@@ -58,42 +61,44 @@ export function drawnEpisodes(
 }
 
 /** Whether the episode is an outage, or contains one. */
-export function isBad(
+export function isBadEpisode(
   { type, badValues = [] }: PageLane,
-  { value, includesBad }: Episode,
+  { value, includesBad }: LaneEpisode,
 ): boolean {
-  if (value !== MANY) return badValues.includes(value);
+  if (value !== MIXED_VALUE) return badValues.includes(value);
   // The report does not store the values in a bucket, but a boolean signal has only two.
   return includesBad ?? (type === 'boolean' && badValues.length > 0);
 }
 
 /** The whole of the episode that a moment lies in. */
-export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): Episode | undefined {
-  const at = stepAt(steps, ms);
+export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): LaneEpisode | undefined {
+  const at = findStepIndex(steps, ms);
   if (at < 0) return undefined;
-  return { fromMs: Number(steps[at]), toMs: endOf(steps, at), value: steps[at + 1] ?? null };
+  return { fromMs: Number(steps[at]), toMs: stepEndMs(steps, at), value: steps[at + 1] ?? null };
 }
 
-const values = new WeakMap<PageLane, readonly LaneValue[]>();
+const distinctValuesCache = new WeakMap<PageLane, readonly LaneValue[]>();
 
 /** All that it ever was, each once, in the order of the run. */
-export function valuesOf(lane: PageLane): readonly LaneValue[] {
-  const known = values.get(lane) ?? [...new Set(lane.steps.filter((_, i) => i % 2 === 1))];
-  values.set(lane, known);
+export function distinctLaneValues(lane: PageLane): readonly LaneValue[] {
+  const known = distinctValuesCache.get(lane) ?? [
+    ...new Set(lane.steps.filter((_, i) => i % 2 === 1)),
+  ];
+  distinctValuesCache.set(lane, known);
   return known;
 }
 
 /** 'true', '2', 'unknown', 'changing' */
-export function valueText(value: LaneValue): string {
-  return value === null ? 'unknown' : value === MANY ? 'changing' : String(value);
+export function formatLaneValue(value: LaneValue): string {
+  return value === null ? 'unknown' : value === MIXED_VALUE ? 'changing' : String(value);
 }
 
-function endOf(steps: PageLane['steps'], at: number): number {
+function stepEndMs(steps: PageLane['steps'], at: number): number {
   return at + 2 < steps.length ? Number(steps[at + 2]) : data.span.toMs;
 }
 
 /** Where the last step at or before a moment is; -2: there is none. */
-function stepAt(steps: PageLane['steps'], ms: number): number {
+function findStepIndex(steps: PageLane['steps'], ms: number): number {
   let [low, high] = [0, steps.length / 2];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -1,15 +1,22 @@
 import { useRef } from 'preact/hooks';
 import type { PageLane } from '../page-data.ts';
-import { rects } from './frame.tsx';
-import { drawnEpisodes, episodeAt, isBad, MANY, valuesOf, valueText } from './lane-value.ts';
-import type { Episode, LaneValue } from './lane-value.ts';
-import { useNear } from './near.ts';
-import { scaleOf, type Scale } from './scale.ts';
-import { cursorMs, data, domain, pick, readMs } from './state.ts';
-import { episodeSubject } from './things.ts';
-import { tickLabel, YAxis } from './y-axis.tsx';
+import { spansToPath } from './frame.tsx';
+import {
+  mergeThinEpisodes,
+  episodeAt,
+  isBadEpisode,
+  MIXED_VALUE,
+  distinctLaneValues,
+  formatLaneValue,
+} from './lane-value.ts';
+import type { LaneEpisode, LaneValue } from './lane-value.ts';
+import { useNearViewport } from './near.ts';
+import { createTimeScale, type TimeScale } from './scale.ts';
+import { cursorMs, data, visibleSpan, pickTime, readoutMs } from './state.ts';
+import { toEpisodeItem } from './things.ts';
+import { formatTickLabel, YAxis } from './y-axis.tsx';
 
-interface LaneProps {
+interface SignalLaneProps {
   readonly lane: PageLane;
   readonly width: number;
   /** the first of its observer or probe */
@@ -17,21 +24,21 @@ interface LaneProps {
 }
 
 /** more are drawn when they come near the window */
-const FEW_LANES = 40;
+const MAX_EAGER_LANES = 40;
 const BOOLEAN_PX = 24;
 const STATE_PX = 26;
 const COUNT_PX = 40;
 /** a state or count is written into its piece when there is room for it */
 const CHARACTER_PX = 6.3;
-const MOST_WORDS = 80;
+const MAX_LABELS = 80;
 /** Even the shortest outage is drawn this wide. */
 const MIN_OUTAGE_PX = 2;
 
 /** One signal over time. */
-export function Lane({ lane, width, first }: LaneProps) {
+export function SignalLane({ lane, width, first }: SignalLaneProps) {
   const height = { boolean: BOOLEAN_PX, state: STATE_PX, count: COUNT_PX }[lane.type];
-  const picture = useRef<SVGSVGElement>(null);
-  const isNear = useNear(picture, data.lanes.length <= FEW_LANES);
+  const chart = useRef<SVGSVGElement>(null);
+  const isNear = useNearViewport(chart, data.lanes.length <= MAX_EAGER_LANES);
   return (
     <div class={`tl-row lane ${first ? 'owner' : ''}`} data-thing={`lane ${lane.name}`}>
       <div class="tl-label" title={`${lane.name}: ${lane.about}`}>
@@ -40,38 +47,38 @@ export function Lane({ lane, width, first }: LaneProps) {
       </div>
       {lane.type === 'count' && isNear && <CountAxis lane={lane} />}
       <svg
-        ref={picture}
+        ref={chart}
         class={`lane-${lane.type}`}
         width={width}
         height={height}
         role="img"
         aria-label={`${lane.name}: ${lane.summary}`}
       >
-        {isNear && <Picture lane={lane} width={width} height={height} />}
+        {isNear && <LaneChart lane={lane} width={width} height={height} />}
       </svg>
     </div>
   );
 }
 
-interface PictureProps {
+interface LaneChartProps {
   readonly lane: PageLane;
   readonly width: number;
   readonly height: number;
 }
 
-function Picture({ lane, width, height }: PictureProps) {
-  const span = domain.value;
-  const x = scaleOf(span, width);
-  const pieces = drawnEpisodes(lane, span, (span.toMs - span.fromMs) / Math.max(1, width));
+function LaneChart({ lane, width, height }: LaneChartProps) {
+  const span = visibleSpan.value;
+  const x = createTimeScale(span, width);
+  const pieces = mergeThinEpisodes(lane, span, (span.toMs - span.fromMs) / Math.max(1, width));
   return (
     <>
-      <path class="unknown" d={rects(of(pieces, null), x, height / 2 - 4, 8)} />
-      {lane.type === 'boolean' && <BooleanPieces lane={lane} pieces={pieces} x={x} />}
-      {lane.type === 'count' && <CountPieces lane={lane} pieces={pieces} x={x} />}
-      {lane.type === 'state' && <StatePieces lane={lane} pieces={pieces} x={x} />}
+      <path class="unknown" d={spansToPath(withValue(pieces, null), x, height / 2 - 4, 8)} />
+      {lane.type === 'boolean' && <BooleanEpisodes lane={lane} pieces={pieces} x={x} />}
+      {lane.type === 'count' && <CountEpisodes lane={lane} pieces={pieces} x={x} />}
+      {lane.type === 'state' && <StateEpisodes lane={lane} pieces={pieces} x={x} />}
       <Outages lane={lane} pieces={pieces} x={x} height={height} />
-      <Values lane={lane} pieces={pieces} x={x} />
-      <Violations lane={lane} x={x} height={height} />
+      <ValueLabels lane={lane} pieces={pieces} x={x} />
+      <ViolationMarks lane={lane} x={x} height={height} />
     </>
   );
 }
@@ -80,7 +87,7 @@ function Picture({ lane, width, height }: PictureProps) {
 function LaneName({ lane }: { readonly lane: PageLane }) {
   const pickAt = (ms: number): void => {
     const episode = episodeAt(lane, ms);
-    if (episode !== undefined) pick(episode.fromMs, episodeSubject(lane, episode));
+    if (episode !== undefined) pickTime(episode.fromMs, toEpisodeItem(lane, episode));
   };
   return (
     <button
@@ -88,16 +95,17 @@ function LaneName({ lane }: { readonly lane: PageLane }) {
       class="lane-name"
       aria-keyshortcuts="ArrowLeft ArrowRight"
       onClick={() => {
-        pickAt(cursorMs.value ?? domain.value.fromMs);
+        pickAt(cursorMs.value ?? visibleSpan.value.fromMs);
       }}
       onKeyDown={(event) => {
         const { key } = event;
         if ((key !== 'ArrowLeft' && key !== 'ArrowRight') || event.altKey || event.metaKey) return;
         event.preventDefault();
-        const here = episodeAt(lane, cursorMs.value ?? domain.value.fromMs);
-        if (here === undefined) return;
-        if (key === 'ArrowRight' && here.toMs < data.span.toMs) pickAt(here.toMs);
-        if (key === 'ArrowLeft' && here.fromMs > data.span.fromMs) pickAt(here.fromMs - EARLIER_MS);
+        const current = episodeAt(lane, cursorMs.value ?? visibleSpan.value.fromMs);
+        if (current === undefined) return;
+        if (key === 'ArrowRight' && current.toMs < data.span.toMs) pickAt(current.toMs);
+        if (key === 'ArrowLeft' && current.fromMs > data.span.fromMs)
+          pickAt(current.fromMs - EPSILON_MS);
       }}
     >
       {lane.name}
@@ -106,62 +114,76 @@ function LaneName({ lane }: { readonly lane: PageLane }) {
 }
 
 /** finer than any moment of a lane */
-const EARLIER_MS = 1e-4;
+const EPSILON_MS = 1e-4;
 
 function ValueAtCursor({ lane }: { readonly lane: PageLane }) {
-  const at = readMs.value;
+  const at = readoutMs.value;
   if (at === null) return null;
-  return <span class="lane-value">{valueText(episodeAt(lane, at)?.value ?? null)}</span>;
+  return <span class="lane-value">{formatLaneValue(episodeAt(lane, at)?.value ?? null)}</span>;
 }
 
-interface PiecesProps {
+interface EpisodesProps {
   readonly lane: PageLane;
-  readonly pieces: readonly Episode[];
-  readonly x: Scale;
+  readonly pieces: readonly LaneEpisode[];
+  readonly x: TimeScale;
 }
 
-function BooleanPieces({ lane, pieces, x }: PiecesProps) {
+function BooleanEpisodes({ lane, pieces, x }: EpisodesProps) {
   const [bad] = lane.badValues ?? [];
   if (bad !== undefined) {
-    return <path class="healthy" d={rects(of(pieces, bad === false), x, 9, 4)} />;
+    return <path class="healthy" d={spansToPath(withValue(pieces, bad === false), x, 9, 4)} />;
   }
   return (
     <>
-      <path class="off" d={rects(of(pieces, false), x, 10, 1.5)} />
-      <path class="on" d={rects(of(pieces, true), x, 4, 14)} />
+      <path class="off" d={spansToPath(withValue(pieces, false), x, 10, 1.5)} />
+      <path class="on" d={spansToPath(withValue(pieces, true), x, 4, 14)} />
     </>
   );
 }
 
 /** Drawn over the other values, so that a short outage is never hidden. */
-function Outages({ lane, pieces, x, height }: PiecesProps & { readonly height: number }) {
-  const bars = (wanted: (piece: Episode) => boolean, minWidth?: number): string =>
-    rects(pieces.filter(wanted), x, 3, height - 8, minWidth);
+function Outages({ lane, pieces, x, height }: EpisodesProps & { readonly height: number }) {
+  const bars = (predicate: (episode: LaneEpisode) => boolean, minWidth?: number): string =>
+    spansToPath(pieces.filter(predicate), x, 3, height - 8, minWidth);
   return (
     <>
-      <path class="many" d={bars((piece) => piece.value === MANY && !isBad(lane, piece))} />
+      <path
+        class="many"
+        d={bars((episode) => episode.value === MIXED_VALUE && !isBadEpisode(lane, episode))}
+      />
       <path
         class="outage-many"
-        d={bars((piece) => piece.value === MANY && isBad(lane, piece), MIN_OUTAGE_PX)}
+        d={bars(
+          (episode) => episode.value === MIXED_VALUE && isBadEpisode(lane, episode),
+          MIN_OUTAGE_PX,
+        )}
       />
       <path
         class="outage"
-        d={bars((piece) => piece.value !== MANY && isBad(lane, piece), MIN_OUTAGE_PX)}
+        d={bars(
+          (episode) => episode.value !== MIXED_VALUE && isBadEpisode(lane, episode),
+          MIN_OUTAGE_PX,
+        )}
       />
     </>
   );
 }
 
 /** Writes the value into each episode that has room for it. A boolean value that is drawn as a thin line has no label. */
-function Values({ lane, pieces, x }: PiecesProps) {
+function ValueLabels({ lane, pieces, x }: EpisodesProps) {
   const labeled = lane.badValues?.[0] ?? true;
-  const shown = lane.type === 'boolean' ? of(pieces, labeled) : pieces;
+  const shown = lane.type === 'boolean' ? withValue(pieces, labeled) : pieces;
   const y = { boolean: 15, state: 16, count: 19 }[lane.type];
   return (
     <>
-      {worded(shown, x).map(({ piece, left }) => (
-        <text key={piece.fromMs} class={isBad(lane, piece) ? 'on-outage' : ''} x={left + 5} y={y}>
-          {String(piece.value)}
+      {episodesWithLabelSpace(shown, x).map(({ piece: episode, left }) => (
+        <text
+          key={episode.fromMs}
+          class={isBadEpisode(lane, episode) ? 'on-outage' : ''}
+          x={left + 5}
+          y={y}
+        >
+          {String(episode.value)}
         </text>
       ))}
     </>
@@ -169,7 +191,7 @@ function Values({ lane, pieces, x }: PiecesProps) {
 }
 
 function highestCount(lane: PageLane): number {
-  return Math.max(1, ...valuesOf(lane).filter((value) => typeof value === 'number'));
+  return Math.max(1, ...distinctLaneValues(lane).filter((value) => typeof value === 'number'));
 }
 
 function countY(value: number, highest: number): number {
@@ -180,15 +202,15 @@ function CountAxis({ lane }: { readonly lane: PageLane }) {
   const highest = highestCount(lane);
   const ticks = [0, highest].map((value) => ({
     y: countY(value, highest),
-    label: tickLabel(value),
+    label: formatTickLabel(value),
   }));
   return <YAxis height={COUNT_PX} ticks={ticks} />;
 }
 
 /** A step function with its height as the count. */
-function CountPieces({ lane, pieces, x }: PiecesProps) {
-  const most = highestCount(lane);
-  const y = (value: number): number => countY(value, most);
+function CountEpisodes({ lane, pieces, x }: EpisodesProps) {
+  const highest = highestCount(lane);
+  const y = (value: number): number => countY(value, highest);
   let line = '';
   let area = '';
   for (const { value, fromMs, toMs } of pieces) {
@@ -209,15 +231,17 @@ function CountPieces({ lane, pieces, x }: PiecesProps) {
   );
 }
 
-function StatePieces({ lane, pieces, x }: PiecesProps) {
-  const states = valuesOf(lane).filter((value) => value !== null && value !== MANY);
+function StateEpisodes({ lane, pieces, x }: EpisodesProps) {
+  const states = distinctLaneValues(lane).filter(
+    (value) => value !== null && value !== MIXED_VALUE,
+  );
   return (
     <>
       {states.map((state, i) => (
         <path
           key={String(state)}
           class={`state ${lane.toned === true ? `told-${String(state)}` : `state-${String(i % 6)}`}`}
-          d={rects(of(pieces, state), x, 3, STATE_PX - 8)}
+          d={spansToPath(withValue(pieces, state), x, 3, STATE_PX - 8)}
         />
       ))}
     </>
@@ -225,13 +249,13 @@ function StatePieces({ lane, pieces, x }: PiecesProps) {
 }
 
 /** What no check that reads this signal allowed. */
-function Violations({
+function ViolationMarks({
   lane,
   x,
   height,
 }: {
   readonly lane: PageLane;
-  readonly x: Scale;
+  readonly x: TimeScale;
   readonly height: number;
 }) {
   const bad = data.report.checks
@@ -244,27 +268,32 @@ function Violations({
   const allowed = bad.filter(({ outcome }) => outcome !== 'fail').flatMap(({ spans }) => spans);
   return (
     <>
-      <path class="spent" d={rects(allowed, x, height - 3, 2)} />
-      <path class="bad" d={rects(failed, x, height - 4, 3)} />
+      <path class="spent" d={spansToPath(allowed, x, height - 3, 2)} />
+      <path class="bad" d={spansToPath(failed, x, height - 4, 3)} />
     </>
   );
 }
 
-function worded(
-  pieces: readonly Episode[],
-  x: Scale,
-): readonly { readonly piece: Episode; readonly left: number }[] {
+function episodesWithLabelSpace(
+  pieces: readonly LaneEpisode[],
+  x: TimeScale,
+): readonly { readonly piece: LaneEpisode; readonly left: number }[] {
   return pieces
-    .filter(({ value }) => value !== null && value !== MANY)
-    .map((piece) => ({ piece, left: Math.max(0, x(piece.fromMs)), right: x(piece.toMs) }))
+    .filter(({ value }) => value !== null && value !== MIXED_VALUE)
+    .map((episode) => ({
+      piece: episode,
+      left: Math.max(0, x(episode.fromMs)),
+      right: x(episode.toMs),
+    }))
     .filter(
-      ({ piece, left, right }) => right - left > String(piece.value).length * CHARACTER_PX + 12,
+      ({ piece: episode, left, right }) =>
+        right - left > String(episode.value).length * CHARACTER_PX + 12,
     )
-    .slice(0, MOST_WORDS);
+    .slice(0, MAX_LABELS);
 }
 
-function of(pieces: readonly Episode[], value: LaneValue): readonly Episode[] {
-  return pieces.filter((piece) => piece.value === value);
+function withValue(pieces: readonly LaneEpisode[], value: LaneValue): readonly LaneEpisode[] {
+  return pieces.filter((episode) => episode.value === value);
 }
 
 function clamp(px: number): number {

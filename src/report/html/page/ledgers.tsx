@@ -1,23 +1,23 @@
-import { countedText } from '../../ledger-words.ts';
-import { msText } from '../../figures.ts';
-import type { ReportLedger, ReportStoreClient } from '../../report.ts';
+import { formatThousands } from '../../ledger-words.ts';
+import { formatMs } from '../../figures.ts';
+import type { ReportLedger, ReportLedgerClient } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
-import { glued } from './words.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** What each client of a store was told, and what its members lack. */
-export function Ledgers() {
+export function LedgerSections() {
   return (
     <>
       {(data.report.ledgers ?? []).map((ledger) => (
-        <Ledger key={ledger.name} {...ledger} />
+        <LedgerSection key={ledger.name} {...ledger} />
       ))}
     </>
   );
 }
 
-function Ledger({ name, clients, members, registers, records }: ReportLedger) {
-  const summary = `${countedText(records.acked)} acknowledged, ${countedText(records.lost)} lost`;
+function LedgerSection({ name, clients, members, registers, records }: ReportLedger) {
+  const summary = `${formatThousands(records.acked)} acknowledged, ${formatThousands(records.lost)} lost`;
   return (
     <CollapsedSection id={`ledger-${name}`} title={`Writes: ${name}`} summary={summary}>
       <div class="scroll" tabIndex={0} role="group" aria-label={`Writes of each ${name} client`}>
@@ -40,7 +40,7 @@ function Ledger({ name, clients, members, registers, records }: ReportLedger) {
           </thead>
           <tbody>
             {clients.map((client) => (
-              <Client key={client.name} {...client} />
+              <LedgerClientRow key={client.name} {...client} />
             ))}
           </tbody>
         </table>
@@ -52,7 +52,7 @@ function Ledger({ name, clients, members, registers, records }: ReportLedger) {
               ? `${member} could not be read at the end of the run: ${problem}.`
               : missing === 0
                 ? `${member} has all acknowledged records.`
-                : `${member} is missing ${countedText(missing)} of the acknowledged records.`}
+                : `${member} is missing ${formatThousands(missing)} of the acknowledged records.`}
           </li>
         ))}
         {registers !== null && registers.proof.map((line) => <li key={line}>{line}</li>)}
@@ -61,24 +61,24 @@ function Ledger({ name, clients, members, registers, records }: ReportLedger) {
   );
 }
 
-function Client({ name, acked, lost, failed, unknown, outage }: ReportStoreClient) {
+function LedgerClientRow({ name, acked, lost, failed, unknown, outage }: ReportLedgerClient) {
   return (
     <tr>
       <th scope="row">{name}</th>
       <td class="num" data-label="Acknowledged">
-        {countedText(acked)}
+        {formatThousands(acked)}
       </td>
       <td class={lost > 0 ? 'num lost' : 'num'} data-label="Acknowledged but lost">
-        {countedText(lost)}
+        {formatThousands(lost)}
       </td>
       <td class="num" data-label="Rejected">
-        {countedText(failed)}
+        {formatThousands(failed)}
       </td>
       <td class="num" data-label="Unknown">
-        {countedText(unknown)}
+        {formatThousands(unknown)}
       </td>
       <td class="num" data-label="Longest outage">
-        {glued(msText(outage.toMs - outage.fromMs))}
+        {withNonBreakingUnits(formatMs(outage.toMs - outage.fromMs))}
         {outage.open && ', not recovered'}
       </td>
     </tr>

@@ -2,14 +2,14 @@ import type { PageLane } from '../page-data.ts';
 import { data } from './state.ts';
 
 /** The class of the sample in styles/legend.css, its meaning, and whether this report uses the mark. */
-type Entry = readonly [sample: string, text: string, isUsed: boolean];
+type LegendEntry = readonly [sample: string, text: string, isUsed: boolean];
 
-function Legend({
+function LegendList({
   label,
   entries,
 }: {
   readonly label: string;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LegendEntry[];
 }) {
   const used = entries.filter(([, , isUsed]) => isUsed);
   if (used.length === 0) return null;
@@ -35,7 +35,7 @@ export function TimelineLegend() {
       violations.length > 0 && lanes.some(({ name }) => blamed[i]?.includes(name)),
   );
   return (
-    <Legend
+    <LegendList
       label="Timeline legend"
       entries={[
         ['fault', 'fault active', steps.some(({ active }) => active.length > 0)],
@@ -70,7 +70,7 @@ export function TopologyLegend() {
         Object.values(states[as] ?? {}).some(({ look }) => looks.includes(look)),
     );
   return (
-    <Legend
+    <LegendList
       label="Topology legend"
       entries={[
         ['leader', 'master, leader or root', has(['node'], 'lead')],

@@ -1,11 +1,11 @@
-import { firstWhere } from '../../../first-where.ts';
+import { partitionPoint } from '../../../first-where.ts';
 import type { PageLine } from '../page-data.ts';
 
-export interface LineFilter {
+export interface EventLineFilter {
   readonly kinds: ReadonlySet<PageLine['kind']>;
   /** '' is all of them */
   readonly node: string;
-  readonly words: string;
+  readonly search: string;
 }
 
 /**
@@ -22,30 +22,30 @@ export function isShownByDefault(
 }
 
 /** The lines that somebody wants to see. What was done to the lab stays whichever node is looked at. */
-export function wantedLines(
+export function filterEventLines(
   lines: readonly PageLine[],
-  { kinds, node, words }: LineFilter,
+  { kinds, node, search: words }: EventLineFilter,
 ): readonly PageLine[] {
-  const wanted = words.toLowerCase();
-  const names = node === '' ? undefined : wordOf(node);
+  const query = words.toLowerCase();
+  const nodePattern = node === '' ? undefined : wholeWordPattern(node);
   return lines.filter(
     (line) =>
       kinds.has(line.kind) &&
-      (names === undefined ||
+      (nodePattern === undefined ||
         line.kind === 'fault' ||
         line.node === node ||
-        names.test(line.text)) &&
-      (wanted === '' || line.text.toLowerCase().includes(wanted)),
+        nodePattern.test(line.text)) &&
+      (query === '' || line.text.toLowerCase().includes(query)),
   );
 }
 
 /** The name by itself: not r1 in r10, nor fw-a in fw-a-2. */
-function wordOf(name: string): RegExp {
+function wholeWordPattern(name: string): RegExp {
   const text = name.replaceAll(/[\\^$.*+?()[\]{}|]/gu, String.raw`\$&`);
   return new RegExp(`(?<![\\w-])${text}(?![\\w-])`, 'u');
 }
 
 /** The first line at a moment or after it. */
-export function lineAt(lines: readonly PageLine[], ms: number): number {
-  return firstWhere(lines, ({ t }) => t >= ms);
+export function findLineIndex(lines: readonly PageLine[], ms: number): number {
+  return partitionPoint(lines, ({ t }) => t >= ms);
 }

@@ -1,14 +1,22 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { countText } from '../../../check/words.ts';
-import { msText } from '../../figures.ts';
+import { formatCount } from '../../../check/words.ts';
+import { formatMs } from '../../figures.ts';
 import type { PageLine } from '../page-data.ts';
-import { isShownByDefault, lineAt, wantedLines } from './log-lines.ts';
-import { momentLabel } from './scale.ts';
-import { cursorMs, data, domain, hoverMs, isEvidenceOpen, pick, subject } from './state.ts';
-import { glued } from './words.ts';
+import { isShownByDefault, findLineIndex, filterEventLines } from './log-lines.ts';
+import { formatAxisTime } from './scale.ts';
+import {
+  cursorMs,
+  data,
+  visibleSpan,
+  hoverMs,
+  isEventPanelOpen,
+  pickTime,
+  pickedItem,
+} from './state.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** rows on the page at a time, on each side of the moment that is looked at */
-const MOST_ROWS = 80;
+const MAX_ROWS = 80;
 
 const KINDS: readonly (readonly [PageLine['kind'], string])[] = [
   ['fault', 'steps'],
@@ -31,26 +39,26 @@ const KIND_LABELS: Readonly<Record<PageLine['kind'], string>> = {
 };
 
 /** What happened around the moment that is looked at; where none is, in the part of the run that the timeline shows. */
-export function Log() {
+export function EventList() {
   const at = cursorMs.value;
-  const [words, setWords] = useState('');
+  const [search, setSearch] = useState('');
   const [node, setNode] = useState('');
   const [chosen, setChosen] = useState<Partial<Record<PageLine['kind'], boolean>>>({});
-  const view = { hasCursor: at !== null, isFiltered: words !== '' || node !== '' };
+  const view = { hasCursor: at !== null, isFiltered: search !== '' || node !== '' };
   const isHidden = (kind: PageLine['kind']): boolean =>
     !(chosen[kind] ?? isShownByDefault(kind, view));
   const { log } = data;
   const kinds = KINDS.filter(([kind]) => log.some((line) => line.kind === kind));
   const shownKinds = kinds.map(([kind]) => kind).filter((kind) => !isHidden(kind));
   const found = useMemo(
-    () => wantedLines(log, { kinds: new Set(shownKinds), node, words }),
-    [log, shownKinds.join(), node, words],
+    () => filterEventLines(log, { kinds: new Set(shownKinds), node, search }),
+    [log, shownKinds.join(), node, search],
   );
-  const isOpen = isEvidenceOpen.value && at !== null;
+  const isOpen = isEventPanelOpen.value && at !== null;
   return (
     <section aria-labelledby="log" class={isOpen ? 'events open' : 'events'}>
       <div class="events-head">
-        <h2 id="log">Events{at !== null && <span> around {timeText(at)}</span>}</h2>
+        <h2 id="log">Events{at !== null && <span> around {formatTime(at)}</span>}</h2>
         {isOpen && (
           <button
             type="button"
@@ -58,7 +66,7 @@ export function Log() {
             aria-label="Close the event panel"
             title="Close (Esc)"
             onClick={() => {
-              isEvidenceOpen.value = false;
+              isEventPanelOpen.value = false;
             }}
           >
             ×
@@ -78,22 +86,22 @@ export function Log() {
             {name}
           </label>
         ))}
-        <Nodes node={node} choose={setNode} />
+        <NodeFilter node={node} choose={setNode} />
         <label>
           Search{' '}
           <input
             type="search"
-            value={words}
+            value={search}
             onInput={(event) => {
-              setWords(event.currentTarget.value);
+              setSearch(event.currentTarget.value);
             }}
           />
         </label>
       </div>
-      {at === null ? <Part lines={found} /> : <Around lines={found} at={at} />}
+      {at === null ? <EventsInView lines={found} /> : <EventsAroundCursor lines={found} at={at} />}
       {data.logLeftOut > 0 && (
         <p class="note">
-          This report omits {countText(data.logLeftOut, 'event')} far from any fault or violation.
+          This report omits {formatCount(data.logLeftOut, 'event')} far from any fault or violation.
           The run directory has the complete logs.
         </p>
       )}
@@ -101,7 +109,13 @@ export function Log() {
   );
 }
 
-function Nodes({ node, choose }: { readonly node: string; readonly choose: (to: string) => void }) {
+function NodeFilter({
+  node,
+  choose,
+}: {
+  readonly node: string;
+  readonly choose: (to: string) => void;
+}) {
   const { nodes } = data.network;
   if (nodes.length < 2) return null;
   return (
@@ -123,14 +137,14 @@ function Nodes({ node, choose }: { readonly node: string; readonly choose: (to: 
 }
 
 /** The lines of the part that the timeline shows. */
-function Part({ lines }: { readonly lines: readonly PageLine[] }) {
-  const { fromMs, toMs } = domain.value;
-  const first = lineAt(lines, fromMs);
-  const found = lineAt(lines, toMs + 1e-3) - first;
-  const shown = lines.slice(first, first + Math.min(found, 2 * MOST_ROWS));
+function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
+  const { fromMs, toMs } = visibleSpan.value;
+  const first = findLineIndex(lines, fromMs);
+  const found = findLineIndex(lines, toMs + 1e-3) - first;
+  const shown = lines.slice(first, first + Math.min(found, 2 * MAX_ROWS));
   return (
     <>
-      <Lines before={shown} after={[]} />
+      <EventRows before={shown} after={[]} />
       <p class="note" role="status">
         {found === 0 && 'No events match the filters in this time range.'}
         {found > shown.length &&
@@ -140,29 +154,29 @@ function Part({ lines }: { readonly lines: readonly PageLine[] }) {
   );
 }
 
-interface AroundProps {
+interface EventsAroundCursorProps {
   readonly lines: readonly PageLine[];
   readonly at: number;
 }
 
-function Around({ lines, at }: AroundProps) {
-  const next = lineAt(lines, at);
-  const before = lines.slice(Math.max(0, next - MOST_ROWS), next);
-  const after = lines.slice(next, next + MOST_ROWS);
-  return <Lines before={before} after={after} at={at} />;
+function EventsAroundCursor({ lines, at }: EventsAroundCursorProps) {
+  const next = findLineIndex(lines, at);
+  const before = lines.slice(Math.max(0, next - MAX_ROWS), next);
+  const after = lines.slice(next, next + MAX_ROWS);
+  return <EventRows before={before} after={after} at={at} />;
 }
 
-interface LinesProps {
+interface EventRowsProps {
   readonly before: readonly PageLine[];
   readonly after: readonly PageLine[];
   readonly at?: number;
 }
 
-function Lines({ before, after, at }: LinesProps) {
-  const here = useRef<HTMLTableRowElement>(null);
-  const what = subject.value;
+function EventRows({ before, after, at }: EventRowsProps) {
+  const cursorRow = useRef<HTMLTableRowElement>(null);
+  const item = pickedItem.value;
   useLayoutEffect(() => {
-    const row = here.current;
+    const row = cursorRow.current;
     const list = row?.closest('.scroll');
     if (row == null || list == null) return;
     list.scrollTop = row.offsetTop - list.clientHeight / 3;
@@ -179,19 +193,19 @@ function Lines({ before, after, at }: LinesProps) {
         </thead>
         <tbody>
           {before.map((line, i) => (
-            <Line key={`${String(line.t)} ${String(i - before.length)}`} line={line} />
+            <EventRow key={`${String(line.t)} ${String(i - before.length)}`} line={line} />
           ))}
           {at !== undefined && (
-            <tr class="here" ref={here}>
-              <td class="num">{timeText(at)}</td>
+            <tr class="here" ref={cursorRow}>
+              <td class="num">{formatTime(at)}</td>
               <td colSpan={2}>
-                {what === null ? 'cursor' : glued(what.text)}
-                {what !== null && what.toMs > at && <EndOf ms={what.toMs} />}
+                {item === null ? 'cursor' : withNonBreakingUnits(item.text)}
+                {item !== null && item.toMs > at && <GoToEndButton ms={item.toMs} />}
               </td>
             </tr>
           )}
           {after.map((line, i) => (
-            <Line key={`${String(line.t)} ${String(i)}`} line={line} />
+            <EventRow key={`${String(line.t)} ${String(i)}`} line={line} />
           ))}
         </tbody>
       </table>
@@ -200,21 +214,21 @@ function Lines({ before, after, at }: LinesProps) {
 }
 
 /** To the other end of what was picked. */
-function EndOf({ ms }: { readonly ms: number }) {
+function GoToEndButton({ ms }: { readonly ms: number }) {
   return (
     <button
       type="button"
       class="link"
       onClick={() => {
-        pick(ms);
+        pickTime(ms);
       }}
     >
-      Go to the end ({timeText(ms)})
+      Go to the end ({formatTime(ms)})
     </button>
   );
 }
 
-function Line({ line }: { readonly line: PageLine }) {
+function EventRow({ line }: { readonly line: PageLine }) {
   const at = cursorMs.value;
   return (
     <tr
@@ -230,12 +244,12 @@ function Line({ line }: { readonly line: PageLine }) {
         <button
           type="button"
           class="link"
-          title={at === null ? '' : awayText(line.t - at)}
+          title={at === null ? '' : formatCursorDistance(line.t - at)}
           onClick={() => {
-            pick(line.t);
+            pickTime(line.t);
           }}
         >
-          {timeText(line.t)}
+          {formatTime(line.t)}
         </button>
       </td>
       <td class="kind">{KIND_LABELS[line.kind]}</td>
@@ -244,11 +258,11 @@ function Line({ line }: { readonly line: PageLine }) {
   );
 }
 
-function awayText(ms: number): string {
+function formatCursorDistance(ms: number): string {
   if (ms === 0) return 'at the cursor';
-  return `${msText(Math.abs(ms))} ${ms < 0 ? 'before' : 'after'} the cursor`;
+  return `${formatMs(Math.abs(ms))} ${ms < 0 ? 'before' : 'after'} the cursor`;
 }
 
-function timeText(ms: number): string {
-  return momentLabel(ms, { fromMs: 0, toMs: 1000 });
+function formatTime(ms: number): string {
+  return formatAxisTime(ms, { fromMs: 0, toMs: 1000 });
 }

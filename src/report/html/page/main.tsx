@@ -1,42 +1,42 @@
 import { render } from 'preact';
-import { followAddress } from './address.ts';
+import { syncViewWithUrl } from './address.ts';
 import { FailedChecks, OtherChecks } from './checks.tsx';
 import { Convergence } from './convergence.tsx';
-import { Dose } from './dose.tsx';
-import { Facts } from './facts.tsx';
-import { Hero } from './hero.tsx';
-import { Ledgers } from './ledgers.tsx';
-import { Help } from './help.tsx';
-import { listenToKeys } from './keys.ts';
-import { Log } from './log.tsx';
-import { Matrices } from './matrices.tsx';
-import { Measures } from './measures.tsx';
-import { Network } from './network.tsx';
+import { FaultVerificationSection } from './dose.tsx';
+import { RunDetails } from './facts.tsx';
+import { ReportHeader } from './hero.tsx';
+import { LedgerSections } from './ledgers.tsx';
+import { HelpDialog } from './help.tsx';
+import { installShortcuts } from './keys.ts';
+import { EventList } from './log.tsx';
+import { MatrixSections } from './matrices.tsx';
+import { MeasuresSection } from './measures.tsx';
+import { TopologySection } from './network.tsx';
 import { followSectionLinks, SectionLinks } from './section-links.tsx';
 import { cursorMs, isZoomed, showTimeline } from './state.ts';
-import { Timeline } from './timeline.tsx';
+import { TimelineSection } from './timeline.tsx';
 
-function Page() {
+function ReportPage() {
   return (
     <>
-      <Hero />
+      <ReportHeader />
       <main>
         <SectionLinks />
         <FailedChecks />
         <div class="moment">
-          <Timeline />
-          <Network />
+          <TimelineSection />
+          <TopologySection />
         </div>
-        <Log />
+        <EventList />
         <OtherChecks />
         <Convergence />
-        <Matrices />
-        <Ledgers />
-        <Measures />
-        <Dose />
-        <Facts />
+        <MatrixSections />
+        <LedgerSections />
+        <MeasuresSection />
+        <FaultVerificationSection />
+        <RunDetails />
       </main>
-      <Help />
+      <HelpDialog />
     </>
   );
 }
@@ -44,9 +44,9 @@ function Page() {
 const root = document.getElementById('page');
 if (root !== null) {
   root.replaceChildren();
-  followAddress();
-  render(<Page />, root);
-  listenToKeys();
+  syncViewWithUrl();
+  render(<ReportPage />, root);
+  installShortcuts();
   followSectionLinks();
   // somebody sent a link to a moment
   if (isZoomed.peek() || cursorMs.peek() !== null) showTimeline();

@@ -1,30 +1,30 @@
-import { countText } from '../../../check/words.ts';
+import { formatCount } from '../../../check/words.ts';
 import { groupBy } from '../../../group-by.ts';
-import { msText } from '../../figures.ts';
+import { formatMs } from '../../figures.ts';
 import type { PageMatrix, PagePair } from '../page-data.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
-import { episodeAt, MANY, type LaneValue } from './lane-value.ts';
-import { moment } from './network-state.ts';
-import { MomentText } from './network.tsx';
+import { episodeAt, MIXED_VALUE, type LaneValue } from './lane-value.ts';
+import { diagramTime } from './network-state.ts';
+import { DiagramTimeLabel } from './network.tsx';
 import { data } from './state.ts';
-import { glued } from './words.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** With more columns a cell has room for its mark alone. */
-const MOST_WIDE_COLUMNS = 10;
+const MAX_WIDE_COLUMNS = 10;
 
 /** Who reaches whom at the moment under the cursor. */
-export function Matrices() {
+export function MatrixSections() {
   return (
     <>
       {data.matrices?.map((matrix) => (
-        <Matrix key={matrix.probe} {...matrix} />
+        <MatrixSection key={matrix.probe} {...matrix} />
       ))}
     </>
   );
 }
 
-function Matrix({ probe, pairs }: PageMatrix) {
-  const { ms } = moment.value;
+function MatrixSection({ probe, pairs }: PageMatrix) {
+  const { ms } = diagramTime.value;
   const id = `matrix-${probe}`;
   const rows = groupBy(pairs, ({ from }) => from);
   const receivers = new Set(pairs.map(({ to }) => to));
@@ -32,16 +32,16 @@ function Matrix({ probe, pairs }: PageMatrix) {
   const columns = [...new Set([...rows.keys(), ...receivers])].filter((node) =>
     receivers.has(node),
   );
-  const isDense = columns.length > MOST_WIDE_COLUMNS;
+  const isDense = columns.length > MAX_WIDE_COLUMNS;
   const cut = pairs.filter(({ cutMs }) => cutMs > 0).length;
   return (
     <CollapsedSection
       id={id}
       class={isDense ? 'matrix dense' : 'matrix'}
       title={`Reachability: ${probe}`}
-      summary={`${String(cut)} of ${countText(pairs.length, 'pair')} had an outage`}
+      summary={`${String(cut)} of ${formatCount(pairs.length, 'pair')} had an outage`}
     >
-      <MomentText />
+      <DiagramTimeLabel />
       <div class="scroll" tabIndex={0} role="group" aria-label={`Reachability matrix of ${probe}`}>
         <table>
           <thead>
@@ -59,7 +59,7 @@ function Matrix({ probe, pairs }: PageMatrix) {
               <tr key={from}>
                 <th scope="row">{from}</th>
                 {columns.map((to) => (
-                  <Cell key={to} pair={row.find((pair) => pair.to === to)} ms={ms} />
+                  <MatrixCell key={to} pair={row.find((pair) => pair.to === to)} ms={ms} />
                 ))}
               </tr>
             ))}
@@ -75,26 +75,26 @@ function Matrix({ probe, pairs }: PageMatrix) {
   );
 }
 
-function Cell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: number }) {
+function MatrixCell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: number }) {
   if (pair === undefined) return <td />;
-  const { look, mark, say } = shownAs(episodeAt(pair, ms)?.value ?? null);
-  const cutFor = pair.cutMs > 0 ? glued(msText(pair.cutMs)) : '';
+  const { look, mark, say } = cellAppearance(episodeAt(pair, ms)?.value ?? null);
+  const outage = pair.cutMs > 0 ? withNonBreakingUnits(formatMs(pair.cutMs)) : '';
   return (
     <td
       class={look}
-      title={`${pair.from} to ${pair.to}: ${say}${cutFor && `; total outage ${cutFor}`}`}
+      title={`${pair.from} to ${pair.to}: ${say}${outage && `; total outage ${outage}`}`}
     >
       <span role="img" aria-label={say}>
         {mark}
       </span>
-      {cutFor && <small>{cutFor}</small>}
+      {outage && <small>{outage}</small>}
     </td>
   );
 }
 
-function shownAs(value: LaneValue): Readonly<Record<'look' | 'mark' | 'say', string>> {
+function cellAppearance(value: LaneValue): Readonly<Record<'look' | 'mark' | 'say', string>> {
   if (value === true) return { look: 'reached', mark: '✓', say: 'reachable' };
   if (value === false) return { look: 'unreached', mark: '✕', say: 'unreachable' };
-  if (value === MANY) return { look: 'undecided', mark: '~', say: 'changing rapidly' };
+  if (value === MIXED_VALUE) return { look: 'undecided', mark: '~', say: 'changing rapidly' };
   return { look: 'undecided', mark: '?', say: 'unknown' };
 }

@@ -1,29 +1,33 @@
-import { countText } from '../../../check/words.ts';
-import { measureText, resolutionText } from '../../figures.ts';
-import { measureGrid, type MeasureRow } from '../../measure-grid.ts';
+import { formatCount } from '../../../check/words.ts';
+import { formatMeasure, formatResolution } from '../../figures.ts';
+import { buildMeasureGrid, type MeasureRow } from '../../measure-grid.ts';
 import type { ReportMeasure } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
-import { glued } from './words.ts';
+import { withNonBreakingUnits } from './words.ts';
 
 /** What the figures have to be said about them, each once. */
-function notesOf(measures: readonly ReportMeasure[]): readonly string[] {
+function distinctNotes(measures: readonly ReportMeasure[]): readonly string[] {
   return [...new Set(measures.flatMap((measure) => measure.notes))];
 }
 
 /** Figures with how exactly each is known, and from how much. */
-export function Measures() {
+export function MeasuresSection() {
   const { measures } = data.report;
   if (measures.length === 0) return null;
-  const grid = measureGrid(measures);
-  const notes = notesOf(measures);
+  const grid = buildMeasureGrid(measures);
+  const notes = distinctNotes(measures);
   return (
-    <CollapsedSection id="measures" title="Measures" summary={countText(measures.length, 'value')}>
+    <CollapsedSection
+      id="measures"
+      title="Measures"
+      summary={formatCount(measures.length, 'value')}
+    >
       <p class="lead">
         Below each value: its resolution (±) and the number of samples or episodes (n).
       </p>
-      {grid.rows.length > 0 && <Grid grid={grid} />}
-      {grid.others.length > 0 && <Others measures={grid.others} />}
+      {grid.rows.length > 0 && <MeasuresByStep grid={grid} />}
+      {grid.others.length > 0 && <OtherMeasures measures={grid.others} />}
       {notes.length > 0 && (
         <ol class="footnotes">
           {notes.map((note) => (
@@ -35,7 +39,7 @@ export function Measures() {
   );
 }
 
-function Grid({ grid }: { readonly grid: ReturnType<typeof measureGrid> }) {
+function MeasuresByStep({ grid }: { readonly grid: ReturnType<typeof buildMeasureGrid> }) {
   return (
     <div class="scroll" tabIndex={0} role="group" aria-label="Measures by step">
       <table class="stacked">
@@ -52,10 +56,10 @@ function Grid({ grid }: { readonly grid: ReturnType<typeof measureGrid> }) {
         <tbody>
           {grid.rows.map((row) => (
             <tr key={row.name}>
-              <Name of={row} />
+              <MeasureName of={row} />
               {row.cells.map((measure, i) => (
                 <td class="num" key={grid.steps[i]} data-label={grid.steps[i]}>
-                  {measure !== undefined && <Figure measure={measure} />}
+                  {measure !== undefined && <MeasureCell measure={measure} />}
                 </td>
               ))}
             </tr>
@@ -66,7 +70,7 @@ function Grid({ grid }: { readonly grid: ReturnType<typeof measureGrid> }) {
   );
 }
 
-function Others({ measures }: { readonly measures: readonly ReportMeasure[] }) {
+function OtherMeasures({ measures }: { readonly measures: readonly ReportMeasure[] }) {
   return (
     <div class="scroll" tabIndex={0} role="group" aria-label="Measured values">
       <table class="stacked">
@@ -82,12 +86,12 @@ function Others({ measures }: { readonly measures: readonly ReportMeasure[] }) {
         <tbody>
           {measures.map((measure) => (
             <tr key={measure.name}>
-              <Name of={measure} />
+              <MeasureName of={measure} />
               <td class="dim" data-label="Window">
                 {measure.window}
               </td>
               <td class="num" data-label="Value">
-                <Figure measure={measure} />
+                <MeasureCell measure={measure} />
               </td>
             </tr>
           ))}
@@ -97,7 +101,7 @@ function Others({ measures }: { readonly measures: readonly ReportMeasure[] }) {
   );
 }
 
-function Name({ of }: { readonly of: Pick<MeasureRow, 'name' | 'form' | 'text'> }) {
+function MeasureName({ of }: { readonly of: Pick<MeasureRow, 'name' | 'form' | 'text'> }) {
   return (
     <th scope="row">
       {of.name}
@@ -108,17 +112,17 @@ function Name({ of }: { readonly of: Pick<MeasureRow, 'name' | 'form' | 'text'> 
   );
 }
 
-function Figure({ measure }: { readonly measure: ReportMeasure }) {
-  const within = resolutionText(measure);
-  const notes = notesOf(data.report.measures);
+function MeasureCell({ measure }: { readonly measure: ReportMeasure }) {
+  const resolution = formatResolution(measure);
+  const notes = distinctNotes(data.report.measures);
   return (
     <>
-      <span class="value">{glued(measureText(measure))}</span>
+      <span class="value">{withNonBreakingUnits(formatMeasure(measure))}</span>
       {measure.notes.length > 0 && (
         <sup>{measure.notes.map((note) => notes.indexOf(note) + 1).join(', ')}</sup>
       )}
       <span class="fault-kind">
-        {within !== '' && `${within}, `}n = {measure.n}
+        {resolution !== '' && `${resolution}, `}n = {measure.n}
       </span>
     </>
   );

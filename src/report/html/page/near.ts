@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { isPrinted } from './printed.ts';
+import { isPrinting } from './printed.ts';
 
 /** px above and below the window: scrolling meets nothing that is not drawn yet */
 const MARGIN = '900px';
@@ -8,7 +8,10 @@ const MARGIN = '900px';
  * Whether an element is in the window, or was, or is near it.
  * @param always it is one of few, which are drawn at once
  */
-export function useNear(ref: { readonly current: Element | null }, always: boolean): boolean {
+export function useNearViewport(
+  ref: { readonly current: Element | null },
+  always: boolean,
+): boolean {
   const [isNear, setNear] = useState(always);
   useEffect(() => {
     if (isNear || ref.current === null) return undefined;
@@ -23,5 +26,5 @@ export function useNear(ref: { readonly current: Element | null }, always: boole
       observer.disconnect();
     };
   }, [ref, isNear]);
-  return isNear || isPrinted.value;
+  return isNear || isPrinting.value;
 }

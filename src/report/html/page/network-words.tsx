@@ -1,17 +1,17 @@
-import { said, type Said } from './network-state.ts';
+import { activeStates, type ActiveOverlayState } from './network-state.ts';
 import { data } from './state.ts';
 
-const MOST_LINES = 14;
+const MAX_LINES = 14;
 /** what is wrong first */
 const ORDER = { bad: 0, wait: 1, lead: 2, off: 3, good: 4 } as const;
 
 /** The picture in words: for who cannot see it, and for who wants to know exactly. */
-export function NetworkWords() {
-  const lines = linesOf(said.value);
-  const shown = lines.slice(0, MOST_LINES);
+export function TopologyStateList() {
+  const lines = toListItems(activeStates.value);
+  const shown = lines.slice(0, MAX_LINES);
   return (
     <ul class="net-words" aria-label="Network state">
-      {shown.map(({ look, who, say, about }) => (
+      {shown.map(({ look, subject: who, label: say, about }) => (
         <li key={`${who} ${say}`} class={`look-${look}`}>
           <b>{who}:</b> {say}
           {about !== '' && <span class="dim"> ({about})</span>}
@@ -23,43 +23,46 @@ export function NetworkWords() {
   );
 }
 
-interface Line {
+interface StateListItem {
   readonly look: keyof typeof ORDER;
-  readonly who: string;
-  readonly say: string;
+  readonly subject: string;
+  readonly label: string;
   /** the step whose fault it is, or the probes that say so */
   readonly about: string;
 }
 
-function linesOf(all: readonly Said[]): readonly Line[] {
-  const lines = new Map<string, Line>();
-  for (const each of all) {
-    const line = lineOf(each, all);
+function toListItems(states: readonly ActiveOverlayState[]): readonly StateListItem[] {
+  const lines = new Map<string, StateListItem>();
+  for (const each of states) {
+    const line = toListItem(each, states);
     if (line === undefined) continue;
-    const key = `${line.who} ${line.say}`;
+    const key = `${line.subject} ${line.label}`;
     const about = [lines.get(key)?.about ?? '', line.about].filter((text) => text !== '');
     lines.set(key, { ...line, about: [...new Set(about)].join(', ') });
   }
   return [...lines.values()].sort((a, b) => ORDER[a.look] - ORDER[b.look]);
 }
 
-function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Line | undefined {
+function toListItem(
+  { shown, say, look, isConflict: isDouble }: ActiveOverlayState,
+  states: readonly ActiveOverlayState[],
+): StateListItem | undefined {
   const { at } = shown;
   const by = shown.about === undefined ? '' : `step ${shown.by}`;
   switch (at.type) {
     case 'node':
       return {
         look: isDouble ? 'bad' : look,
-        who: at.node,
-        say: isDouble ? `${say}, in conflict with another node` : say,
+        subject: at.node,
+        label: isDouble ? `${say}, in conflict with another node` : say,
         about: by,
       };
     case 'port':
-      return { look, who: `${at.node} ${at.interface}`, say, about: by };
+      return { look, subject: `${at.node} ${at.interface}`, label: say, about: by };
     case 'link':
-      return { look, who: at.link, say, about: by };
+      return { look, subject: at.link, label: say, about: by };
     case 'way': {
-      const isBoth = all.some(
+      const isBoth = states.some(
         (other) =>
           other.say === say &&
           other.shown.by === shown.by &&
@@ -69,8 +72,8 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
       );
       return {
         look,
-        who: at.link,
-        say: `${say}${isBoth ? ', both directions' : `, ${wayText(at)}`}`,
+        subject: at.link,
+        label: `${say}${isBoth ? ', both directions' : `, ${describeLinkDirection(at)}`}`,
         about: by,
       };
     }
@@ -79,13 +82,13 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
       const pair = [at.from, at.to].sort().join(' and ');
       return look === 'good'
         ? undefined
-        : { look, who: pair, say: `neighbor state is ${say}`, about: '' };
+        : { look, subject: pair, label: `neighbor state is ${say}`, about: '' };
     }
     case 'flow':
       return {
         look,
-        who: at.to === undefined ? at.from : `${at.from} → ${at.to}`,
-        say,
+        subject: at.to === undefined ? at.from : `${at.from} → ${at.to}`,
+        label: say,
         about: shown.by.replace(/[.[].*$/u, ''),
       };
     default:
@@ -94,7 +97,7 @@ function lineOf({ shown, say, look, isDouble }: Said, all: readonly Said[]): Lin
 }
 
 /** 'from sw-a to sw-b' */
-export function wayText({
+export function describeLinkDirection({
   link,
   direction,
 }: {

@@ -1,25 +1,25 @@
 import { TopologyLegend } from './legend.tsx';
-import { momentLabel } from './scale.ts';
-import { NetworkPicture } from './network-picture.tsx';
-import { NetworkWords } from './network-words.tsx';
-import { moment } from './network-state.ts';
-import { Player } from './player.tsx';
-import { data, domain } from './state.ts';
+import { formatAxisTime } from './scale.ts';
+import { TopologyDiagram } from './network-picture.tsx';
+import { TopologyStateList } from './network-words.tsx';
+import { diagramTime } from './network-state.ts';
+import { PlaybackControls } from './player.tsx';
+import { data, visibleSpan } from './state.ts';
 
 /** The lab at the moment under the cursor: who serves, who stands still, what each link suffers. */
-export function Network() {
+export function TopologySection() {
   const { network } = data;
   if (network.nodes.length < 2) return null;
   return (
     <section aria-labelledby="network" class="network">
       <div class="net-head">
         <h2 id="network">Topology</h2>
-        <MomentText />
+        <DiagramTimeLabel />
       </div>
-      <Player />
+      <PlaybackControls />
       <div class="net-body">
-        <NetworkPicture />
-        <NetworkWords />
+        <TopologyDiagram />
+        <TopologyStateList />
       </div>
       <TopologyLegend />
       {network.problem !== undefined && <p class="hint">{network.problem}</p>}
@@ -27,11 +27,11 @@ export function Network() {
   );
 }
 
-export function MomentText() {
-  const { ms, why } = moment.value;
+export function DiagramTimeLabel() {
+  const { ms, reason: why } = diagramTime.value;
   return (
     <p class="net-moment">
-      at <b>{momentLabel(ms, domain.value)}</b>
+      at <b>{formatAxisTime(ms, visibleSpan.value)}</b>
       {why !== '' && `, ${why}`}
     </p>
   );

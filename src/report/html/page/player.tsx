@@ -1,17 +1,24 @@
-import { isPlaying, pace, PACE_NAMES, stepTo, togglePlay, type Pace } from './player.ts';
-import { changesMs, lastUpTo, moment } from './network-state.ts';
+import {
+  isPlaying,
+  playbackSpeed,
+  PLAYBACK_SPEEDS,
+  stepToChange,
+  togglePlay,
+  type PlaybackSpeed,
+} from './player.ts';
+import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
 
 /** Plays the run in the picture, or goes through it change by change. Arrows step and the space bar plays while it has the focus. */
-export function Player() {
-  const changes = changesMs.value;
-  const here = lastUpTo(changes, moment.value.ms);
+export function PlaybackControls() {
+  const changes = changeTimesMs.value;
+  const index = lastIndexUpTo(changes, diagramTime.value.ms);
   if (changes.length === 0) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
-    const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (way === undefined || event.target instanceof HTMLSelectElement) return;
+    const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (direction === undefined || event.target instanceof HTMLSelectElement) return;
     event.preventDefault();
     event.stopPropagation();
-    stepTo(way === 1 ? 1 : -1);
+    stepToChange(direction === 1 ? 1 : -1);
   };
   return (
     <div class="player" role="group" aria-label="Playback" onKeyDown={onKeyDown}>
@@ -19,9 +26,9 @@ export function Player() {
         type="button"
         aria-label="Previous change"
         title="Previous change (←)"
-        disabled={here < 0}
+        disabled={index < 0}
         onClick={() => {
-          stepTo(-1);
+          stepToChange(-1);
         }}
       >
         <Icon path="M4 3v10M13 3 6 8l7 5z" />
@@ -34,9 +41,9 @@ export function Player() {
         type="button"
         aria-label="Next change"
         title="Next change (→)"
-        disabled={here >= changes.length - 1}
+        disabled={index >= changes.length - 1}
         onClick={() => {
-          stepTo(1);
+          stepToChange(1);
         }}
       >
         <Icon path="M12 3v10M3 3l7 5-7 5z" />
@@ -44,17 +51,17 @@ export function Player() {
       <select
         aria-label="Speed"
         title="Speed"
-        value={pace.value}
+        value={playbackSpeed.value}
         onChange={(event) => {
-          pace.value = event.currentTarget.value as Pace;
+          playbackSpeed.value = event.currentTarget.value as PlaybackSpeed;
         }}
       >
-        {PACE_NAMES.map((name) => (
+        {PLAYBACK_SPEEDS.map((name) => (
           <option key={name}>{name}</option>
         ))}
       </select>
       <span class="count">
-        change {here + 1} of {changes.length}
+        change {index + 1} of {changes.length}
       </span>
     </div>
   );

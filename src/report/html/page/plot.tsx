@@ -1,25 +1,26 @@
-import { trimmed } from '../../../check/words.ts';
+import { formatDecimal } from '../../../check/words.ts';
 import type { PagePlot, PageSeries } from '../page-data.ts';
-import { scaleOf, type Scale } from './scale.ts';
-import { domain, readMs } from './state.ts';
-import { tickLabel, YAxis } from './y-axis.tsx';
+import { createTimeScale, type TimeScale } from './scale.ts';
+import { visibleSpan, readoutMs } from './state.ts';
+import { formatTickLabel, YAxis } from './y-axis.tsx';
 
 const PLOT_PX = 108;
 const TOP = 8;
 const BOTTOM = PLOT_PX - 8;
 
-interface PlotProps {
+interface SignalPlotProps {
   readonly plot: PagePlot;
   readonly width: number;
 }
 
 /** A quantity over time, one line a signal; the band is from the lowest to the highest of each second. */
-export function Plot({ plot, width }: PlotProps) {
-  const span = domain.value;
-  const x = scaleOf(span, width);
-  const { top: most, highest } = topOf(plot);
-  const y = (value: number): number => BOTTOM - (Math.min(value, most) / most) * (BOTTOM - TOP);
-  const marks = [0, most / 2, most];
+export function SignalPlot({ plot, width }: SignalPlotProps) {
+  const span = visibleSpan.value;
+  const x = createTimeScale(span, width);
+  const { top: axisTop, highest } = computeAxisTop(plot);
+  const y = (value: number): number =>
+    BOTTOM - (Math.min(value, axisTop) / axisTop) * (BOTTOM - TOP);
+  const marks = [0, axisTop / 2, axisTop];
   return (
     <div class="tl-row plot" data-thing={`plot ${plot.name}`}>
       <div class="tl-label">
@@ -27,17 +28,22 @@ export function Plot({ plot, width }: PlotProps) {
           {plot.name} {plot.unit !== '' && <span class="unit">({plot.unit})</span>}
         </span>
         {plot.series.map((series, i) => (
-          <Legend key={series.name} series={series} index={i} isNamed={series.name !== plot.name} />
+          <SeriesLegend
+            key={series.name}
+            series={series}
+            index={i}
+            isNamed={series.name !== plot.name}
+          />
         ))}
         {highest !== null && (
           <span class="unit">
-            peak {trimmed(highest, highest < 10 ? 1 : 0)} {plot.unit}, off scale
+            peak {formatDecimal(highest, highest < 10 ? 1 : 0)} {plot.unit}, off scale
           </span>
         )}
       </div>
       <YAxis
         height={PLOT_PX}
-        ticks={marks.map((value) => ({ y: y(value), label: tickLabel(value) }))}
+        ticks={marks.map((value) => ({ y: y(value), label: formatTickLabel(value) }))}
       />
       <svg width={width} height={PLOT_PX} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
         <g class="grid">
@@ -47,8 +53,8 @@ export function Plot({ plot, width }: PlotProps) {
         </g>
         {plot.series.map((series, i) => (
           <g key={series.name} class={`series series-${String(i % 4)}`}>
-            <path class="band" d={band(series, x, y, width)} />
-            <path class="line" d={line(series, x, y, width)} />
+            <path class="band" d={bandPath(series, x, y, width)} />
+            <path class="line" d={linePath(series, x, y, width)} />
           </g>
         ))}
       </svg>
@@ -56,15 +62,15 @@ export function Plot({ plot, width }: PlotProps) {
   );
 }
 
-interface LegendProps {
+interface SeriesLegendProps {
   readonly series: PageSeries;
   readonly index: number;
   /** the plot of one signal has its name already */
   readonly isNamed: boolean;
 }
 
-function Legend({ series, index, isNamed }: LegendProps) {
-  const at = readMs.value;
+function SeriesLegend({ series, index, isNamed }: SeriesLegendProps) {
+  const at = readoutMs.value;
   const value = at === null ? undefined : valueAt(series, at);
   return (
     <span class={`legend series-${String(index % 4)}`}>
@@ -73,7 +79,7 @@ function Legend({ series, index, isNamed }: LegendProps) {
       </svg>
       {isNamed && series.name}
       {value !== undefined && (
-        <span class="lane-value">{value === null ? 'unknown' : trimmed(value, 2)}</span>
+        <span class="lane-value">{value === null ? 'unknown' : formatDecimal(value, 2)}</span>
       )}
     </span>
   );
@@ -91,25 +97,30 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
  * The top of the axis. A few seconds far above all others would press those flat: then they run out of the picture, and
  * a note next to the plot says how high they go.
  */
-function topOf(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
+function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
   const lines = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
   const highs = plot.series.flatMap(({ high = [] }) => high.filter((v) => v !== null));
   const sorted = [...lines, ...highs].sort((a, b) => a - b);
   const highest = sorted.at(-1) ?? 0;
   const usual = sorted[Math.floor(sorted.length * 0.99)] ?? 0;
-  const isFar = usual > 0 && highest > usual * 4;
+  const hasOutliers = usual > 0 && highest > usual * 4;
   // of nothing but zeros any axis is right: one that people know
-  const wanted = highest === 0 ? 1 : isFar ? usual * 1.3 : highest;
-  const power = 10 ** Math.floor(Math.log10(wanted));
-  const top = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= wanted) ?? 10) * power;
-  return { top, highest: isFar ? highest : null };
+  const minTop = highest === 0 ? 1 : hasOutliers ? usual * 1.3 : highest;
+  const power = 10 ** Math.floor(Math.log10(minTop));
+  const top = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
+  return { top, highest: hasOutliers ? highest : null };
 }
 
 /** A second has one value, from its start to its end; one that is not known is a hole. */
-function line(series: PageSeries, x: Scale, y: (value: number) => number, width: number): string {
+function linePath(
+  series: PageSeries,
+  x: TimeScale,
+  y: (value: number) => number,
+  width: number,
+): string {
   let path = '';
   let open = false;
-  each(series, x, width, (left, right, i) => {
+  forEachVisiblePoint(series, x, width, (left, right, i) => {
     const value = series.value[i] ?? null;
     if (value === null) {
       open = false;
@@ -123,11 +134,16 @@ function line(series: PageSeries, x: Scale, y: (value: number) => number, width:
   return path;
 }
 
-function band(series: PageSeries, x: Scale, y: (value: number) => number, width: number): string {
+function bandPath(
+  series: PageSeries,
+  x: TimeScale,
+  y: (value: number) => number,
+  width: number,
+): string {
   const { low, high } = series;
   if (low === undefined || high === undefined) return '';
   let path = '';
-  each(series, x, width, (left, right, i) => {
+  forEachVisiblePoint(series, x, width, (left, right, i) => {
     const [from, to] = [low[i] ?? null, high[i] ?? null];
     if (from === null || to === null) return;
     path += `M${left.toFixed(1)} ${y(from).toFixed(1)}H${right.toFixed(1)}V${y(to).toFixed(1)}H${left.toFixed(1)}z`;
@@ -135,9 +151,9 @@ function band(series: PageSeries, x: Scale, y: (value: number) => number, width:
   return path;
 }
 
-function each(
+function forEachVisiblePoint(
   { fromMs, toMs }: PageSeries,
-  x: Scale,
+  x: TimeScale,
   width: number,
   visit: (left: number, right: number, index: number) => void,
 ): void {

@@ -13,7 +13,7 @@ export function SectionLinks() {
     const main = document.querySelector('main');
     if (main === null) return;
     const update = (): void => {
-      const found = sectionsOf(main);
+      const found = findSections(main);
       if (JSON.stringify(found) !== JSON.stringify(links.peek())) links.value = found;
     };
     update();
@@ -33,7 +33,7 @@ export function SectionLinks() {
   );
 }
 
-function sectionsOf(main: Element): readonly SectionLink[] {
+function findSections(main: Element): readonly SectionLink[] {
   return [...main.querySelectorAll('section h2[id]')].map(({ id, childNodes }) => ({
     id,
     // Child elements of a heading hold details that change, such as the time at the cursor.

@@ -1,22 +1,22 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { countText } from '../../../check/words.ts';
+import { formatCount } from '../../../check/words.ts';
 import type { PageLane } from '../page-data.ts';
-import { Axis, Cursor, Shades, Steps } from './frame.tsx';
-import { Lane } from './lane.tsx';
+import { TimeAxis, TimelineCursor, FaultShading, StepRows } from './frame.tsx';
+import { SignalLane } from './lane.tsx';
 import { TimelineLegend } from './legend.tsx';
-import { Plot } from './plot.tsx';
-import { Tracks } from './tracks.tsx';
+import { SignalPlot } from './plot.tsx';
+import { FrameTracks } from './tracks.tsx';
 import { useDrag } from './drag.ts';
-import { isPrinted } from './printed.ts';
-import { momentLabel } from './scale.ts';
-import { wrongAddress } from './address.ts';
-import { copied, copyAddress } from './copy.ts';
+import { isPrinting } from './printed.ts';
+import { formatAxisTime } from './scale.ts';
+import { invalidFragment } from './address.ts';
+import { copyStatus, copyViewLink } from './copy.ts';
 import { HelpButton } from './help.tsx';
-import { data, domain, isZoomed, lookAt, readMs, showAll, zoom } from './state.ts';
-import { ofStep } from './things.ts';
+import { data, visibleSpan, isZoomed, focusSpan, readoutMs, showWholeRun, zoom } from './state.ts';
+import { toStepItem } from './things.ts';
 
 /** Faults shaded behind every signal, on one scale of lab time; drag to look closer. */
-export function Timeline() {
+export function TimelineSection() {
   const body = useRef<HTMLDivElement>(null);
   const ruler = useRef<HTMLDivElement>(null);
   const width = useWidth(ruler);
@@ -24,20 +24,20 @@ export function Timeline() {
   return (
     <section aria-labelledby="timeline" class="timeline">
       <h2 id="timeline">Timeline</h2>
-      <Tools />
+      <TimelineToolbar />
       <div class="tl" ref={body}>
         <div class="tl-ruler" ref={ruler} />
         {width > 0 && (
           <>
-            <Shades width={width} />
-            <Axis width={width} />
-            <Steps width={width} />
-            <Tracks width={width} />
+            <FaultShading width={width} />
+            <TimeAxis width={width} />
+            <StepRows width={width} />
+            <FrameTracks width={width} />
             <Lanes width={width} />
             {data.plots.map((plot) => (
-              <Plot key={plot.name} plot={plot} width={width} />
+              <SignalPlot key={plot.name} plot={plot} width={width} />
             ))}
-            <Cursor width={width} selection={selection} />
+            <TimelineCursor width={width} selection={selection} />
           </>
         )}
       </div>
@@ -49,10 +49,10 @@ export function Timeline() {
   );
 }
 
-function Tools() {
+function TimelineToolbar() {
   return (
     <div class="tools" role="group" aria-label="Timeline controls">
-      <button type="button" onClick={showAll} disabled={!isZoomed.value}>
+      <button type="button" onClick={showWholeRun} disabled={!isZoomed.value}>
         Whole run
       </button>
       <button type="button" aria-label="Zoom in" onClick={() => zoom(0.5)}>
@@ -73,14 +73,14 @@ function Tools() {
           class="step"
           key={step.id}
           onClick={() => {
-            lookAt(step.span, ofStep(step).text);
+            focusSpan(step.span, toStepItem(step).text);
           }}
         >
           {step.id}
         </button>
       ))}
       <CursorTime />
-      <button type="button" onClick={copyAddress}>
+      <button type="button" onClick={copyViewLink}>
         Copy link
       </button>
       <HelpButton />
@@ -89,13 +89,15 @@ function Tools() {
 }
 
 function CursorTime() {
-  const at = readMs.value;
-  const wrong =
-    wrongAddress.value === '' ? '' : `The link’s time “${wrongAddress.value}” is not in this run`;
-  const said = copied.value === '' ? wrong : copied.value;
+  const at = readoutMs.value;
+  const linkError =
+    invalidFragment.value === ''
+      ? ''
+      : `The link’s time “${invalidFragment.value}” is not in this run`;
+  const status = copyStatus.value === '' ? linkError : copyStatus.value;
   return (
     <output class="at">
-      {said !== '' ? said : at === null ? '' : momentLabel(at, domain.value)}
+      {status !== '' ? status : at === null ? '' : formatAxisTime(at, visibleSpan.value)}
     </output>
   );
 }
@@ -106,7 +108,7 @@ function Lanes({ width }: { readonly width: number }) {
   return (
     <>
       {owners.map((owner) => (
-        <Owner
+        <LaneGroup
           key={owner}
           name={owner}
           lanes={data.lanes.filter((lane) => lane.owner === owner)}
@@ -117,29 +119,29 @@ function Lanes({ width }: { readonly width: number }) {
   );
 }
 
-interface OwnerProps {
+interface LaneGroupProps {
   readonly name: string;
   readonly lanes: readonly PageLane[];
   readonly width: number;
 }
 
-function Owner({ name, lanes, width }: OwnerProps) {
-  const asked = lanes.filter((lane) => lane.asked);
+function LaneGroup({ name, lanes, width }: LaneGroupProps) {
+  const referenced = lanes.filter((lane) => lane.asked);
   const others = lanes.filter((lane) => !lane.asked);
-  const few = asked.length === 0 ? 1 : 2;
-  const [open, setOpen] = useState(others.length <= few);
-  const shown = open ? [...asked, ...others] : asked;
+  const maxUncollapsed = referenced.length === 0 ? 1 : 2;
+  const [open, setOpen] = useState(others.length <= maxUncollapsed);
+  const shown = open ? [...referenced, ...others] : referenced;
   return (
     <>
       {shown.map((lane, i) => (
-        <Lane key={lane.name} lane={lane} width={width} first={i === 0} />
+        <SignalLane key={lane.name} lane={lane} width={width} first={i === 0} />
       ))}
-      {others.length > few && (
+      {others.length > maxUncollapsed && (
         <div class="tl-row more">
           <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
             {open
               ? `Show fewer ${name} signals`
-              : `Show ${countText(others.length, `${asked.length === 0 ? '' : 'more '}${name} signal`)}`}
+              : `Show ${formatCount(others.length, `${referenced.length === 0 ? '' : 'more '}${name} signal`)}`}
           </button>
         </div>
       )}
@@ -167,5 +169,5 @@ function useWidth(ref: { readonly current: HTMLElement | null }): number {
       observer.disconnect();
     };
   }, [ref]);
-  return isPrinted.value ? PAPER_PX : width;
+  return isPrinting.value ? PAPER_PX : width;
 }

@@ -1,28 +1,28 @@
 import { useState } from 'preact/hooks';
 import type { PageTrack } from '../page-data.ts';
-import { scaleOf, type Scale } from './scale.ts';
-import { data, domain } from './state.ts';
+import { createTimeScale, type TimeScale } from './scale.ts';
+import { data, visibleSpan } from './state.ts';
 
 const TRACK_PX = 22;
 /** these carry the story; the others are a click away */
-const SHOWN = 3;
+const INITIAL_TRACKS = 3;
 
 /** Control frames on the links with faults: a short tick came through, a tall one did not, of one at the top it is not known. */
-export function Tracks({ width }: { readonly width: number }) {
+export function FrameTracks({ width }: { readonly width: number }) {
   const { tracks } = data;
-  const [open, setOpen] = useState(tracks.length <= SHOWN + 1);
-  const shown = open ? tracks : tracks.slice(0, SHOWN);
+  const [open, setOpen] = useState(tracks.length <= INITIAL_TRACKS + 1);
+  const shown = open ? tracks : tracks.slice(0, INITIAL_TRACKS);
   return (
     <>
       {shown.map((track) => (
-        <Track key={track.name} track={track} width={width} />
+        <FrameTrackRow key={track.name} track={track} width={width} />
       ))}
-      {tracks.length > SHOWN + 1 && (
+      {tracks.length > INITIAL_TRACKS + 1 && (
         <div class="tl-row more">
           <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
             {open
               ? 'Show fewer control packet rows'
-              : `Show ${String(tracks.length - SHOWN)} more control packet rows`}
+              : `Show ${String(tracks.length - INITIAL_TRACKS)} more control packet rows`}
           </button>
         </div>
       )}
@@ -30,8 +30,8 @@ export function Tracks({ width }: { readonly width: number }) {
   );
 }
 
-function Track({ track, width }: { readonly track: PageTrack; readonly width: number }) {
-  const x = scaleOf(domain.value, width);
+function FrameTrackRow({ track, width }: { readonly track: PageTrack; readonly width: number }) {
+  const x = createTimeScale(visibleSpan.value, width);
   return (
     <div class="tl-row lane" data-thing={`track ${track.name}`}>
       <div class="tl-label" title={track.about}>
@@ -43,17 +43,17 @@ function Track({ track, width }: { readonly track: PageTrack; readonly width: nu
         role="img"
         aria-label={`${track.name}: ${track.summary}`}
       >
-        <path class="tick-passed" d={ticks(track.passedMs, x, width, [8, 6])} />
-        <path class="tick-unknown" d={ticks(track.unknownMs, x, width, [3, 4])} />
-        <path class="tick-lost" d={ticks(track.lostMs, x, width, [3, 16])} />
+        <path class="tick-passed" d={ticksToPath(track.passedMs, x, width, [8, 6])} />
+        <path class="tick-unknown" d={ticksToPath(track.unknownMs, x, width, [3, 4])} />
+        <path class="tick-lost" d={ticksToPath(track.lostMs, x, width, [3, 16])} />
       </svg>
     </div>
   );
 }
 
-function ticks(
+function ticksToPath(
   timesMs: readonly number[],
-  x: Scale,
+  x: TimeScale,
   width: number,
   [top, height]: readonly [number, number],
 ): string {

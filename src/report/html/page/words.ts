@@ -1,5 +1,5 @@
 /** The result of fault verification, as shown in the header and in its section. */
-export const DOSE_RESULTS = {
+export const VERIFICATION_LABELS = {
   delivered: 'as configured',
   'not-delivered': 'not as configured',
   'not-asked': 'no faults injected',
@@ -7,6 +7,6 @@ export const DOSE_RESULTS = {
 } as const;
 
 /** A figure and its unit stay on one line. */
-export function glued(text: string): string {
+export function withNonBreakingUnits(text: string): string {
   return text.replace(/(\d) (s|ms|µs|%|kbit\/s|episodes?|times)(?![\w])/g, '$1\u00a0$2');
 }

@@ -3,19 +3,19 @@
 // Arguments: the run directory, the driver.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { imagesAtHand } from '/chaos/dist/engine/raise-lab.js';
+import { locateImageLayers } from '/chaos/dist/engine/raise-lab.js';
 import { drivers } from '/chaos/dist/lab/registry.js';
-import { startRoom } from '/chaos/dist/wire/room/client.js';
+import { startLinkNamespace } from '/chaos/dist/wire/room/client.js';
 
-const TRIES = 60;
+const MAX_TRIES = 60;
 
 const [, , runDirectory, driver] = process.argv;
 const read = (name) => JSON.parse(readFileSync(`${runDirectory}/${name}`, 'utf8'));
-const room = await startRoom(process.hrtime.bigint(), { sendAhead: false });
+const room = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const notices = [];
 const lab = await drivers[driver].start(read('topology.json'), {
-  ...{ room, runDirectory, signal: new AbortController().signal },
-  ...imagesAtHand(
+  ...{ linkNamespace: room, runDirectory, signal: new AbortController().signal },
+  ...locateImageLayers(
     JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
     process.env.CHAOS_LAYERS,
   ),
@@ -24,13 +24,13 @@ const lab = await drivers[driver].start(read('topology.json'), {
   },
 });
 for (const { node, argv, code = 0, says = '' } of read('checks.json')) {
-  let said;
-  for (let tries = 0; tries < TRIES; tries++) {
-    said = await lab.node(node).exec(argv);
-    if (said.code === code && new RegExp(says).test(said.stdout)) break;
+  let result;
+  for (let tries = 0; tries < MAX_TRIES; tries++) {
+    result = await lab.node(node).exec(argv);
+    if (result.code === code && new RegExp(says).test(result.stdout)) break;
     await sleep(1000);
   }
-  console.log(JSON.stringify({ node, ...said }));
+  console.log(JSON.stringify({ node, ...result }));
 }
 console.log(JSON.stringify({ notices }));
 await lab.stop();

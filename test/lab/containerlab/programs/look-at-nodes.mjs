@@ -1,19 +1,19 @@
 // Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named, and says as one JSON
 // line what each node runs and how it is configured. Arguments: the run directory, the driver.
 import { readFileSync } from 'node:fs';
-import { imagesAtHand } from '/chaos/dist/engine/raise-lab.js';
-import { processesIn } from '/chaos/dist/host/processes.js';
+import { locateImageLayers } from '/chaos/dist/engine/raise-lab.js';
+import { processesInNetns } from '/chaos/dist/host/processes.js';
 import { drivers } from '/chaos/dist/lab/registry.js';
 import { sysctlBaseline } from '/chaos/dist/service/sysctl.js';
-import { startRoom } from '/chaos/dist/wire/room/client.js';
+import { startLinkNamespace } from '/chaos/dist/wire/room/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));
 const events = [];
-const room = await startRoom(process.hrtime.bigint(), { sendAhead: false });
+const room = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const lab = await drivers[driver].start(topology, {
-  ...{ room, runDirectory, signal: new AbortController().signal },
-  ...imagesAtHand(
+  ...{ linkNamespace: room, runDirectory, signal: new AbortController().signal },
+  ...locateImageLayers(
     JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
     process.env.CHAOS_LAYERS,
   ),
@@ -21,29 +21,29 @@ const lab = await drivers[driver].start(topology, {
 });
 
 /** What the lab binds and what the image writes; of others a node of netns sees the machine's. */
-function filesOf({ topology, services }) {
+function listConfigFiles({ topology, services }) {
   const written = services.some(({ name }) => name === 'keepalived')
     ? ['/etc/keepalived/node.conf']
     : [];
   return [...topology.binds.map(({ target }) => target), ...written].sort();
 }
 
-async function look(name) {
+async function inspectNode(name) {
   const node = lab.node(name);
-  const said = async (...argv) => (await node.exec(argv)).stdout;
+  const stdoutOf = async (...argv) => (await node.exec(argv)).stdout;
   const root = `/proc/${node.initPid}/root`;
   const isRouter = node.services.some((service) => service.name === 'zebra');
   return {
-    processes: processesIn(node.netnsFd)
+    processes: processesInNetns(node.netnsFd)
       .filter(({ pid }) => pid !== node.initPid)
       .map(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim())
       .sort(),
     services: node.services.map((service) => service.name),
-    files: Object.fromEntries(filesOf(node).map((path) => [path, read(root + path)])),
-    running: isRouter ? await said('vtysh', '-c', 'show running-config') : '',
-    rules: await said('nft', 'list', 'ruleset'),
-    links: JSON.parse(await said('ip', '-details', '-json', 'link', 'show')).map(linkFacts),
-    routes: await said('ip', 'route', 'show', 'proto', 'boot'),
+    files: Object.fromEntries(listConfigFiles(node).map((path) => [path, read(root + path)])),
+    running: isRouter ? await stdoutOf('vtysh', '-c', 'show running-config') : '',
+    rules: await stdoutOf('nft', 'list', 'ruleset'),
+    links: JSON.parse(await stdoutOf('ip', '-details', '-json', 'link', 'show')).map(linkFacts),
+    routes: await stdoutOf('ip', 'route', 'show', 'proto', 'boot'),
     sysctls: node.inNet(() =>
       Object.fromEntries(
         Object.keys(sysctlBaseline).map((key) => [
@@ -80,7 +80,7 @@ function linkFacts({ ifname, mtu, address, gso_max_segs, linkinfo }) {
 }
 
 const seen = {};
-for (const { name } of topology.nodes) seen[name] = await look(name);
+for (const { name } of topology.nodes) seen[name] = await inspectNode(name);
 console.log(JSON.stringify({ seen, notices: events.filter(({ type }) => type === 'notice') }));
 await lab.stop();
 await room.close();

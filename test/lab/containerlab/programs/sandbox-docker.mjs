@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , runDirectory, dist] = process.argv;
 const load = (path) => import(`${dist}/lab/containerlab/${path}.js`);
-const { readDockerPlace } = await load('docker-place');
+const { readDockerLocation: readDockerPlace } = await load('docker-place');
 const { openDocker } = await load('open-docker');
 const { ContainerEvents } = await load('container-events');
 const { execInContainer } = await load('container-exec');
@@ -21,7 +21,7 @@ const container = await docker.createContainer({
 });
 await container.start();
 let died = false;
-events.onLife(container.id, { died: () => (died = true), started: () => undefined });
+events.onLifecycle(container.id, { died: () => (died = true), started: () => undefined });
 const { State, HostConfig } = await container.inspect();
 const user = await execInContainer(container, ['stat', '-c', '%U', '/etc/frr']);
 const failed = await execInContainer(container, ['sh', '-c', 'exit 7']);

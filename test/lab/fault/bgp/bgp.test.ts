@@ -81,13 +81,13 @@ describe('BGP faults with FRR and BIRD', function () {
   });
 
   /** The prefixes that the node's kernel lacked when the step looked. */
-  function missing(step: string, node: keyof typeof LEARNED): readonly string[] {
-    const present = run.told(step).match(/^\S+(?= .*via 10\.0\.)/gmu) ?? ([] as string[]);
+  function getMissingPrefixes(step: string, node: keyof typeof LEARNED): readonly string[] {
+    const present = run.actionOutput(step).match(/^\S+(?= .*via 10\.0\.)/gmu) ?? ([] as string[]);
     return LEARNED[node].filter((prefix) => !present.includes(prefix));
   }
 
   /** The fewest sessions that the observer counted in the five seconds from `atS`. */
-  function fewestSessions(atS: number): number {
+  function minSessions(atS: number): number {
     const counts = run.events.flatMap((event) =>
       event.type === 'signal' &&
       event.signal === 'peers.sessions' &&
@@ -100,34 +100,44 @@ describe('BGP faults with FRR and BIRD', function () {
   }
 
   it('withdraws network statements of FRR in every VRF, also when the prefix is redistributed too', () => {
-    assert.deepEqual(missing('during-frr', 'bird'), ['10.1.1.1', '10.1.3.1']);
+    assert.deepEqual(getMissingPrefixes('during-frr', 'bird'), ['10.1.1.1', '10.1.3.1']);
   });
 
   it('withdraws one prefix that FRR redistributes', () => {
-    assert.deepEqual(missing('during-redistributed', 'bird'), ['10.1.2.1']);
+    assert.deepEqual(getMissingPrefixes('during-redistributed', 'bird'), ['10.1.2.1']);
   });
 
   it('withdraws static and direct routes of BIRD, also in a VRF toward a dynamic neighbor', () => {
-    assert.deepEqual(missing('during-both', 'frr'), ['10.2.1.0/24', '10.2.3.1', '10.2.4.0/24']);
+    assert.deepEqual(getMissingPrefixes('during-both', 'frr'), [
+      '10.2.1.0/24',
+      '10.2.3.1',
+      '10.2.4.0/24',
+    ]);
   });
 
   it('keeps a prefix withdrawn from BIRD when an earlier withdrawal ends', () => {
-    assert.deepEqual(missing('during-second', 'frr'), ['10.2.3.1']);
+    assert.deepEqual(getMissingPrefixes('during-second', 'frr'), ['10.2.3.1']);
   });
 
   it('announces everything again, and no session flaps', () => {
-    run.endedWell();
-    assert.deepEqual([...missing('after-bird', 'frr'), ...missing('after-frr', 'bird')], []);
-    for (const atS of [1, 6, 11, 16]) assert.ok(fewestSessions(atS) >= 2, `${atS} s`);
+    run.assertCompleted();
+    assert.deepEqual(
+      [...getMissingPrefixes('after-bird', 'frr'), ...getMissingPrefixes('after-frr', 'bird')],
+      [],
+    );
+    for (const atS of [1, 6, 11, 16]) assert.ok(minSessions(atS) >= 2, `${atS} s`);
   });
 
   it('leaves a disabled protocol of BIRD disabled', () => {
-    assert.doesNotMatch(run.told('during-both') + run.told('after-bird'), /10\.2\.9\.0/u);
+    assert.doesNotMatch(
+      run.actionOutput('during-both') + run.actionOutput('after-bird'),
+      /10\.2\.9\.0/u,
+    );
   });
 
   it('is inconclusive when a withdrawal or another fault changes nothing', () => {
     assert.equal(run.code, 2, run.output);
-    const reasons = run.unheeded().filter((reason) => !reason.includes('reappeared'));
+    const reasons = run.ineffectiveSteps().filter((reason) => !reason.includes('reappeared'));
     assert.deepEqual(reasons, [
       'learned: frr kept announcing 10.2.2.0/24 to 10.0.1.2: it learned the prefix by BGP. Withdraw it where it originates',
       'ospf: bird still routed 10.1.5.0/24 via frr when the fault ended',
@@ -155,17 +165,20 @@ describe('BGP faults with FRR and BIRD', function () {
     ['bird', 40, '10.0.1.1', '10.0.2.1'],
   ] as const) {
     it(`resets the sessions of ${node} in all VRFs, including a dynamic one`, () => {
-      assert.deepEqual(run.acted(`reset-${node}`).readBack.split('; ').sort(), [
+      assert.deepEqual(run.nodeFaultEvent(`reset-${node}`).readBack.split('; ').sort(), [
         `${node}: session with ${own} dropped`,
         `${node}: session with ${inVrf} in VRF red dropped`,
       ]);
-      assert.equal(fewestSessions(atS), 0);
+      assert.equal(minSessions(atS), 0);
       assert.equal(run.signalAt('peers.sessions', atS + 9), 2);
     });
   }
 
   it('resets only the named neighbor, in its VRF', () => {
-    assert.equal(run.acted('reset-one').readBack, 'frr: session with 10.0.2.2 in VRF red dropped');
-    assert.equal(fewestSessions(50), 1);
+    assert.equal(
+      run.nodeFaultEvent('reset-one').readBack,
+      'frr: session with 10.0.2.2 in VRF red dropped',
+    );
+    assert.equal(minSessions(50), 1);
   });
 });

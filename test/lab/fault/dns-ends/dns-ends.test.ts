@@ -13,10 +13,13 @@ describe('the end of a DNS fault', function () {
   });
 
   it('ignores routed queries, and reaches a daemon that does not listen on the loopback', () => {
-    assert.equal(run.told('routed'), '10.0.0.81\n');
+    assert.equal(run.actionOutput('routed'), '10.0.0.81\n');
   });
 
   it('lets a client that keeps its source port reach the real server again', () => {
-    assert.deepEqual([run.told('during'), run.told('after')], ['10.9.9.9\n', '10.0.0.80\n']);
+    assert.deepEqual(
+      [run.actionOutput('during'), run.actionOutput('after')],
+      ['10.9.9.9\n', '10.0.0.80\n'],
+    );
   });
 });

@@ -13,7 +13,7 @@ const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
 
 type Fault = Readonly<Record<string, object>>;
 
-interface Case {
+interface HealingCase {
   readonly name: string;
   readonly faults: readonly Fault[];
   /** The nodes whose state is compared afterwards. Default: the router. */
@@ -24,7 +24,7 @@ const BOTH = ['router', 'peer'];
 const LINKS = ['trunk', 'bonded', 'bridged'];
 
 /** Faults that do not interfere share a case, because reading the state costs more than a fault. */
-const CASES: readonly Case[] = [
+const CASES: readonly HealingCase[] = [
   { name: 'admin-down of a VLAN trunk', faults: [{ 'admin-down': { end: 'router:eth1' } }] },
   { name: 'admin-down of both ends of the trunk, a bond member and a bridge port', nodes: BOTH, faults: LINKS.map((link) => ({ 'admin-down': { link } })) },
   { name: 'carrier-loss', faults: LINKS.map((link) => ({ 'carrier-loss': { link } })) },
@@ -108,7 +108,7 @@ describe('healing', function () {
     });
 
     it('injects and undoes every fault without a problem', () => {
-      run.endedWell();
+      run.assertCompleted();
       assert.deepEqual([...run.injectedKinds()].sort(), Object.keys(faultKinds).sort());
       const problems = run.events.flatMap((each) =>
         each.type === 'node-fault' ? each.problems : [],
@@ -117,13 +117,17 @@ describe('healing', function () {
     });
 
     it('differs while a fault is active', () => {
-      assert.notEqual(run.told('during-router'), run.told('before-router'));
+      assert.notEqual(run.actionOutput('during-router'), run.actionOutput('before-router'));
     });
 
     CASES.forEach(({ name, nodes = ['router'] }, k) => {
       it(`is restored after ${name}`, () => {
         for (const node of nodes) {
-          assert.equal(run.told(`after-${k}-${node}`), run.told(`before-${node}`), node);
+          assert.equal(
+            run.actionOutput(`after-${k}-${node}`),
+            run.actionOutput(`before-${node}`),
+            node,
+          );
         }
       });
     });

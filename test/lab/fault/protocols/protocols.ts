@@ -38,9 +38,9 @@ const scenario = {
   recovery: '5s',
 };
 
-function missing(run: RunEvents, step: string): readonly string[] {
-  const heard = run.told(step).split('\n');
-  return ALL_WORDS.filter((word) => !heard.includes(word));
+function getMissingWords(run: RunEvents, step: string): readonly string[] {
+  const seenWords = run.actionOutput(step).split('\n');
+  return ALL_WORDS.filter((word) => !seenWords.includes(word));
 }
 
 export const protocols: MeasuredScenario = {
@@ -51,14 +51,14 @@ export const protocols: MeasuredScenario = {
       kind: 'drop',
       about: 'tcpdump sees every protocol without a fault',
       check: (run) => {
-        assert.deepEqual(missing(run, 'no-fault'), []);
+        assert.deepEqual(getMissingWords(run, 'no-fault'), []);
       },
     },
     ...Object.entries(PROTOCOL_WORDS).map(([protocol, words]) => ({
       kind: 'drop',
       about: `${protocol}: tcpdump misses these frames and no others`,
       check: (run: RunEvents): void => {
-        assert.deepEqual(missing(run, `without-${protocol}`), words);
+        assert.deepEqual(getMissingWords(run, `without-${protocol}`), words);
       },
     })),
   ],

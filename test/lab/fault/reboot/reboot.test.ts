@@ -19,13 +19,13 @@ describe('a node that boots after node-stop', function () {
   });
 
   it('has its initial sysctls and link settings', () => {
-    assert.equal(run.told('tune').includes('ip_default_ttl = 9'), true);
-    assert.match(run.told('before'), /ip_default_ttl:64/);
-    assert.equal(run.told('after'), run.told('before'));
+    assert.equal(run.actionOutput('tune').includes('ip_default_ttl = 9'), true);
+    assert.match(run.actionOutput('before'), /ip_default_ttl:64/);
+    assert.equal(run.actionOutput('after'), run.actionOutput('before'));
   });
 
   it('repeats exec lines that rename an interface and create kernel objects', () => {
-    const { t } = run.acted('stop', 'off');
+    const { t } = run.nodeFaultEvent('stop', 'off');
     assert.deepEqual(
       run.events.filter((event) => event.type === 'notice' && event.t <= t),
       [],

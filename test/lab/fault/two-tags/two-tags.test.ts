@@ -8,11 +8,11 @@ describe('frames behind two VLAN tags, in the embedded kernel', function () {
   it('are counted exactly once by the fault for their class', () => {
     const run = new RunEvents('two-tags/two-tags.yml');
     assert.equal(run.code, 0, run.output);
-    const doses = run.events.filter(
+    const verifications = run.events.filter(
       ({ type, direction }) => type === 'dose' && direction === 'a>b',
     );
     for (const [step, sent] of Object.entries({ icmp: 100, udp: 50, ipv4: 150, large: 50 })) {
-      const { seen } = doses.find((dose) => dose.step === step);
+      const { seen } = verifications.find((verification) => verification.step === step);
       // a packet of each probe may be at an edge
       assert.ok(Math.abs(seen - sent) <= 2, `${step}: ${seen} of ${sent}`);
     }

@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const runDirectory = process.argv[2];
 const run = (...argv) => execFileSync(argv[0], argv.slice(1), { encoding: 'utf8' });
-const say = (message) => console.log(JSON.stringify(message));
+const emit = (message) => console.log(JSON.stringify(message));
 const start = (node, argv, log) => {
   const child = spawn('ip', ['netns', 'exec', node, ...argv], { stdio: 'ignore' });
-  child.on('exit', (code) => say({ exited: log, code }));
+  child.on('exit', (code) => emit({ exited: log, code }));
 };
 
 process.stdin.on('end', () => process.exit(9)).resume();
@@ -116,7 +116,7 @@ vrrp_instance i {\n state BACKUP\n interface ${dev}\n virtual_router_id 51\n pri
 }
 for (let second = 1; second <= 60; second++) {
   await sleep(1000);
-  say({ type: 'beat', labMs: Math.round(performance.now()) });
+  emit({ type: 'beat', labMs: Math.round(performance.now()) });
   const addresses = run('ip', '-n', 'ra', '-o', '-4', 'addr').length;
   appendFileSync(`${runDirectory}/out`, `${performance.now()} ${addresses} ${Math.random()}\n`);
 }
@@ -126,5 +126,5 @@ appendFileSync(
   `${runDirectory}/out`,
   `${createHash('sha256').update(capture).digest('hex')}\n${routes}`,
 );
-say({ frr: frr !== null, captured: capture.length });
+emit({ frr: frr !== null, captured: capture.length });
 process.exit(0);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { machineForSuite, type Ended } from '../machine-with-docker.ts';
-import { assertHeld } from '../../run/held.ts';
+import { useDockerMachine, type MachineCommandResult } from '../machine-with-docker.ts';
+import { assertRunPassed } from '../../run/held.ts';
 
 const HERE = '/opt/chaos/test/lab/machine/attached';
 const NODES = ['r1', 'r2', 'r3'] as const;
 
-interface Report {
+interface ReportFields {
   readonly verdict: { readonly outcome: string; readonly reason: string };
   readonly dose: { readonly outcome: string; readonly problems: readonly string[] };
   readonly clean: { readonly outcome: string; readonly left: readonly string[] };
@@ -26,37 +26,37 @@ interface Report {
 /** Somebody's lab, deployed with the stock containerlab on a machine with Docker: the embedded kernel plays it. */
 describe('an existing lab', function () {
   this.timeout(1_200_000);
-  const machine = machineForSuite();
+  const machine = useDockerMachine();
 
   /** The state of the nodes before any run. Every test must leave them in this state. */
   let untouched: Readonly<Record<string, string>>;
 
   before(async () => {
     await deploy();
-    untouched = await look();
+    untouched = await readNodeState();
   });
 
   async function deploy(): Promise<void> {
     const script = `mkdir -p /root/labs && cd /root/labs && cp -r ${HERE}/ring . && cd ring &&
       CLAB_VERSION_CHECK=disable $(ls -d /opt/cache/chaos/containerlab/*/containerlab) deploy --topo ring.clab.yml`;
-    await must('sh', '-c', script);
+    await runOk('sh', '-c', script);
     for (const node of NODES) {
       const settled = `vtysh -c "show ip ospf neighbor" 2>/dev/null | grep -c Full`;
-      await must('timeout', '90', 'sh', '-c', `until [ "$(docker exec clab-ring-${node} sh -c '${settled}')" = 2 ]; do sleep 1; done`); // prettier-ignore
+      await runOk('timeout', '90', 'sh', '-c', `until [ "$(docker exec clab-ring-${node} sh -c '${settled}')" = 2 ]; do sleep 1; done`); // prettier-ignore
     }
   }
 
-  async function must(...argv: readonly string[]): Promise<string> {
-    const done = await machine().run(...argv);
-    assert.equal(done.code, 0, done.output);
-    return done.stdout;
+  async function runOk(...argv: readonly string[]): Promise<string> {
+    const result = await machine().run(...argv);
+    assert.equal(result.code, 0, result.output);
+    return result.stdout;
   }
 
   const inNode = (node: string, command: string): Promise<string> =>
-    must('docker', 'exec', `clab-ring-${node}`, 'sh', '-c', command);
+    runOk('docker', 'exec', `clab-ring-${node}`, 'sh', '-c', command);
 
   /** Read by the node's own programs: nothing of ours has a part in it. */
-  const LOOKS: Readonly<Record<string, string>> = {
+  const STATE_COMMANDS: Readonly<Record<string, string>> = {
     rules: 'nft -s list ruleset',
     queues: 'tc qdisc show',
     links: 'ip -d link show',
@@ -71,91 +71,93 @@ describe('an existing lab', function () {
   };
 
   /** By node and what was looked at. */
-  async function look(): Promise<Readonly<Record<string, string>>> {
-    const script = Object.values(LOOKS).join('; echo @@@; ');
-    const seen: Record<string, string> = {};
+  async function readNodeState(): Promise<Readonly<Record<string, string>>> {
+    const script = Object.values(STATE_COMMANDS).join('; echo @@@; ');
+    const state: Record<string, string> = {};
     for (const node of NODES) {
       const parts = (await inNode(node, script)).split('@@@\n');
-      for (const [k, what] of Object.keys(LOOKS).entries())
-        seen[`${node} ${what}`] = parts[k] ?? '';
+      for (const [k, aspect] of Object.keys(STATE_COMMANDS).entries())
+        state[`${node} ${aspect}`] = parts[k] ?? '';
     }
-    return seen;
+    return state;
   }
 
   /** A queue, rules, a route; what asks a daemon that stands still waits for it. Each comes when it can. */
-  async function actsInR1(): Promise<void> {
+  async function waitForFaultsInR1(): Promise<void> {
     const all = /tbf ca01:.*netem ca10:.*table netdev chaos.*198\.51\.100\.0\/24 blackhole/s;
-    const until = performance.now() + 60_000;
+    const deadline = performance.now() + 60_000;
     for (;;) {
-      const seen = await inNode('r1', 'tc qdisc show; nft list tables; ip rule show');
-      if (all.test(seen)) return;
-      assert.ok(performance.now() < until, seen);
+      const output = await inNode('r1', 'tc qdisc show; nft list tables; ip rule show');
+      if (all.test(output)) return;
+      assert.ok(performance.now() < deadline, output);
     }
   }
 
-  const reportOf = async (directory: string): Promise<Report> =>
-    JSON.parse(await machine().read(`${directory}/report.json`)) as Report;
+  const readReport = async (directory: string): Promise<ReportFields> =>
+    JSON.parse(await machine().read(`${directory}/report.json`)) as ReportFields;
 
-  function sayCode(done: Ended, code: number): void {
-    assert.equal(done.code, code, done.output);
+  function assertExitCode(result: MachineCommandResult, code: number): void {
+    assert.equal(result.code, code, result.output);
   }
 
   it('is planned with its limitations, without being modified', async () => {
     const plan = await machine().chaos('plan', `${HERE}/faults.yml`);
-    sayCode(plan, 0);
+    assertExitCode(plan, 0);
     assert.match(
       plan.stdout,
       /attached {2}lab ring is already running: chaos does not deploy or destroy it/,
     );
     assert.match(plan.stdout, /r3:eth2: delay, jitter and rate are not supported: r3:eth2 already has a root qdisc \(pfifo 7:\), which chaos does not replace/); // prettier-ignore
-    assert.deepEqual(await look(), untouched);
+    assert.deepEqual(await readNodeState(), untouched);
   });
 
   it('receives faults, verifies their effect, and is restored', async () => {
-    const around = await machine().look();
-    const done = await machine().chaos('run', `${HERE}/faults.yml`, '--out', '/root/faults');
-    const report = await reportOf('/root/faults');
-    assertHeld(report, done);
+    const machineBefore = await machine().look();
+    const result = await machine().chaos('run', `${HERE}/faults.yml`, '--out', '/root/faults');
+    const report = await readReport('/root/faults');
+    assertRunPassed(report, result);
     assert.equal(report.run.driver, 'attach');
     assert.ok(report.notes.some((note) => note.startsWith('Lab ring is already running')));
-    const doses = report.faults.flatMap((fault) =>
+    const verifications = report.faults.flatMap((fault) =>
       fault.doses.map((dose) => ({ step: fault.step, ...dose })),
     );
-    const lossy = doses.filter(({ step, quantity }) => step === 'lossy' && quantity === 'loss');
+    const lossy = verifications.filter(
+      ({ step, quantity }) => step === 'lossy' && quantity === 'loss',
+    );
     assert.deepEqual(
       lossy.map(({ judged }) => judged),
       ['as-asked', 'as-asked'],
     );
-    const silent = doses.filter(({ step }) => step === 'silent');
+    const silent = verifications.filter(({ step }) => step === 'silent');
     assert.deepEqual(silent.map(({ way, judged }) => [way, judged]), [['r1:eth1 -> r2:eth1', 'as-asked']]); // prettier-ignore
     assert.ok((silent[0]?.hit ?? 0) >= 7, JSON.stringify(silent));
-    assert.deepEqual(await look(), untouched);
-    assert.deepEqual(await machine().look(), around);
+    assert.deepEqual(await readNodeState(), untouched);
+    assert.deepEqual(await machine().look(), machineBefore);
   });
 
   it('is restored after Ctrl-C during a fault', async () => {
     const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/long');
-    await run.says(/staticd .* paused \(/);
-    await actsInR1();
+    await run.waitForOutput(/staticd .* paused \(/);
+    await waitForFaultsInR1();
     await run.signal('SIGINT');
     assert.equal((await run.ended).code, 130);
-    assert.deepEqual((await reportOf('/root/long')).clean, { outcome: 'clean', left: [] });
-    assert.deepEqual(await look(), untouched);
+    assert.deepEqual((await readReport('/root/long')).clean, { outcome: 'clean', left: [] });
+    assert.deepEqual(await readNodeState(), untouched);
   });
 
   it('is restored after the runner is killed during a fault', async () => {
     const run = machine().beginRun(`${HERE}/long.yml`, '--out', '/root/killed');
-    await run.says(/staticd .* paused \(/);
-    await actsInR1();
+    await run.waitForOutput(/staticd .* paused \(/);
+    await waitForFaultsInR1();
     await run.signal('SIGKILL');
     await run.ended;
     // rules end with their engine, by the kernel; the rest is done by the watchdog, from the journal
-    await must('timeout', '60', 'sh', '-c', 'while pgrep -f [w]atchdog-main; do sleep 0.5; done');
-    assert.deepEqual(await look(), untouched);
+    await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [w]atchdog-main; do sleep 0.5; done');
+    assert.deepEqual(await readNodeState(), untouched);
   });
 
   it('receives faults from another user over SSH, and is restored after a firewall cuts the connection', async () => {
-    await must('sh', '-ec', `mkdir -p /run/sshd /root/bin /home/laptop && cd /home/laptop
+    await runOk('sh', '-ec', `mkdir -p /run/sshd /root/bin /home/laptop && cd /home/laptop
       echo laptop:x:4711:4711::/home/laptop:/bin/sh >>/etc/passwd
       ln -s /opt/chaos/dist/cli/main.js /root/bin/chaoslab
       mkdir .ssh; for key in /root/host .ssh/id_ed25519; do ssh-keygen -q -N '' -t ed25519 -f $key; done
@@ -175,17 +177,17 @@ describe('an existing lab', function () {
       ...['/node/node', '/opt/chaos/dist/cli/main.js', 'run', `${HERE}/long.yml`, '--verbose'],
       ...['--on', 'root@127.0.0.1', '--heartbeat', '10s'],
     );
-    await run.says(/staticd .* paused \(/);
-    await actsInR1();
-    await must(
+    await run.waitForOutput(/staticd .* paused \(/);
+    await waitForFaultsInR1();
+    await runOk(
       'nft',
       'table inet cut { chain in { type filter hook input priority 0; tcp dport 22 drop; tcp sport 22 drop; }; }',
     );
-    sayCode(await run.ended, 69);
-    await must('timeout', '60', 'sh', '-c', 'while pgrep -f [k]eeper-main; do sleep 0.5; done');
-    assert.deepEqual(await look(), untouched);
-    const there = await must('sh', '-c', 'printf %s /root/reports/*-long-1');
-    assert.deepEqual((await reportOf(there)).clean, { outcome: 'clean', left: [] });
+    assertExitCode(await run.ended, 69);
+    await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [k]eeper-main; do sleep 0.5; done');
+    assert.deepEqual(await readNodeState(), untouched);
+    const remoteDirectory = await runOk('sh', '-c', 'printf %s /root/reports/*-long-1');
+    assert.deepEqual((await readReport(remoteDirectory)).clean, { outcome: 'clean', left: [] });
   });
 
   it('rejects an unknown lab, a conflicting driver and paused containers', async () => {
@@ -198,16 +200,16 @@ recovery: 1s
 `;
     await machine().write('/root/wrong.yml', scenario('rign'));
     const wrong = await machine().chaos('validate', '/root/wrong.yml');
-    sayCode(wrong, 69);
+    assertExitCode(wrong, 69);
     assert.match(wrong.output, /lab 'rign' was not found; running labs: ring/);
     await machine().write('/root/right.yml', scenario('ring'));
     const other = await machine().chaos('run', '/root/right.yml', '--driver', 'containerlab');
-    sayCode(other, 64);
+    assertExitCode(other, 64);
     assert.match(other.output, /--driver containerlab: lab 'ring' is already running/);
-    await must('docker', 'pause', 'clab-ring-r2');
+    await runOk('docker', 'pause', 'clab-ring-r2');
     const paused = await machine().chaos('validate', '/root/right.yml');
-    await must('docker', 'unpause', 'clab-ring-r2');
-    sayCode(paused, 69);
+    await runOk('docker', 'unpause', 'clab-ring-r2');
+    assertExitCode(paused, 69);
     assert.match(
       paused.output,
       /some containers of lab 'ring' are not running: clab-ring-r2 \(paused\)/,

@@ -17,15 +17,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import Docker from '/chaos/node_modules/dockerode/lib/docker.js';
 
-const LOOK_FOR_REQUESTS_MS = 20;
+const POLL_INTERVAL_MS = 20;
 const SOCKET = '/run/docker.sock';
 
 const [, , runDirectory] = process.argv;
 const { mounts, docker } = JSON.parse(readFileSync(join(runDirectory, 'machine.json'), 'utf8'));
-const say = (line) => console.log(JSON.stringify(line));
+const emit = (line) => console.log(JSON.stringify(line));
 const children = new Map();
 
-function must(...argv) {
+function runOrThrow(...argv) {
   const env = { ...process.env, LIBMOUNT_FORCE_MOUNT2: 'always' };
   const { status, stderr } = spawnSync(argv[0], argv.slice(1), { encoding: 'utf8', env });
   if (status !== 0) throw new Error(`${argv.join(' ')}: ${stderr}`);
@@ -34,36 +34,36 @@ function must(...argv) {
 for (const { from, to } of mounts) {
   mkdirSync(to, { recursive: true });
   const mounted = join('/layers', basename(from));
-  must('mount', '--move', mounted, to);
+  runOrThrow('mount', '--move', mounted, to);
   rmdirSync(mounted);
 }
 rmdirSync('/layers');
 // what the sandbox's own programs look for is not there on a machine
-must('umount', '/chaos/images');
-must('umount', '/chaos/programs');
+runOrThrow('umount', '/chaos/images');
+runOrThrow('umount', '/chaos/programs');
 // as systemd leaves it: a mount that is made below and not kept private shows
-must('mount', '--make-rshared', '/');
+runOrThrow('mount', '--make-rshared', '/');
 if (docker !== 'none') await startDocker();
-say({ id: 0, ready: true });
+emit({ id: 0, ready: true });
 
 async function startDocker() {
   if (docker === 'with our images') {
     mkdirSync('/mnt/images', { recursive: true });
-    must('mount', '-r', '-t', 'ext4', '-o', 'noload', '/dev/ubda', '/mnt/images');
+    runOrThrow('mount', '-r', '-t', 'ext4', '-o', 'noload', '/dev/ubda', '/mnt/images');
     const from = '/chaos/dist/lab/containerlab/data-root.js';
     const { mountDataRoot } = await import(pathToFileURL(from).href);
     mountDataRoot('/mnt/images', '/var/lib/docker');
-  } else must('mount', '-t', 'tmpfs', '-o', 'mode=711', 'docker', '/var/lib');
+  } else runOrThrow('mount', '-t', 'tmpfs', '-o', 'mode=711', 'docker', '/var/lib');
   const log = openSync('/var/log/dockerd.log', 'a');
   const argv = ['--host', `unix://${SOCKET}`];
   spawn('dockerd', argv, { stdio: ['ignore', log, log], detached: true }).unref();
   const daemon = new Docker({ socketPath: SOCKET });
   for (;;) {
-    const answers = await daemon.ping().then(
+    const isUp = await daemon.ping().then(
       () => true,
       () => false,
     );
-    if (answers) break;
+    if (isUp) break;
     await sleep(100);
   }
   if (docker !== 'with our images') return;
@@ -87,23 +87,23 @@ function start({ id, argv, env, cwd }) {
   });
   children.set(id, child);
   for (const name of ['stdout', 'stderr']) {
-    child[name].setEncoding('utf8').on('data', (text) => say({ id, [name]: text }));
+    child[name].setEncoding('utf8').on('data', (text) => emit({ id, [name]: text }));
   }
   child.once('error', (error) =>
-    say({ id, stderr: `${error.message}\n`, code: 127, signal: null }),
+    emit({ id, stderr: `${error.message}\n`, code: 127, signal: null }),
   );
-  child.once('spawn', () => say({ id, pid: child.pid }));
-  child.once('close', (code, signal) => say({ id, code, signal }));
+  child.once('spawn', () => emit({ id, pid: child.pid }));
+  child.once('close', (code, signal) => emit({ id, code, signal }));
 }
 
-const said = (...argv) => {
+const outputLines = (...argv) => {
   const { stdout } = spawnSync(argv[0], argv.slice(1), { encoding: 'utf8' });
   return stdout.split('\n').filter((line) => line !== '');
 };
-const names = (directory) => (existsSync(directory) ? readdirSync(directory).sort() : []);
+const listNames = (directory) => (existsSync(directory) ? readdirSync(directory).sort() : []);
 
 /** Everything below a directory, without what goes away meanwhile. */
-function below(directory, at = '') {
+function listRecursively(directory, at = '') {
   let entries = [];
   try {
     entries = readdirSync(join(directory, at), { withFileTypes: true });
@@ -112,19 +112,21 @@ function below(directory, at = '') {
   }
   const paths = entries.flatMap((entry) => {
     const path = join(at, entry.name);
-    return entry.isDirectory() ? [path, ...below(directory, path)] : [path];
+    return entry.isDirectory() ? [path, ...listRecursively(directory, path)] : [path];
   });
   return paths.sort();
 }
 
 /** Processes by their words, without those of the kernel and this one. */
-function processes() {
-  return names('/proc')
+function listProcesses() {
+  return listNames('/proc')
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
     .flatMap((pid) => {
       try {
-        const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
-        return words === '' ? [] : [words];
+        const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+          .replaceAll('\0', ' ')
+          .trim();
+        return commandLine === '' ? [] : [commandLine];
       } catch {
         return []; // ended meanwhile
       }
@@ -132,7 +134,7 @@ function processes() {
     .sort();
 }
 
-async function look(id) {
+async function reportState(id) {
   const daemon = new Docker({ socketPath: SOCKET });
   const containers = docker === 'none' ? [] : await daemon.listContainers({ all: true });
   const networks = docker === 'none' ? [] : await daemon.listNetworks();
@@ -143,38 +145,44 @@ async function look(id) {
     networks: networks.map(({ Name }) => Name).sort(),
     volumes: volumes.map(({ Name }) => Name).sort(),
     images: images.flatMap(({ RepoTags }) => RepoTags ?? []).sort(),
-    links: said('ip', '-o', 'link', 'show').map((line) => line.replace(/^\d+: /, '')),
-    bridges: said('ip', '-o', 'link', 'show', 'type', 'bridge').map((line) => line.split(' ')[1]),
-    addresses: said('ip', '-br', 'address', 'show'),
-    namespaces: names('/run/netns'),
-    rules: said('nft', 'list', 'ruleset'),
+    links: outputLines('ip', '-o', 'link', 'show').map((line) => line.replace(/^\d+: /, '')),
+    bridges: outputLines('ip', '-o', 'link', 'show', 'type', 'bridge').map(
+      (line) => line.split(' ')[1],
+    ),
+    addresses: outputLines('ip', '-br', 'address', 'show'),
+    namespaces: listNames('/run/netns'),
+    rules: outputLines('nft', 'list', 'ruleset'),
     hosts: readFileSync('/etc/hosts', 'utf8'),
-    ssh: names('/etc/ssh/ssh_config.d'),
+    ssh: listNames('/etc/ssh/ssh_config.d'),
     mounts: readFileSync('/proc/1/mountinfo', 'utf8')
       .split('\n')
       .map((line) => line.split(' ')[4])
       .filter((at) => at !== undefined)
       .sort(),
-    controlGroups: said('find', '/sys/fs/cgroup', '-type', 'd').sort(),
-    processes: processes(),
-    run: below('/run').filter((name) => !/^(docker|containerd)\//.test(name)),
-    temporary: [...below('/tmp'), ...below('/var/tmp'), ...below('/dev/shm')],
+    controlGroups: outputLines('find', '/sys/fs/cgroup', '-type', 'd').sort(),
+    processes: listProcesses(),
+    run: listRecursively('/run').filter((name) => !/^(docker|containerd)\//.test(name)),
+    temporary: [
+      ...listRecursively('/tmp'),
+      ...listRecursively('/var/tmp'),
+      ...listRecursively('/dev/shm'),
+    ],
     forwarding: readFileSync('/proc/sys/net/ipv4/ip_forward', 'utf8').trim(),
   };
-  say({ id, state });
+  emit({ id, state });
 }
 
-async function obey(request) {
+async function handleRequest(request) {
   const { id, type } = request;
   if (type === 'start') start(request);
-  else if (type === 'look') await look(id);
+  else if (type === 'look') await reportState(id);
   else if (type === 'signal') {
     const pid = request.pid ?? children.get(request.child).pid;
     process.kill(pid, request.signal);
-    say({ id, done: true });
+    emit({ id, done: true });
   } else if (type === 'write') {
     writeFileSync(request.path, request.text);
-    say({ id, done: true });
+    emit({ id, done: true });
   } else if (type === 'end') process.exit(0);
 }
 
@@ -182,15 +190,15 @@ async function obey(request) {
 for (let next = 1; ;) {
   const path = join(runDirectory, `request-${next}.json`);
   if (!existsSync(path)) {
-    await sleep(LOOK_FOR_REQUESTS_MS);
+    await sleep(POLL_INTERVAL_MS);
     continue;
   }
   const request = JSON.parse(readFileSync(path, 'utf8'));
   unlinkSync(path);
   next++;
   try {
-    await obey(request);
+    await handleRequest(request);
   } catch (error) {
-    say({ id: request.id, failed: error.stack });
+    emit({ id: request.id, failed: error.stack });
   }
 }

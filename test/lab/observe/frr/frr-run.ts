@@ -4,29 +4,29 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 /** The resolution that the observers declare, in seconds. */
 export const RESOLUTION = 0.01;
 
 const FIN_OR_RST = 0x05;
 
-function chaos(...args) {
-  const argv = [here('../../../../dist/cli/main.js'), ...args, '--quiet'];
+function runChaos(...args) {
+  const argv = [resolvePath('../../../../dist/cli/main.js'), ...args, '--quiet'];
   const { status, stdout, stderr } = spawnSync(process.execPath, argv, { encoding: 'utf8' });
   assert.equal(status, 0, stdout + stderr);
 }
 
 /** A run of a scenario of this folder, in the warp clock. Times are seconds since ready. */
-export class FrrRun {
+export class FrrScenarioRun {
   readonly events;
   readonly #out;
 
   constructor(scenario, seed, directory) {
     this.#out = join(directory, 'run');
-    chaos(
+    runChaos(
       'run',
-      here(scenario),
+      resolvePath(scenario),
       '--kernel',
       'embedded',
       '--frames',
@@ -59,9 +59,9 @@ export class FrrRun {
   }
 
   /** The frames that pass a display filter, as tshark decodes them: by default those that keep neighbours alive. */
-  frames(wanted = 'ospf.msg == 1 || isis.hello || bgp || bfd') {
-    chaos('pcap', this.#out);
-    const filter = `(${wanted}) && !icmp && !icmpv6`;
+  frames(displayFilter = 'ospf.msg == 1 || isis.hello || bgp || bfd') {
+    runChaos('pcap', this.#out);
+    const filter = `(${displayFilter}) && !icmp && !icmpv6`;
     const fields = [
       'frame.time_epoch',
       'frame.interface_name',
@@ -110,9 +110,9 @@ export class FrrRun {
   }
 }
 
-export function assertNear(actual, expected, within, what = 'time') {
+export function assertNear(actual, expected, tolerance, what = 'time') {
   assert.ok(
-    Math.abs(actual - expected) <= within,
-    `${what}: ${actual}, not ${expected} ± ${within}`,
+    Math.abs(actual - expected) <= tolerance,
+    `${what}: ${actual}, not ${expected} ± ${tolerance}`,
   );
 }

@@ -24,97 +24,102 @@ const REACTION = 0.05;
 const times = (frames) => frames.map(({ at }) => at);
 const received = (frames) => frames.filter(({ isInbound }) => isInbound);
 const sent = (frames) => frames.filter(({ isInbound }) => !isInbound);
-const ofType = (frames, ...wanted) =>
-  frames.filter(({ types }) => types.some((type) => wanted.includes(type)));
+const filterByType = (frames, ...wantedTypes) =>
+  frames.filter(({ types }) => types.some((type) => wantedTypes.includes(type)));
 
 /** When a timer runs out that each of the frames restarts. `slack` decides those that come just then. */
-function expiries(frames, hold, slack) {
+function getExpiries(frames, hold, slack) {
   return times(frames)
     .map((at) => at + hold)
     .filter((at, i) => at + slack < (frames[i + 1]?.at ?? Infinity));
 }
 
 /** RFC 2328 10.3: Full once both databases are described and the last request is answered. */
-function endOfExchange(frames): number[] {
-  const last = ofType(frames, OSPF.description).filter(
+function getExchangeEnd(frames): number[] {
+  const last = filterByType(frames, OSPF.description).filter(
     ({ descriptionFlags }) => !(descriptionFlags & DESCRIPTION.more),
   );
   const ends = [sent(last)[0], received(last)[0]];
-  const request = ofType(sent(frames), OSPF.request).at(-1);
+  const request = filterByType(sent(frames), OSPF.request).at(-1);
   if (request !== undefined) {
-    ends.push(ofType(received(frames), OSPF.update).find(({ at }) => at >= request.at));
+    ends.push(filterByType(received(frames), OSPF.update).find(({ at }) => at >= request.at));
   }
   return ends.includes(undefined) ? [] : [Math.max(...times(ends))];
 }
 
-function ospf(frames): Evidence {
-  const hellos = ofType(frames, OSPF.hello);
+function getOspfEvidence(frames): Evidence {
+  const hellos = filterByType(frames, OSPF.hello);
   const oneWay = hellos.filter(({ listsNeighbor }) => !listsNeighbor);
   const starts = times(
     frames.filter(({ descriptionFlags }) => descriptionFlags & DESCRIPTION.init),
   );
   const up = starts.flatMap((start, i) =>
-    endOfExchange(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
+    getExchangeEnd(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
   );
   // ospfd restarts the dead timer on more packets than hellos
   const silences = [hellos, frames].flatMap((alive) =>
-    expiries(received(alive), HOLD.ospf, -REACTION),
+    getExpiries(received(alive), HOLD.ospf, -REACTION),
   );
   return {
     mayRise: up,
     mayFall: [...silences, ...times(received(oneWay)), ...starts],
     up,
-    down: [...expiries(received(frames), HOLD.ospf, REACTION), ...times(oneWay), ...starts],
+    down: [...getExpiries(received(frames), HOLD.ospf, REACTION), ...times(oneWay), ...starts],
   };
 }
 
 /** RFC 5303: each hello carries its sender's state of the adjacency. Initializing proves nothing: isisd may stay up through it. */
-function isis(frames): Evidence {
-  const [ours, theirs] = [sent(frames), received(frames)];
+function getIsisEvidence(frames): Evidence {
+  const [outbound, inbound] = [sent(frames), received(frames)];
   return {
-    mayRise: times(theirs.filter(({ threeWay }) => threeWay !== THREE_WAY.down)),
-    mayFall: expiries(theirs, HOLD.isis, -REACTION),
-    up: times(ours.filter(({ threeWay }) => threeWay === THREE_WAY.up)),
+    mayRise: times(inbound.filter(({ threeWay }) => threeWay !== THREE_WAY.down)),
+    mayFall: getExpiries(inbound, HOLD.isis, -REACTION),
+    up: times(outbound.filter(({ threeWay }) => threeWay === THREE_WAY.up)),
     down: [
-      ...expiries(theirs, HOLD.isis, REACTION),
-      ...times(ours.filter(({ threeWay }) => threeWay === THREE_WAY.down)),
+      ...getExpiries(inbound, HOLD.isis, REACTION),
+      ...times(outbound.filter(({ threeWay }) => threeWay === THREE_WAY.down)),
     ],
   };
 }
 
 /** Frames don't tell which of two colliding connections was Established for a moment, so none is certain to be up. */
-function bgp(frames): Evidence {
+function getBgpEvidence(frames): Evidence {
   const messages = received(frames).filter(({ types }) => types.length > 0);
   const connections = [...new Set(messages.map(({ stream }) => stream))].map((id) =>
-    messages.filter(({ stream }) => stream === id).filter(bringsNewBytes),
+    messages.filter(({ stream }) => stream === id).filter(hasNewBytes),
   );
-  const opened = connections.filter((each) => ofType(each, BGP.open).length > 0);
+  const opened = connections.filter((each) => filterByType(each, BGP.open).length > 0);
   return {
-    mayRise: opened.flatMap((each) => times(ofType(each, BGP.keepalive).slice(0, 1))),
+    mayRise: opened.flatMap((each) => times(filterByType(each, BGP.keepalive).slice(0, 1))),
     mayFall: [
-      ...connections.flatMap((each) => expiries(each, HOLD.bgp, -REACTION)),
-      ...times(ofType(frames, BGP.notification)),
+      ...connections.flatMap((each) => getExpiries(each, HOLD.bgp, -REACTION)),
+      ...times(filterByType(frames, BGP.notification)),
       ...times(received(frames).filter(({ closes }) => closes)),
     ],
     up: [],
-    down: expiries(messages, HOLD.bgp, REACTION),
+    down: getExpiries(messages, HOLD.bgp, REACTION),
   };
 }
 
-function bringsNewBytes(segment, i, segments) {
+function hasNewBytes(segment, i, segments) {
   return segments.findIndex(({ nextSequence }) => nextSequence === segment.nextSequence) === i;
 }
 
-const EVIDENCE = { ospf, ospf6: ospf, isis, bgp };
+const EVIDENCE = {
+  ospf: getOspfEvidence,
+  ospf6: getOspfEvidence,
+  isis: getIsisEvidence,
+  bgp: getBgpEvidence,
+};
 
 /** Each of the `edges` of a neighbour that is up at first has its cause in the frames, and no frame contradicts them. */
-export function assertOnWire(edges, frames, { protocol, end, isInRun }): void {
+export function assertMatchesFrames(transitions, frames, { protocol, end, isInRun }): void {
   const { mayRise, mayFall, up, down } = EVIDENCE[protocol](
     frames.filter((frame) => frame.protocol === protocol && frame.end === end),
   );
   const isNear = (a, b) => Math.abs(a - b) <= REACTION;
   const text = (isUp, at) => `${protocol} at ${end}: ${isUp ? 'up' : 'down'} at ${at} s`;
-  for (const { at, isUp } of edges) {
+  for (const { at, isUp } of transitions) {
     const hasCause = (isUp ? mayRise : mayFall).some((cause) => isNear(cause, at));
     assert.ok(hasCause, `${text(isUp, at)} has no cause in the frames`);
   }
@@ -123,8 +128,8 @@ export function assertOnWire(edges, frames, { protocol, end, isInRun }): void {
     ...down.map((at) => ({ at, isUp: false })),
   ];
   for (const { at, isUp } of certain.filter(isInRun)) {
-    const observed = edges.findLast((edge) => edge.at <= at)?.isUp ?? true;
-    const isChanging = edges.some((edge) => isNear(edge.at, at));
+    const observed = transitions.findLast((transition) => transition.at <= at)?.isUp ?? true;
+    const isChanging = transitions.some((transition) => isNear(transition.at, at));
     assert.ok(observed === isUp || isChanging, `${text(isUp, at)} was not observed`);
   }
 }

@@ -1,16 +1,18 @@
-import { networksOf, SERVICES } from './random-lab.ts';
+import { getServiceNetworks, SERVICES } from './random-lab.ts';
 
 /** Each entry returns a fault, or `{ node, on, off }` with the shell commands that make and undo a change. */
 const FAULTS = {
-  'carrier-loss': (lab) => ({ 'carrier-loss': { link: linkOf(lab).name } }),
-  'one-sided carrier-loss': (lab) => ({ 'carrier-loss': { end: lab.pick(linkOf(lab).endpoints) } }),
-  'black-hole': (lab) => ({ 'black-hole': { link: linkOf(lab).name } }),
+  'carrier-loss': (lab) => ({ 'carrier-loss': { link: pickLink(lab).name } }),
+  'one-sided carrier-loss': (lab) => ({
+    'carrier-loss': { end: lab.pick(pickLink(lab).endpoints) },
+  }),
+  'black-hole': (lab) => ({ 'black-hole': { link: pickLink(lab).name } }),
   'one-way black-hole': (lab) => {
-    const { name, endpoints } = linkOf(lab);
+    const { name, endpoints } = pickLink(lab);
     return { 'black-hole': { link: name, toward: lab.pick(endpoints).split(':')[0] } };
   },
-  'total loss': (lab) => ({ impair: { link: linkOf(lab).name, loss: '100%' } }),
-  delay: (lab) => ({ impair: { link: linkOf(lab).name, delay: '5ms' } }),
+  'total loss': (lab) => ({ impair: { link: pickLink(lab).name, loss: '100%' } }),
+  delay: (lab) => ({ impair: { link: pickLink(lab).name, delay: '5ms' } }),
   'class drop': (lab) => {
     const protocol = lab.pick([
       'arp',
@@ -23,7 +25,7 @@ const FAULTS = {
       'broadcast',
       'multicast',
     ]);
-    return { drop: { link: linkOf(lab).name, protocol } };
+    return { drop: { link: pickLink(lab).name, protocol } };
   },
   partition: (lab) => {
     const order = [
@@ -42,14 +44,17 @@ const FAULTS = {
       },
     };
   },
-  'admin-down': (lab) => ({ 'admin-down': { end: lab.pick(linkOf(lab).endpoints) } }),
+  'admin-down': (lab) => ({ 'admin-down': { end: lab.pick(pickLink(lab).endpoints) } }),
   'node-stop': (lab) => ({
     'node-stop': {
       node: lab.pick(Object.keys(lab.nodes).filter((node) => !lab.hosts.includes(node))),
     },
   }),
   'discard rule': (lab) => ({
-    route: { node: lab.pick(lab.routers), 'black-hole': lab.pick([0, 1].flatMap(networksOf)) },
+    route: {
+      node: lab.pick(lab.routers),
+      'black-hole': lab.pick([0, 1].flatMap(getServiceNetworks)),
+    },
   }),
   'route removed': (lab) => {
     const { node, texts } = lab.pick(lab.routes);
@@ -57,11 +62,15 @@ const FAULTS = {
     return { node, on: `ip route del ${text}`, off: `ip route replace ${text}` };
   },
   'discard route': (lab) =>
-    hostRoute(lab, (to) => `${lab.pick(['blackhole', 'unreachable', 'prohibit', 'throw'])} ${to}`),
-  'route to a random neighbour': (lab) => hostRoute(lab, (to, via) => `${to} ${via}`),
-  'expiring route': (lab) => hostRoute(lab, (to, via) => `${to} ${via} expires 3`, 1),
-  'source-specific route': (lab) => hostRoute(lab, (to) => `blackhole ${to} from fd00::/16`, 1),
-  'mpls route': (lab) => hostRoute(lab, (to, via) => `${to} encap mpls 100 ${via}`),
+    createHostRoute(
+      lab,
+      (to) => `${lab.pick(['blackhole', 'unreachable', 'prohibit', 'throw'])} ${to}`,
+    ),
+  'route to a random neighbour': (lab) => createHostRoute(lab, (to, via) => `${to} ${via}`),
+  'expiring route': (lab) => createHostRoute(lab, (to, via) => `${to} ${via} expires 3`, 1),
+  'source-specific route': (lab) =>
+    createHostRoute(lab, (to) => `blackhole ${to} from fd00::/16`, 1),
+  'mpls route': (lab) => createHostRoute(lab, (to, via) => `${to} encap mpls 100 ${via}`),
   'policy rule': (lab) => {
     const rule = 'pref 5 from 10.0.0.0/8 prohibit';
     return { node: lab.pick(lab.routers), on: `ip rule add ${rule}`, off: `ip rule del ${rule}` };
@@ -102,12 +111,12 @@ const FAULTS = {
 const MAY_LOOP = ['route to a random neighbour', 'expiring route'];
 const COMMON = ['carrier-loss', 'black-hole', 'partition'];
 
-function linkOf(lab) {
+function pickLink(lab) {
   return lab.pick(lab.pick(lab.segments).links);
 }
 
 /** A more specific route for one of the service addresses, on a random router. */
-function hostRoute(lab, route, family = lab.pick([0, 1])) {
+function createHostRoute(lab, route, family = lab.pick([0, 1])) {
   const node = lab.pick(lab.routers);
   const { device, peer } = lab.pick(
     lab.segments.flatMap(({ ends }) => ends).filter((end) => end.node === node),
@@ -126,14 +135,14 @@ export function randomFault(lab, id, atS, forS) {
   const mayFlood =
     MAY_LOOP.includes(kind) && lab.segments.some((each) => each.kind.startsWith('bond:broadcast'));
   const fault = mayFlood ? { ...chosen, on: 'true' } : chosen;
-  const about = { kind, atS, forS, text: JSON.stringify(fault) };
+  const description = { kind, atS, forS, text: JSON.stringify(fault) };
   if (fault.on === undefined)
-    return { ...about, steps: [{ id, at: `${atS}s`, for: `${forS}s`, ...fault }] };
+    return { ...description, steps: [{ id, at: `${atS}s`, for: `${forS}s`, ...fault }] };
   // An earlier fault may have removed what a command needs. The lab is then just in another random state.
-  const act = (edge, s) => ({
-    id: `${id}-${edge}`,
+  const createAction = (phase, s) => ({
+    id: `${id}-${phase}`,
     at: `${s}s`,
-    act: { as: fault.node, argv: ['sh', '-c', `${fault[edge]} || true`] },
+    act: { as: fault.node, argv: ['sh', '-c', `${fault[phase]} || true`] },
   });
-  return { ...about, steps: [act('on', atS), act('off', atS + forS)] };
+  return { ...description, steps: [createAction('on', atS), createAction('off', atS + forS)] };
 }

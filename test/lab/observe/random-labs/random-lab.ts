@@ -1,4 +1,4 @@
-import { randomStream, uniform } from '../../../../src/fault/random.ts';
+import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
 
 /** The addresses that the two hosts of every lab answer for. Labs are not connected, so they can share them. */
 export const SERVICES = [
@@ -38,7 +38,7 @@ export class RandomLab {
 
   constructor(seed) {
     this.seed = seed;
-    this.#random = randomStream(seed, 'lab');
+    this.#random = createRandomStream(seed, 'lab');
     this.hosts = ['left', 'right'].map((name, side) => this.#host(name, side));
     this.routers = ['r1', 'r2'].map((name) => this.#router(name));
     const [r1, r2] = this.routers;
@@ -46,17 +46,17 @@ export class RandomLab {
       if (this.vrfs.has(router) && this.chance(0.4)) this.leaks.add(router);
     const access = this.hosts.map((host, side) => this.#segment(host, this.routers[side]));
     const core = this.#segment(r1, r2);
-    const ways = [[core.ends[1]], [core.ends[0]]];
+    const paths = [[core.ends[1]], [core.ends[0]]];
     const second = this.pick(['none', 'parallel', 'detour']);
     if (second === 'parallel') {
       const { ends } = this.#segment(r1, r2);
-      ways.forEach((way, side) => way.push(ends[1 - side]));
+      paths.forEach((path, side) => path.push(ends[1 - side]));
     } else if (second === 'detour') {
       const r3 = this.#router('r3');
       this.routers.push(r3);
       for (const side of [0, 1]) {
         const { ends } = this.#segment(this.routers[side], r3);
-        ways[side].push(ends[1]);
+        paths[side].push(ends[1]);
         this.#route(r3, side, [ends[0]]);
       }
     }
@@ -66,9 +66,12 @@ export class RandomLab {
       this.#route(host.node, 1 - side, [router]);
       this.#route(router.node, side, [host]);
       if (this.leaks.has(router.node))
-        this.#ip(router.node, ...networksOf(1 - side).map((to) => `route add ${to} dev ${VRF}`));
-      if (isEcmp) this.#route(router.node, 1 - side, ways[side]);
-      else ways[side].forEach((way, i) => this.#route(router.node, 1 - side, [way], 10 + i));
+        this.#ip(
+          router.node,
+          ...getServiceNetworks(1 - side).map((to) => `route add ${to} dev ${VRF}`),
+        );
+      if (isEcmp) this.#route(router.node, 1 - side, paths[side]);
+      else paths[side].forEach((path, i) => this.#route(router.node, 1 - side, [path], 10 + i));
     }
   }
 
@@ -85,9 +88,9 @@ export class RandomLab {
     return this.vrfs.has(node) ? `vrf ${VRF}` : '';
   }
 
-  #node(name, more) {
+  #node(name, overrides) {
     const node = `s${this.seed}-${name}`;
-    this.nodes[node] = { kind: 'linux', image: 'chaos/linux', exec: [], ...more };
+    this.nodes[node] = { kind: 'linux', image: 'chaos/linux', exec: [], ...overrides };
     this.batches[node] = [];
     return node;
   }
@@ -109,7 +112,7 @@ export class RandomLab {
     if (this.vrfs.has(node)) {
       this.#ip(node, `address add ${v4}/32 dev ${VRF}`, `address add ${v6}/128 dev ${VRF}`);
     } else if (this.chance(0.5)) {
-      const [network4, network6] = networksOf(side);
+      const [network4, network6] = getServiceNetworks(side);
       this.#ip(
         node,
         `address add ${network4.replace('.0/', '.200/')} dev lo`,
@@ -150,11 +153,11 @@ export class RandomLab {
   }
 
   #route(node, side, gateways, metric = 10) {
-    const own = (gateway) => gateway.peer.device;
-    const prefixes = networksOf(side);
+    const localDevice = (gateway) => gateway.peer.device;
+    const prefixes = getServiceNetworks(side);
     const texts = prefixes.map((prefix, family) => {
       const hops = gateways.map(
-        (gateway) => `via ${gateway.addresses[family]} dev ${own(gateway)}`,
+        (gateway) => `via ${gateway.addresses[family]} dev ${localDevice(gateway)}`,
       );
       const path = hops.length > 1 ? hops.map((hop) => `nexthop ${hop}`).join(' ') : hops[0];
       return `${prefix} ${this.tableOf(node)} metric ${metric} ${path}`;
@@ -264,10 +267,10 @@ export class RandomLab {
       wire(first, second);
       return [wire(a, first)[0], wire(b, second)[0]];
     }
-    const [[ownA, portA], [ownB, portB]] = [wire(a, first), wire(b, first)];
-    if (segment.kind === 'switch') return [ownA, ownB];
+    const [[deviceA, portA], [deviceB, portB]] = [wire(a, first), wire(b, first)];
+    if (segment.kind === 'switch') return [deviceA, deviceB];
     if (segment.kind === 'bond-to-switch')
-      return [bond(a, [ownA, wire(a, first)[0]], 'active-backup'), ownB];
+      return [bond(a, [deviceA, wire(a, first)[0]], 'active-backup'), deviceB];
     // A trunk port for the first node and an access port for the second.
     this.#ip(first, 'link set br0 type bridge vlan_filtering 1');
     this.nodes[first].exec.push(
@@ -275,8 +278,8 @@ export class RandomLab {
       `bridge vlan add dev ${portB} vid 30 pvid untagged`,
     );
     segment.trunk = portA;
-    this.#ip(a, `link add v${segment.number} link ${ownA} up type vlan id 30`);
-    return [`v${segment.number}`, ownB];
+    this.#ip(a, `link add v${segment.number} link ${deviceA} up type vlan id 30`);
+    return [`v${segment.number}`, deviceB];
   }
 
   #stack(node, lower, kind, number, side) {
@@ -299,7 +302,7 @@ export class RandomLab {
   }
 }
 
-export function networksOf(side) {
+export function getServiceNetworks(side) {
   const [v4, v6] = SERVICES[side];
   return [v4.replace(/1$/u, '0/24'), v6.replace(/1$/u, '/64')];
 }

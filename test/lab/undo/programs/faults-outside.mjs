@@ -10,7 +10,7 @@ import { outsideLab } from '../../../contract/programs/outside-lab.mjs';
 
 const [, , role, dist, runDirectory, registry, pid, seed] = process.argv;
 const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
-const ACTING = [
+const CHANGING_FAULTS = [
   ['admin-down', 'admin-down', { endpoints: ['r1:eth1'] }],
   ['new file', 'config', { file: '/etc/frr/new/er/x.conf', text: 'x' }],
   ['changed file', 'config', { file: '/etc/frr/daemons', text: 'x' }],
@@ -25,19 +25,19 @@ const ACTING = [
   ['memory-pressure', 'memory-pressure', { process: 'zebra', headroom: '1MiB' }],
   ['disk-slow', 'disk-slow', { process: 'bgpd', delay: '1ms' }],
 ]; // prettier-ignore
-const STOPPING = [
+const FREEZING_FAULTS = [
   ['pause', 'pause', { process: 'zebra' }],
   ['cpu-pressure', 'cpu-pressure', { share: '50%', period: '20ms' }],
   ['node-pause', 'node-pause', {}],
 ]; // prettier-ignore
 
 const load = (path) => import(`${dist}/${path}.js`);
-await (role === 'runner' ? run() : act());
+await (role === 'runner' ? runRunner() : runEngine());
 
-async function run() {
+async function runRunner() {
   const { startWatchdog } = await load('runner/engine/start-watchdog');
-  const { ActingRuns } = await load('undo/acting-runs');
-  const { dieWithUs } = await load('host/die-with-us');
+  const { ActiveRunRegistry: ActingRuns } = await load('undo/acting-runs');
+  const { dieWithParent: dieWithUs } = await load('host/die-with-us');
   const watchdog = await startWatchdog({ runDirectory, runs: new ActingRuns(registry) });
   const rest = process.argv.slice(3);
   const [program, ...argv] = dieWithUs([
@@ -55,7 +55,7 @@ async function run() {
   process.exit(failures.length === 0 ? 0 : 3);
 }
 
-async function act() {
+async function runEngine() {
   process.stdin.on('close', () => process.exit(143)).resume();
   const { faultKinds } = await load('fault/registry');
   const { startNodeFault } = await load('fault/start-run');
@@ -71,8 +71,11 @@ async function act() {
   for (let round = 1; ; round++) {
     const names = [];
     // what stands still answers no command: last in, first out
-    for (const [name, kind, written] of [...shuffled(ACTING), ...shuffled(STOPPING)]) {
-      const { endpoints = [], ...params } = written;
+    for (const [name, kind, input] of [
+      ...shuffled(CHANGING_FAULTS),
+      ...shuffled(FREEZING_FAULTS),
+    ]) {
+      const { endpoints = [], ...params } = input;
       const target = {
         directions: [],
         endpoints,

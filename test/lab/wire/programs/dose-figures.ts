@@ -1,11 +1,11 @@
 // Runs in the embedded kernel, warp clock: what the room says of delay, jitter and rate, beside what the receiving node's
 // own time stamps say; and the same after somebody has changed the wire behind its back with tc.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FrameClass, Impairment, WireWant } from '../../../../src/want/want.ts';
-import { RoomLab, type DoseReport } from '../room-lab.ts';
+import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/want/want.ts';
+import { LinkLab, type VerificationReport } from '../room-lab.ts';
 
 const AB = { link: 'l1', direction: 'a>b' } as const;
-const impair = (impairment: Impairment, match: FrameClass = {}, fault = 'f'): WireWant => ({
+const impair = (impairment: Impairment, match: FrameClass = {}, fault = 'f'): DesiredEffect => ({
   ...AB,
   kind: 'impair',
   fault,
@@ -14,16 +14,16 @@ const impair = (impairment: Impairment, match: FrameClass = {}, fault = 'f'): Wi
 });
 const JITTERED: Impairment = { delayNs: 20e6, jitterNs: 5e6, distribution: 'normal' };
 
-const lab = await RoomLab.start({ sendAhead: true });
-await lab.room.addWires([lab.spec('l1', 'n1', 'n2')]);
+const lab = await LinkLab.start({ sendAhead: true });
+await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
 lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
 lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
 lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', lab.link('n2')?.mac ?? '', 'dev', 'eth1');
 
 let port = 7000;
 
-interface Stream {
-  readonly wants: readonly WireWant[];
+interface StreamCase {
+  readonly wants: readonly DesiredEffect[];
   readonly seconds?: number;
   readonly perSecond?: number;
   readonly bytes?: number;
@@ -38,22 +38,23 @@ function receivedFrames(): number {
   return link?.stats64.rx.packets ?? NaN;
 }
 
-async function stream(name: string, { wants, ...more }: Stream): Promise<void> {
-  const { seconds = 20, perSecond = 50, bytes = 64, tampered } = more;
+async function stream(name: string, { wants, ...options }: StreamCase): Promise<void> {
+  const { seconds = 20, perSecond = 50, bytes = 64, tampered } = options;
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
   const from = lab.reports.length;
   const before = receivedFrames();
   // doses are added up by fault
-  const own = wants.map((want) => ({ ...want, fault: `${name} ${want.fault}` }));
-  const edge = await lab.edge(name, own);
-  if (tampered !== undefined) lab.inRoom('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
-  const firstAtNs = Math.ceil(edge.toNs / 1e6 + 20) * 1e6;
-  lab.room.startStream({
+  const namedEffects = wants.map((effect) => ({ ...effect, fault: `${name} ${effect.fault}` }));
+  const boundary = await lab.edge(name, namedEffects);
+  if (tampered !== undefined)
+    lab.runInLinkNamespace('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
+  const firstAtNs = Math.ceil(boundary.toNs / 1e6 + 20) * 1e6;
+  lab.linkNamespace.startStream({
     id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e9 / perSecond, packet: new Uint8Array(bytes),
     sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
   }); // prettier-ignore
   await sleep(seconds * 1000);
-  lab.room.stopStream(name);
+  lab.linkNamespace.stopStream(name);
   await lab.until(`the end of ${name}`, (report) =>
     report.type === 'stream' && report.id === name && report.isLast ? true : undefined,
   );
@@ -62,7 +63,7 @@ async function stream(name: string, { wants, ...more }: Stream): Promise<void> {
   await sleep(15_000);
   const { sent, received } = lab.stream(name);
   const delays = [...received].map(([k, atNs]) => atNs - (sent[k] ?? NaN));
-  const doses = lab.reports.slice(from).filter((r): r is DoseReport => r.type === 'dose');
+  const doses = lab.reports.slice(from).filter((r): r is VerificationReport => r.type === 'dose');
   const value = { doses, sent: sent.length, delays, arrived: receivedFrames() - before };
   console.log(JSON.stringify({ name, value }));
 }

@@ -2,18 +2,18 @@
 // from n1 to n2 (a veth pair with the netem on n1) and looking at kernel time stamps. One JSON object a line.
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLOCK, monotonicNs, secondsAt } from '../../../../src/host/clock.ts';
+import { CLOCK_ID, monotonicNs, readTimespecSeconds } from '../../../../src/host/clock.ts';
 import { DatagramReceiver } from '../../../../src/host/datagram-receiver.ts';
 import { libc } from '../../../../src/host/libc.ts';
 import { NetlinkSocket } from '../../../../src/host/netlink-socket.ts';
 import { TC_ROOT, addQdisc, changeQdisc, classId } from '../../../../src/host/qdisc.ts';
 import { composeNetem } from '../../../../src/want/compose.ts';
-import { netemOptions } from '../../../../src/wire/queue/netem-options.ts';
+import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
 import type { Impairment } from '../../../../src/want/want.ts';
 
 const run = (...argv: string[]): string =>
   execFileSync(argv[0] ?? '', argv.slice(1), { encoding: 'utf8' });
-const say = (name: string, value: unknown): void => console.log(JSON.stringify({ name, value }));
+const print = (name: string, value: unknown): void => console.log(JSON.stringify({ name, value }));
 
 interface Arrival {
   readonly sequence: number;
@@ -36,7 +36,7 @@ function packetSocket(index: number): number {
   return fd;
 }
 
-class Path {
+class NetemPath {
   readonly #socket = new NetlinkSocket();
   readonly #device: number;
   readonly #out: number;
@@ -55,7 +55,7 @@ class Path {
     this.#device = index('n1');
     this.#out = packetSocket(this.#device);
     this.#in = packetSocket(index('n2'));
-    const options = netemOptions(composeNetem([]), { seed: 1n });
+    const options = encodeNetemOptions(composeNetem([]), { seed: 1n });
     this.#socket.request([addQdisc(this.#place, { kind: 'netem', options })]);
   }
 
@@ -64,7 +64,7 @@ class Path {
   }
 
   impair(...impairments: readonly Impairment[]): void {
-    this.change(netemOptions(composeNetem(impairments)));
+    this.change(encodeNetemOptions(composeNetem(impairments)));
   }
 
   change(options: Buffer): void {
@@ -80,13 +80,16 @@ class Path {
   }
 
   #now(): number {
-    libc.clock_gettime(CLOCK.REALTIME, this.#clock);
+    libc.clock_gettime(CLOCK_ID.REALTIME, this.#clock);
     return this.#sinceStart(this.#clock, 0);
   }
 
   /** 1.7e18 is beyond 2^53: all times are since the kernel's start of time */
   #sinceStart(timespec: Buffer, offset: number): number {
-    return (secondsAt(timespec, offset) - 1_700_000_000) * 1e9 + timespec.readUInt32LE(offset + 8);
+    return (
+      (readTimespecSeconds(timespec, offset) - 1_700_000_000) * 1e9 +
+      timespec.readUInt32LE(offset + 8)
+    );
   }
 
   drain(): void {
@@ -97,7 +100,7 @@ class Path {
         const at = this.#receiver.dataOffset(k);
         const sequence = this.#receiver.data.readUInt32BE(at + 14);
         const payload = this.#receiver.data.subarray(at + 18, at + 14 + PAYLOAD);
-        const arrived = this.#sinceStart(this.#receiver.control, this.#receiver.stampOffset(k));
+        const arrived = this.#sinceStart(this.#receiver.control, this.#receiver.timestampOffset(k));
         const delayNs = arrived - (this.#sentNs[sequence] ?? NaN);
         this.#arrivals.push({ sequence, delayNs, intact: payload.every((byte) => byte === 0xa5) });
       }
@@ -105,7 +108,7 @@ class Path {
   }
 
   /** `count` frames, one every ms; then what arrived, and a fresh start */
-  async probe(count: number, tailMs = 100): Promise<Figures> {
+  async probe(count: number, tailMs = 100): Promise<NetemResult> {
     for (let k = 0; k < count; k++) {
       this.send();
       await sleep(1);
@@ -115,7 +118,7 @@ class Path {
   }
 
   /** `count` frames as fast as may be: for losses, which know no time */
-  async flood(count: number): Promise<Figures> {
+  async flood(count: number): Promise<NetemResult> {
     for (let k = 0; k < count; k++) {
       this.send();
       if (k % 50 === 49) {
@@ -126,10 +129,10 @@ class Path {
     return this.figures(100);
   }
 
-  async figures(tailMs: number): Promise<Figures> {
+  async figures(tailMs: number): Promise<NetemResult> {
     await sleep(tailMs);
     this.drain();
-    const found = figuresOf(this.#sentNs.length, this.#arrivals);
+    const found = summarize(this.#sentNs.length, this.#arrivals);
     this.#sentNs.length = 0;
     this.#arrivals.length = 0;
     return found;
@@ -140,7 +143,7 @@ class Path {
   }
 }
 
-interface Figures {
+interface NetemResult {
   readonly sent: number;
   readonly received: number;
   readonly damaged: number;
@@ -151,27 +154,27 @@ interface Figures {
   readonly maxNs: number;
 }
 
-function figuresOf(sent: number, arrivals: readonly Arrival[]): Figures {
+function summarize(sent: number, arrivals: readonly Arrival[]): NetemResult {
   const delays = arrivals.filter(({ delayNs }) => Number.isFinite(delayNs)).map((a) => a.delayNs);
   const mean = delays.reduce((a, b) => a + b, 0) / delays.length;
   const variance = delays.reduce((sum, x) => sum + (x - mean) ** 2, 0) / delays.length;
-  const together = delays
+  const covariance = delays
     .slice(1)
     .reduce((sum, x, i) => sum + (x - mean) * ((delays[i] ?? mean) - mean), 0);
-  const there = new Set(arrivals.map(({ sequence }) => sequence));
+  const receivedSequences = new Set(arrivals.map(({ sequence }) => sequence));
   return {
     sent,
-    received: there.size,
+    received: receivedSequences.size,
     damaged: arrivals.filter(({ intact }) => !intact).length,
     meanNs: Math.round(mean),
-    neighbours: variance === 0 ? 0 : together / delays.length / variance,
+    neighbours: variance === 0 ? 0 : covariance / delays.length / variance,
     minNs: Math.round(Math.min(...delays)),
     maxNs: Math.round(Math.max(...delays)),
   };
 }
 
 process.stdin.on('end', () => process.exit(9)).resume();
-const path = new Path();
+const path = new NetemPath();
 
 const IMPAIRMENTS: Readonly<Record<string, Impairment>> = {
   neutral: {},
@@ -184,22 +187,22 @@ const IMPAIRMENTS: Readonly<Record<string, Impairment>> = {
 }; // prettier-ignore
 for (const [name, impairment] of Object.entries(IMPAIRMENTS)) {
   path.impair(impairment);
-  say(`read ${name}`, path.read());
+  print(`read ${name}`, path.read());
 }
 
-say('neutral', await path.probe(200));
+print('neutral', await path.probe(200));
 path.impair({ delayNs: 20e6 });
-say('delay 20ms', await path.probe(500));
+print('delay 20ms', await path.probe(500));
 path.impair({ corruptRatio: 0.1 });
-say('corrupt', await path.flood(5000));
+print('corrupt', await path.flood(5000));
 path.impair({ delayNs: 10e6, reorderRatio: 0.2, reorderGap: 1 });
-say('reorder', await path.probe(2000));
+print('reorder', await path.probe(2000));
 
 // netem's own delay correlation: the second word of the options that follow the header
-const correlated = netemOptions(composeNetem([{ delayNs: 2e6, jitterNs: 400e3 }]));
+const correlated = encodeNetemOptions(composeNetem([{ delayNs: 2e6, jitterNs: 400e3 }]));
 correlated.writeUInt32LE(Math.round(0.9 * 0xffffffff), 24 + 4);
 path.change(correlated);
-say('correlation 90%', await path.probe(4000));
+print('correlation 90%', await path.probe(4000));
 
-say('lab seconds', Math.round(monotonicNs() / 1e9));
+print('lab seconds', Math.round(monotonicNs() / 1e9));
 process.exit(0);

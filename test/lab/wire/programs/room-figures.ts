@@ -1,11 +1,11 @@
 // Runs in the embedded kernel, warp clock: the room with netem, under a stream of 1000 packets a second.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Impairment, WireWant } from '../../../../src/want/want.ts';
-import { RoomLab, type EdgeReport } from '../room-lab.ts';
+import type { Impairment, DesiredEffect } from '../../../../src/want/want.ts';
+import { LinkLab, type BoundaryReport } from '../room-lab.ts';
 import { JITTERS_NS } from '../statistics.ts';
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
-const impair = (impairment: Impairment, protocol?: 'udp' | 'arp'): WireWant => ({
+const impair = (impairment: Impairment, protocol?: 'udp' | 'arp'): DesiredEffect => ({
   ...AB,
   kind: 'impair',
   match: protocol === undefined ? {} : { protocol },
@@ -14,8 +14,8 @@ const impair = (impairment: Impairment, protocol?: 'udp' | 'arp'): WireWant => (
 const DELAY = 20e6;
 const JITTERED: Impairment = { delayNs: DELAY, jitterNs: 5e6, distribution: 'normal' };
 
-const lab = await RoomLab.start({ sendAhead: true });
-await lab.room.addWires([lab.spec('l1', 'n1', 'n2')]);
+const lab = await LinkLab.start({ sendAhead: true });
+await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
 lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
 lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
 lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', lab.link('n2')?.mac ?? '', 'dev', 'eth1');
@@ -28,44 +28,49 @@ async function stream(
   seconds: number,
   plan: (
     startNs: number,
-  ) => readonly { readonly atNs: number; readonly wants: readonly WireWant[] }[],
+  ) => readonly { readonly atNs: number; readonly wants: readonly DesiredEffect[] }[],
   raw = false,
 ): Promise<void> {
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
-  const firstAtNs = Math.ceil(lab.room.now() / 1e6 + 20) * 1e6;
+  const firstAtNs = Math.ceil(lab.linkNamespace.now() / 1e6 + 20) * 1e6;
   const from = lab.reports.length;
-  lab.room.startStream({
+  lab.linkNamespace.startStream({
     id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e6, packet: new Uint8Array(64),
     sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
   }); // prettier-ignore
   // between two packets, never at the moment of one
-  for (const [k, edge] of plan(firstAtNs + 100.4e6).entries()) {
-    lab.room.schedule({ id: `${name} ${String(k)}`, ...edge });
+  for (const [k, boundary] of plan(firstAtNs + 100.4e6).entries()) {
+    lab.linkNamespace.schedule({ id: `${name} ${String(k)}`, ...boundary });
   }
   await sleep(100 + seconds * 1000);
   await lab.edge(`${name} healed`, []);
   await sleep(500);
   await lab.endOfStream(name);
-  const own = lab.reports.slice(from);
-  const all = own.filter((r): r is EdgeReport => r.type === 'edge');
-  const edges = all.slice(0, -1);
+  const streamReports = lab.reports.slice(from);
+  const all = streamReports.filter((r): r is BoundaryReport => r.type === 'edge');
+  const boundaries = all.slice(0, -1);
   console.log(
     JSON.stringify({
       name,
       value: {
-        ...figures(lab.stream(name), edges[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity),
-        edges: edges.length,
-        readBack: edges[0]?.inForce[0]?.readBack,
-        doses: own.filter((r) => r.type === 'dose'),
-        ...exactness(lab.stream(name), edges),
-        ...(raw && packets(lab.stream(name), edges[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity)),
+        ...summarize(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity),
+        edges: boundaries.length,
+        readBack: boundaries[0]?.inForce[0]?.readBack,
+        doses: streamReports.filter((r) => r.type === 'dose'),
+        ...countWrongSide(lab.stream(name), boundaries),
+        ...(raw &&
+          packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity)),
       },
     }),
   );
 }
 
 /** What became of each packet that was sent while the first edge's state was in force. */
-function packets(stream: ReturnType<RoomLab['stream']>, fromNs: number, toNs: number): object {
+function packetOutcomes(
+  stream: ReturnType<LinkLab['stream']>,
+  fromNs: number,
+  toNs: number,
+): object {
   const sent = [...stream.sent.entries()].filter(([, ns]) => ns >= fromNs && ns < toNs);
   return {
     fates: sent.map(([k]) => (stream.received.has(k) ? '.' : 'x')).join(''),
@@ -76,7 +81,7 @@ function packets(stream: ReturnType<RoomLab['stream']>, fromNs: number, toNs: nu
 }
 
 /** Losses and order of all packets; delays of those sent while the first edge's state was in force. */
-function figures(stream: ReturnType<RoomLab['stream']>, fromNs: number, toNs: number): object {
+function summarize(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: number): object {
   const delays = stream.sent
     .map((sentNs, k) => [sentNs, (stream.received.get(k) ?? NaN) - sentNs] as const)
     .filter(([sentNs, delay]) => sentNs >= fromNs && sentNs < toNs && !Number.isNaN(delay))
@@ -100,43 +105,48 @@ function figures(stream: ReturnType<RoomLab['stream']>, fromNs: number, toNs: nu
 }
 
 /** Edges alternate between cut and open: packets on the wrong side of one. */
-function exactness(stream: ReturnType<RoomLab['stream']>, edges: readonly EdgeReport[]): object {
+function countWrongSide(
+  stream: ReturnType<LinkLab['stream']>,
+  boundaries: readonly BoundaryReport[],
+): object {
   let wrong = 0;
   let within = 0;
   for (const [sequence, sentNs] of stream.sent.entries()) {
-    const next = edges.findIndex(({ toNs }) => toNs > sentNs);
-    const passed = next < 0 ? edges.length : next;
-    if ((edges[next]?.fromNs ?? Infinity) <= sentNs) within++;
+    const next = boundaries.findIndex(({ toNs }) => toNs > sentNs);
+    const passed = next < 0 ? boundaries.length : next;
+    if ((boundaries[next]?.fromNs ?? Infinity) <= sentNs) within++;
     else if ((passed % 2 === 0) !== stream.received.has(sequence)) wrong++;
   }
   return { wrong, within };
 }
 
-const once = (wants: readonly WireWant[]) => (atNs: number) => [{ atNs, wants }];
-const alternate = (count: number, everyNs: number, wants: readonly WireWant[]) => (t0: number) =>
-  Array.from({ length: count }, (_, k) => ({
-    atNs: t0 + k * everyNs,
-    wants: k % 2 === 0 ? wants : [],
-  }));
+const once = (wants: readonly DesiredEffect[]) => (atNs: number) => [{ atNs, wants }];
+const alternate =
+  (count: number, everyNs: number, wants: readonly DesiredEffect[]) => (t0: number) =>
+    Array.from({ length: count }, (_, k) => ({
+      atNs: t0 + k * everyNs,
+      wants: k % 2 === 0 ? wants : [],
+    }));
 
 /** Injected, changed, removed; and so on. */
-const cycles = (count: number, everyNs: number, a: WireWant, b: WireWant) => (t0: number) =>
-  Array.from({ length: 3 * count }, (_, k) => ({
-    atNs: t0 + k * everyNs,
-    wants: [[a], [b], []][k % 3] ?? [],
-  }));
+const cycles =
+  (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (t0: number) =>
+    Array.from({ length: 3 * count }, (_, k) => ({
+      atNs: t0 + k * everyNs,
+      wants: [[a], [b], []][k % 3] ?? [],
+    }));
 
-console.log(JSON.stringify({ name: 'abilities', value: await lab.room.started }));
+console.log(JSON.stringify({ name: 'abilities', value: await lab.linkNamespace.started }));
 await stream('neutral', 1, () => []);
 await stream('delay', 2, once([impair({ delayNs: DELAY })]));
 
 // for statistics: each packet by itself
-const statistics = (name: string, wants: readonly WireWant[]): Promise<void> =>
+const statistics = (name: string, wants: readonly DesiredEffect[]): Promise<void> =>
   // doses go on where a fault of that name was
   stream(
     name,
     10.2,
-    once(wants.map((want) => ({ ...want, fault: `${name}-${want.fault}` }))),
+    once(wants.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))),
     true,
   );
 await statistics('loss', [{ ...AB, kind: 'drop', match: {}, ratio: 0.3 }]);
@@ -154,7 +164,7 @@ await statistics('triangular', [half, { ...half, fault: 'g' }]);
 
 await stream('class', 2, once([impair({ delayNs: DELAY }, 'udp')]));
 await stream('other class', 2, once([impair({ delayNs: DELAY }, 'arp')]));
-const HITLESS: readonly (readonly [name: string, injected: WireWant, changed: WireWant])[] = [
+const HITLESS: readonly (readonly [name: string, injected: DesiredEffect, changed: DesiredEffect])[] = [
   ['a delay', impair({ delayNs: DELAY }), impair({ delayNs: 2 * DELAY })],
   ['a jitter', impair(JITTERED), impair({ ...JITTERED, distribution: 'pareto' })],
   ['the delay of a class', impair({ delayNs: DELAY }, 'udp'), impair({ delayNs: 2 * DELAY }, 'udp')],

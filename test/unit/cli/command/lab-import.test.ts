@@ -8,14 +8,14 @@ import { ChaosError } from '../../../../src/errors.ts';
 
 describe('chaos lab import', () => {
   let directory = '';
-  let said = { out: '', err: '' };
+  let output = { out: '', err: '' };
   const io = {
-    out: (text: string) => (said.out += text),
-    err: (text: string) => (said.err += text),
+    out: (text: string) => (output.out += text),
+    err: (text: string) => (output.err += text),
   } as unknown as Io;
 
   beforeEach(() => {
-    said = { out: '', err: '' };
+    output = { out: '', err: '' };
     directory = mkdtempSync(join(tmpdir(), 'chaos-import-'));
     writeFileSync(
       join(directory, 'clab.yml'),
@@ -42,10 +42,10 @@ describe('chaos lab import', () => {
   it('prints the expanded template and lists unsupported keys', async () => {
     const file = join(directory, 'clab.yml');
     assert.equal(await command.run({ file }, io), 0);
-    assert.match(said.out, /^ {4}r2:\n {6}kind: linux\n/m);
-    assert.match(said.out, /^ {6}restart-policy: "no"$/m);
-    assert.doesNotMatch(said.out, /\{\{/);
-    assert.match(said.err, /clab\.yml:4:1: mgmt: nodes get their management addresses/);
+    assert.match(output.out, /^ {4}r2:\n {6}kind: linux\n/m);
+    assert.match(output.out, /^ {6}restart-policy: "no"$/m);
+    assert.doesNotMatch(output.out, /\{\{/);
+    assert.match(output.err, /clab\.yml:4:1: mgmt: nodes get their management addresses/);
   });
 
   it('accepts images that are not installed', async () => {
@@ -53,8 +53,8 @@ describe('chaos lab import', () => {
     const nodes = 'a: {kind: linux, image: "example/own-tool:1"}';
     writeFileSync(file, `name: own\ntopology:\n  nodes:\n    ${nodes}\n`);
     assert.equal(await command.run({ file }, io), 0);
-    assert.match(said.out, /image: example\/own-tool:1/);
-    assert.equal(said.err, '');
+    assert.match(output.out, /image: example\/own-tool:1/);
+    assert.equal(output.err, '');
   });
 
   it('writes only next to the original and does not overwrite a file', async () => {

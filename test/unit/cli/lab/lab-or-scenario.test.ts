@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLabFile } from '../../../../src/cli/lab/lab-or-scenario.ts';
-import { scratch } from '../../../scratch.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 const LAB = 'name: x\ntopology:\n  nodes: { a: { kind: linux } }\n';
 
 describe('isLabFile', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const isLab = (text) => {
     const path = join(directory.path(), 'file');
     writeFileSync(path, text);

@@ -4,16 +4,16 @@ import type { Io } from '../../../../src/cli/io.ts';
 export interface FakeIo {
   readonly io: Io;
   /** all that was written */
-  readonly said: () => string;
+  readonly output: () => string;
   /** what a person sees of it in the end, line by line */
-  readonly seen: () => readonly string[];
+  readonly screenLines: () => readonly string[];
 }
 
 /** @param size of its terminal; undefined: there is none */
 export function fakeIo(size?: { columns: number; rows: number }, env = {}): FakeIo {
-  let said = '';
+  let output = '';
   const write = (text: string | Uint8Array): boolean => {
-    said += String(text);
+    output += String(text);
     return true;
   };
   const terminal = Object.assign(new PassThrough(), { ...size, isTTY: true, write });
@@ -22,14 +22,14 @@ export function fakeIo(size?: { columns: number; rows: number }, env = {}): Fake
     ...{ out: write, err: write, outIsTty: isTty, errIsTty: isTty, env, cwd: '/' },
     terminal: terminal as unknown as NodeJS.WriteStream,
   };
-  return { io, said: () => said, seen: () => seenOf(said) };
+  return { io, output: () => output, screenLines: () => renderScreen(output) };
 }
 
 /** Cursor moves and erasures as a terminal does them, as far as we use them. */
-function seenOf(said: string): readonly string[] {
+function renderScreen(output: string): readonly string[] {
   const lines = [''];
   let [row, column] = [0, 0];
-  for (const [, code, count, verb, text] of said.matchAll(/(\u001b\[([\d?;]*)([A-Za-z]))|([^\u001b])/gu)) {
+  for (const [, code, count, verb, text] of output.matchAll(/(\u001b\[([\d?;]*)([A-Za-z]))|([^\u001b])/gu)) {
     const n = Number(count === '' ? 1 : count);
     if (code === undefined) {
       if (text === '\n') [row, column] = [row + 1, 0];

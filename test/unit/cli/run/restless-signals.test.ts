@@ -1,29 +1,32 @@
 import assert from 'node:assert/strict';
-import { RestlessSignals } from '../../../../src/cli/run/restless-signals.ts';
+import { SignalThrottle } from '../../../../src/cli/run/restless-signals.ts';
 
 const S = 1e9;
 
 describe('SignalThrottle', () => {
-  const told = (changes: readonly (readonly [s: number, signal: string])[], untilS: number) => {
-    const signals = new RestlessSignals();
+  const printedLines = (
+    changes: readonly (readonly [s: number, signal: string])[],
+    untilS: number,
+  ) => {
+    const signals = new SignalThrottle();
     const lines: string[] = [];
     changes.forEach(([s, signal], i) => {
       const text = `${signal} = ${String(i)}`;
       const event = { t: s * S, type: 'signal', signal, value: i } as const;
-      if (!signals.leavesOut(event, text)) lines.push(text);
-      lines.push(...signals.summedUp(s * S));
+      if (!signals.suppress(event, text)) lines.push(text);
+      lines.push(...signals.takeSummaries(s * S));
     });
-    return [...lines, ...signals.summedUp(untilS * S)];
+    return [...lines, ...signals.takeSummaries(untilS * S)];
   };
 
   it('prints every change of a signal that changes rarely', () => {
     const changes = Array.from({ length: 30 }, (_, i) => [i * 4, 'gw.masters'] as const);
-    assert.equal(told(changes, 200).length, 30);
+    assert.equal(printedLines(changes, 200).length, 30);
   });
 
   it('summarizes a signal that changes with every packet, and shows its last value', () => {
     const changes = Array.from({ length: 3000 }, (_, i) => [i / 50, 'ping.answered'] as const);
-    assert.deepEqual(told([...changes, [70, 'gw.masters']], 70), [
+    assert.deepEqual(printedLines([...changes, [70, 'gw.masters']], 70), [
       ...['0', '1', '2', '3'].map((value) => `ping.answered = ${value}`),
       'gw.masters = 3000',
       'ping.answered: 2996 more changes in 59.9 s, then ping.answered = 2999',
@@ -32,7 +35,7 @@ describe('SignalThrottle', () => {
 
   it('prints a suppressed change once the signal is quiet', () => {
     const five = [0, 1, 2, 3, 4].map((s) => [s, 'ping.ok'] as const);
-    assert.deepEqual(told(five, 13).length, 4);
-    assert.deepEqual(told(five, 14).at(-1), 'ping.ok = 4');
+    assert.deepEqual(printedLines(five, 13).length, 4);
+    assert.deepEqual(printedLines(five, 14).at(-1), 'ping.ok = 4');
   });
 });

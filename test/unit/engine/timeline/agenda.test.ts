@@ -3,62 +3,62 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agenda } from '../../../../src/engine/timeline/agenda.ts';
 
 /** Moments are told by hand. */
-class Moments {
+class ManualClock {
   #nowNs = 0;
   readonly #sleepers = new Set<() => void>();
 
-  readonly until = async (atNs: number, signal: AbortSignal): Promise<void> => {
+  readonly sleepUntil = async (atNs: number, signal: AbortSignal): Promise<void> => {
     await new Promise<void>((resolve, reject) => {
-      const look = (): void => {
+      const check = (): void => {
         if (this.#nowNs >= atNs) resolve();
       };
-      this.#sleepers.add(look);
+      this.#sleepers.add(check);
       signal.throwIfAborted();
       signal.addEventListener('abort', () => {
         reject(signal.reason as Error);
       });
-      look();
+      check();
     });
   };
 
-  async pass(nowNs: number): Promise<void> {
+  async advanceTo(nowNs: number): Promise<void> {
     this.#nowNs = nowNs;
-    for (const look of this.#sleepers) look();
+    for (const check of this.#sleepers) check();
     await sleep(1);
   }
 }
 
-const never = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 describe('Agenda', () => {
-  let moments: Moments;
+  let clock: ManualClock;
   let agenda: Agenda<string>;
   const lines: string[] = [];
   const ends = new Map<string, () => void>();
-  const act = async (what: string, atNs: number): Promise<void> => {
-    lines.push(`${what} ${String(atNs)}`);
-    await new Promise<void>((resolve) => ends.set(what, resolve));
-    lines.push(`${what} over`);
+  const runTask = async (task: string, atNs: number): Promise<void> => {
+    lines.push(`${task} ${String(atNs)}`);
+    await new Promise<void>((resolve) => ends.set(task, resolve));
+    lines.push(`${task} over`);
   };
-  const items = (...all: readonly (readonly [string, number])[]): void => {
-    agenda.plan(all.map(([key, atNs]) => ({ key, atNs, what: key })));
+  const schedule = (...all: readonly (readonly [string, number])[]): void => {
+    agenda.plan(all.map(([key, atNs]) => ({ key, atNs, task: key })));
   };
 
   beforeEach(() => {
-    moments = new Moments();
-    agenda = new Agenda(moments.until);
+    clock = new ManualClock();
+    agenda = new Agenda(clock.sleepUntil);
     lines.length = 0;
     ends.clear();
   });
 
   it('starts each task once and on time, without waiting for others', async () => {
-    items(['slow', 1], ['next', 2]);
-    const played = agenda.run(act, never);
-    await moments.pass(2);
+    schedule(['slow', 1], ['next', 2]);
+    const played = agenda.run(runTask, neverAborted);
+    await clock.advanceTo(2);
     assert.deepEqual(lines, ['slow 1', 'next 2']);
-    items(['slow', 1], ['next', 2], ['last', 3]);
+    schedule(['slow', 1], ['next', 2], ['last', 3]);
     agenda.finish();
-    await moments.pass(3);
+    await clock.advanceTo(3);
     assert.deepEqual(lines.slice(2), ['last 3']);
     for (const end of ends.values()) end();
     await played;
@@ -66,28 +66,28 @@ describe('Agenda', () => {
   });
 
   it('is done when all tasks have finished, and notifies the listener', async () => {
-    let looks = 0;
-    agenda = new Agenda(moments.until, () => {
-      looks += agenda.isDone ? 1 : 0;
+    let notifications = 0;
+    agenda = new Agenda(clock.sleepUntil, () => {
+      notifications += agenda.isDone ? 1 : 0;
     });
-    items(['only', 1]);
-    const played = agenda.run(act, never);
+    schedule(['only', 1]);
+    const played = agenda.run(runTask, neverAborted);
     assert.equal(agenda.isDone, false);
-    await moments.pass(1);
+    await clock.advanceTo(1);
     assert.equal(agenda.isDone, false);
     ends.get('only')?.();
-    await moments.pass(1);
-    assert.deepEqual([agenda.isDone, looks], [true, 1]);
+    await clock.advanceTo(1);
+    assert.deepEqual([agenda.isDone, notifications], [true, 1]);
     agenda.finish();
     await played;
   });
 
   it('replaces the schedule', async () => {
-    items(['late', 9]);
-    const played = agenda.run(act, never);
-    await moments.pass(1);
-    items(['early', 1]);
-    await moments.pass(1);
+    schedule(['late', 9]);
+    const played = agenda.run(runTask, neverAborted);
+    await clock.advanceTo(1);
+    schedule(['early', 1]);
+    await clock.advanceTo(1);
     ends.get('early')?.();
     agenda.finish();
     await played;
@@ -95,18 +95,18 @@ describe('Agenda', () => {
   });
 
   it('rejects on the first failure or on abort, while other tasks are still running', async () => {
-    items(['slow', 1], ['bad', 2]);
+    schedule(['slow', 1], ['bad', 2]);
     const failing = agenda.run(
-      (what, atNs) => (what === 'bad' ? Promise.reject(new Error('no')) : act(what, atNs)),
-      never,
+      (task, atNs) => (task === 'bad' ? Promise.reject(new Error('no')) : runTask(task, atNs)),
+      neverAborted,
     );
     const failed = assert.rejects(failing, /^Error: no$/);
-    await moments.pass(2);
+    await clock.advanceTo(2);
     await failed;
     const abort = new AbortController();
-    items(['other', 3]);
-    const aborted = assert.rejects(agenda.run(act, abort.signal), /enough/);
-    await moments.pass(3);
+    schedule(['other', 3]);
+    const aborted = assert.rejects(agenda.run(runTask, abort.signal), /enough/);
+    await clock.advanceTo(3);
     abort.abort(new Error('enough'));
     await aborted;
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { faultName, parseFaultName } from '../../../../src/fault/fault-name.ts';
-import { edgesOf } from '../../../../src/engine/timeline/edges.ts';
+import { formatFaultName, parseFaultName } from '../../../../src/fault/fault-name.ts';
+import { computeBoundaries } from '../../../../src/engine/timeline/edges.ts';
 import type { PlacedStep } from '../../../../src/engine/timeline/place-steps.ts';
 import type { PlannedFault } from '../../../../src/fault/planned-fault.ts';
 import { faultKinds } from '../../../../src/fault/registry.ts';
@@ -11,11 +11,11 @@ const ba: WireDirection = { link: 'dci', direction: 'b>a' };
 
 function fault(
   kind: string,
-  own: unknown,
+  input: unknown,
   directions = [ab],
   endpoints: string[] = [],
 ): PlannedFault {
-  return { kind, params: faultKinds[kind]?.schema.parse(own), target: { directions, endpoints } };
+  return { kind, params: faultKinds[kind]?.schema.parse(input), target: { directions, endpoints } };
 }
 
 function step(
@@ -43,11 +43,11 @@ const bursts = fault(
 );
 
 /** time, wanted kinds with their fault, changes */
-function summary(steps: PlacedStep[], seed = 1): string[] {
-  return edgesOf(steps, seed).map(({ atNs, wants, changes, node }) =>
+function summarize(steps: PlacedStep[], seed = 1): string[] {
+  return computeBoundaries(steps, seed).map(({ atNs, wants, changes, node }) =>
     [
       `${String(atNs / 1e9)}s`,
-      wants.map((want) => `${want.fault}=${want.kind}`).join('+') || '-',
+      wants.map((desired) => `${desired.fault}=${desired.kind}`).join('+') || '-',
       ...changes.map((change) => `${change.step}.${change.edge}`),
       ...node.map((change) => `${change.id}:${change.on ? 'inject' : 'heal'}`),
     ].join(' '),
@@ -60,7 +60,7 @@ describe('computeBoundaries', () => {
       step('one', 10, 30, [hole]),
       step('two', 20, 40, [fault('drop', { protocol: 'vrrp' })]),
     ];
-    assert.deepEqual(summary(steps), [
+    assert.deepEqual(summarize(steps), [
       '10s one=cut one.start one.on',
       '20s one=cut+two=drop two.start two.on',
       '30s two=drop one.off one.end',
@@ -69,7 +69,7 @@ describe('computeBoundaries', () => {
   });
 
   it('merges the end of one step and the start of the next', () => {
-    assert.deepEqual(summary([step('one', 0, 10, [hole]), step('two', 10, 20, [hole])]), [
+    assert.deepEqual(summarize([step('one', 0, 10, [hole]), step('two', 10, 20, [hole])]), [
       '0s one=cut one.start one.on',
       '10s two=cut one.off one.end two.start two.on',
       '20s - two.off two.end',
@@ -87,7 +87,7 @@ describe('computeBoundaries', () => {
         [6, 8],
       ],
     );
-    assert.deepEqual(summary([flapping]), [
+    assert.deepEqual(summarize([flapping]), [
       '0s flap=cut flap.start flap.on',
       '2s - flap.off',
       '6s flap=cut flap.on',
@@ -97,7 +97,7 @@ describe('computeBoundaries', () => {
   });
 
   it('names the faults of a step separately', () => {
-    assert.deepEqual(summary([step('both', 0, 1, [hole, fault('carrier-loss', {}, [ba])])]), [
+    assert.deepEqual(summarize([step('both', 0, 1, [hole, fault('carrier-loss', {}, [ba])])]), [
       '0s both#0=cut+both#1=carrier both.start both.on',
       '1s - both.off both.end',
     ]);
@@ -105,15 +105,15 @@ describe('computeBoundaries', () => {
 
   it('injects and heals a node fault', () => {
     const down = fault('admin-down', {}, [], ['r1:eth1']);
-    assert.deepEqual(summary([step('down', 1, 2, [down])]), [
+    assert.deepEqual(summarize([step('down', 1, 2, [down])]), [
       '1s - down.start down.on down:inject',
       '2s - down.off down.end down:heal',
     ]);
   });
 
   it('adds independent burst boundaries for each direction', () => {
-    const edges = edgesOf([step('bursts', 0, 60, [bursts])], 1);
-    const inner = edges.slice(1, -1);
+    const boundaries = computeBoundaries([step('bursts', 0, 60, [bursts])], 1);
+    const inner = boundaries.slice(1, -1);
     assert.ok(inner.length > 100);
     assert.ok(inner.every(({ changes }) => changes.length === 0));
     for (const { wants } of inner) {
@@ -122,22 +122,25 @@ describe('computeBoundaries', () => {
     const lost = (direction: string): number[] =>
       inner
         .map(({ wants }) => wants.find((w) => w.kind === 'drop' && w.direction === direction))
-        .map((want) => (want?.kind === 'drop' ? want.ratio : NaN));
+        .map((desired) => (desired?.kind === 'drop' ? desired.ratio : NaN));
     assert.notDeepEqual(lost('a>b'), lost('b>a'));
   });
 
   it('is deterministic for a seed, and differs between seeds', () => {
     const steps = [step('bursts', 0, 60, [bursts])];
-    assert.deepEqual(edgesOf(steps, 7), edgesOf(steps, 7));
+    assert.deepEqual(computeBoundaries(steps, 7), computeBoundaries(steps, 7));
     assert.notDeepEqual(
-      edgesOf(steps, 7).map((e) => e.atNs),
-      edgesOf(steps, 8).map((e) => e.atNs),
+      computeBoundaries(steps, 7).map((e) => e.atNs),
+      computeBoundaries(steps, 8).map((e) => e.atNs),
     );
   });
 
   it("does not move a step's boundaries when another step is added", () => {
-    const alone = edgesOf([step('bursts', 0, 60, [bursts])], 7).map(({ atNs }) => atNs);
-    const both = edgesOf([step('other', 5, 6, [hole]), step('bursts', 0, 60, [bursts])], 7);
+    const alone = computeBoundaries([step('bursts', 0, 60, [bursts])], 7).map(({ atNs }) => atNs);
+    const both = computeBoundaries(
+      [step('other', 5, 6, [hole]), step('bursts', 0, 60, [bursts])],
+      7,
+    );
     const inBoth = new Set(both.map(({ atNs }) => atNs));
     assert.ok(alone.every((atNs) => inBoth.has(atNs)));
   });
@@ -145,8 +148,8 @@ describe('computeBoundaries', () => {
 
 describe('fault names', () => {
   it('uses the step ID, with an index if the step has several faults', () => {
-    assert.equal(faultName({ id: 'cut[2]', faults: [hole] }, 0), 'cut[2]');
-    assert.equal(faultName({ id: 'cut[2]', faults: [hole, hole] }, 1), 'cut[2]#1');
+    assert.equal(formatFaultName({ id: 'cut[2]', faults: [hole] }, 0), 'cut[2]');
+    assert.equal(formatFaultName({ id: 'cut[2]', faults: [hole, hole] }, 1), 'cut[2]#1');
     assert.deepEqual(parseFaultName('cut[2]#1'), { step: 'cut[2]', index: 1 });
     assert.deepEqual(parseFaultName('cut[2]'), { step: 'cut[2]', index: 0 });
   });

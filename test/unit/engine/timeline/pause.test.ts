@@ -1,25 +1,31 @@
 import assert from 'node:assert/strict';
-import type { TimelineEdge } from '../../../../src/engine/timeline/edges.ts';
-import { plannedNs, shifted, shiftedNs } from '../../../../src/engine/timeline/pause.ts';
+import type { TimelineBoundary } from '../../../../src/engine/timeline/edges.ts';
+import { toPlannedNs, shiftByPause, toActualNs } from '../../../../src/engine/timeline/pause.ts';
 
-const edge = (atNs: number): TimelineEdge => ({ atNs, wants: [], changes: [], node: [] });
-const times = (...edges: readonly (readonly TimelineEdge[])[]): readonly number[] =>
-  edges.flat().map(({ atNs }) => atNs);
+const boundary = (atNs: number): TimelineBoundary => ({ atNs, wants: [], changes: [], node: [] });
+const times = (...boundaries: readonly (readonly TimelineBoundary[])[]): readonly number[] =>
+  boundaries.flat().map(({ atNs }) => atNs);
 
 describe('timeline pause', () => {
   it('blocks later items during the pause, and then delays them by its length', () => {
-    const open = { fromNs: 10, byNs: null };
-    assert.deepEqual(times(shifted(edge(9), open), shifted(edge(10), open)), [9]);
-    const over = { fromNs: 10, byNs: 5 };
-    assert.deepEqual(times(shifted(edge(9), over), shifted(edge(10), over)), [9, 15]);
-    assert.deepEqual(times(shifted(edge(10), null)), [10]);
+    const ongoing = { fromNs: 10, byNs: null };
+    assert.deepEqual(
+      times(shiftByPause(boundary(9), ongoing), shiftByPause(boundary(10), ongoing)),
+      [9],
+    );
+    const resumed = { fromNs: 10, byNs: 5 };
+    assert.deepEqual(
+      times(shiftByPause(boundary(9), resumed), shiftByPause(boundary(10), resumed)),
+      [9, 15],
+    );
+    assert.deepEqual(times(shiftByPause(boundary(10), null)), [10]);
   });
 
   it('converts actual times back to planned times', () => {
-    const over = { fromNs: 10, byNs: 5 };
+    const resumed = { fromNs: 10, byNs: 5 };
     for (const atNs of [0, 9, 10, 11, 20]) {
-      assert.equal(plannedNs(shiftedNs(atNs, over), over), atNs);
+      assert.equal(toPlannedNs(toActualNs(atNs, resumed), resumed), atNs);
     }
-    assert.deepEqual([plannedNs(7, null), shiftedNs(7, null)], [7, 7]);
+    assert.deepEqual([toPlannedNs(7, null), toActualNs(7, null)], [7, 7]);
   });
 });

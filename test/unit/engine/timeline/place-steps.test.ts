@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import type { PlannedStart, PlannedStep } from '../../../../src/plan/plan.ts';
-import { placeSteps, type StepFacts } from '../../../../src/engine/timeline/place-steps.ts';
+import {
+  placeSteps,
+  type StepPlacementInputs,
+} from '../../../../src/engine/timeline/place-steps.ts';
 
 const position = { file: 's.yml', line: 1, column: 1 };
 const S = 1e9;
@@ -23,10 +26,10 @@ const when = (armed = edge('ready', 'start'), atMostS = 60): PlannedStart => ({
   atMostNs: atMostS * S,
 });
 
-const nothing: StepFacts = {
+const defaultInputs: StepPlacementInputs = {
   nowNs: 0,
-  fires: () => undefined,
-  ends: () => undefined,
+  triggerNs: () => undefined,
+  earlyEndNs: () => undefined,
   faults: ({ faults }) => ({ faults }),
   stop: null,
   started: new Map(),
@@ -35,20 +38,20 @@ const nothing: StepFacts = {
 };
 
 /** 'x 3..5' for each that is placed, else what is known */
-function summary(steps: PlannedStep[], facts: Partial<StepFacts> = {}): string[] {
-  return [...placeSteps(steps, { ...nothing, ...facts })].map(([id, placed]) => {
+function summarize(steps: PlannedStep[], inputs: Partial<StepPlacementInputs> = {}): string[] {
+  return [...placeSteps(steps, { ...defaultInputs, ...inputs })].map(([id, placed]) => {
     if (placed.type === 'waiting') return `${id} waits until ${String(placed.untilNs / S)}`;
     if (placed.type === 'skipped') return `${id}: ${placed.reason}`;
     const { startNs, endNs, active } = placed.step;
     const spans = active.map(({ fromNs, toNs }) => `${String(fromNs / S)}..${String(toNs / S)}`);
-    const own = `${String(startNs / S)}..${String(endNs / S)}`;
-    return `${id} ${own}${spans.join() === own ? '' : ` (${spans.join(' ')})`}`;
+    const window = `${String(startNs / S)}..${String(endNs / S)}`;
+    return `${id} ${window}${spans.join() === window ? '' : ` (${spans.join(' ')})`}`;
   });
 }
 
 describe('placeSteps', () => {
   it('uses the planned times of fixed steps', () => {
-    assert.deepEqual(summary([step('a', 1, 2), step('b', 5, 9)]), ['a 1..2', 'b 5..9']);
+    assert.deepEqual(summarize([step('a', 1, 2), step('b', 5, 9)]), ['a 1..2', 'b 5..9']);
   });
 
   it('makes a step and its followers wait for a trigger', () => {
@@ -56,8 +59,8 @@ describe('placeSteps', () => {
       step('a', 0, 2, { starts: when() }),
       step('b', 0, 1, { starts: edge('a', 'end', 3) }),
     ];
-    assert.deepEqual(summary(steps), ['a waits until 60', 'b waits until 60']);
-    assert.deepEqual(summary(steps, { fires: () => 7 * S }), ['a 7..9', 'b 12..13']);
+    assert.deepEqual(summarize(steps), ['a waits until 60', 'b waits until 60']);
+    assert.deepEqual(summarize(steps, { triggerNs: () => 7 * S }), ['a 7..9', 'b 12..13']);
   });
 
   it('skips a step and its followers, with reasons, when the trigger times out', () => {
@@ -66,8 +69,8 @@ describe('placeSteps', () => {
       step('b', 0, 1, { starts: edge('a', 'end', 3) }),
       step('c', 0, 1, { starts: when(edge('b', 'start')) }),
     ];
-    assert.deepEqual(summary(steps, { nowNs: 30 * S })[0], 'a waits until 30');
-    assert.deepEqual(summary(steps, { nowNs: 30 * S + 1, fires: () => 31 * S }), [
+    assert.deepEqual(summarize(steps, { nowNs: 30 * S })[0], 'a waits until 30');
+    assert.deepEqual(summarize(steps, { nowNs: 30 * S + 1, triggerNs: () => 31 * S }), [
       'a: its trigger did not fire in time',
       "b: it follows 'a', which was not injected",
       "c: it follows 'b', which was not injected",
@@ -75,18 +78,18 @@ describe('placeSteps', () => {
   });
 
   it('evaluates a trigger from the time at which it is armed', () => {
-    const asked: number[] = [];
+    const armedTimes: number[] = [];
     const steps = [
       step('a', 0, 2, { starts: when() }),
       step('b', 0, 1, { starts: when(edge('a', 'end')) }),
     ];
-    summary(steps, {
-      fires: ({ id }, armedNs) => {
-        asked.push(armedNs / S);
+    summarize(steps, {
+      triggerNs: ({ id }, armedNs) => {
+        armedTimes.push(armedNs / S);
         return id === 'a' ? 7 * S : undefined;
       },
     });
-    assert.deepEqual(asked, [0, 9]);
+    assert.deepEqual(armedTimes, [0, 9]);
   });
 
   it('places repetitions relative to the first one', () => {
@@ -94,7 +97,7 @@ describe('placeSteps', () => {
       step('a[1]', 0, 2, { starts: when() }),
       step('a[2]', 5, 7, { starts: edge('a[1]', 'start') }),
     ];
-    assert.deepEqual(summary(steps, { fires: () => 10 * S }), ['a[1] 10..12', 'a[2] 15..17']);
+    assert.deepEqual(summarize(steps, { triggerNs: () => 10 * S }), ['a[1] 10..12', 'a[2] 15..17']);
   });
 
   it("shifts the periods of a flap, and truncates them at an early end", () => {
@@ -102,9 +105,9 @@ describe('placeSteps', () => {
     const ends = { type: 'condition', conditions: [], holdNs: 0 } as const;
     const steps = [step('a', 0, 10, { starts: when(), ends, active })];
     const fires = () => 50 * S;
-    assert.deepEqual(summary(steps, { fires }), ['a 50..60 (50..52 54..56 58..60)']);
-    assert.deepEqual(summary(steps, { fires, ends: () => 55 * S }), ['a 50..55 (50..52 54..55)']);
-    assert.deepEqual(summary(steps, { fires, ends: () => 53 * S }), ['a 50..53 (50..52)']);
+    assert.deepEqual(summarize(steps, { triggerNs: fires }), ['a 50..60 (50..52 54..56 58..60)']);
+    assert.deepEqual(summarize(steps, { triggerNs: fires, earlyEndNs: () => 55 * S }), ['a 50..55 (50..52 54..55)']);
+    assert.deepEqual(summarize(steps, { triggerNs: fires, earlyEndNs: () => 53 * S }), ['a 50..53 (50..52)']);
   }); // prettier-ignore
 
   it('ends a step with another step, or when that step is skipped', () => {
@@ -112,11 +115,11 @@ describe('placeSteps', () => {
       step('bg', 5, 90, { ends: edge('a', 'end', 1) }),
       step('a', 0, 2, { starts: when(undefined, 40) }),
     ];
-    assert.equal(summary(steps)[0], 'bg 5..90');
-    assert.equal(summary(steps, { fires: () => 7 * S })[0], 'bg 5..10');
-    assert.equal(summary(steps, { nowNs: 41 * S })[0], 'bg 5..41');
+    assert.equal(summarize(steps)[0], 'bg 5..90');
+    assert.equal(summarize(steps, { triggerNs: () => 7 * S })[0], 'bg 5..10');
+    assert.equal(summarize(steps, { nowNs: 41 * S })[0], 'bg 5..41');
     const skipped = new Map([['a', { reason: 'x', atNs: 41 * S }]]);
-    assert.equal(summary(steps, { nowNs: 60 * S, skipped })[0], 'bg 5..41');
+    assert.equal(summarize(steps, { nowNs: 60 * S, skipped })[0], 'bg 5..41');
   });
 
   it('keeps the times of steps that have started or ended', () => {
@@ -126,13 +129,16 @@ describe('placeSteps', () => {
     ];
     const started = new Map([['a', 3 * S]]);
     const ended = new Map([['a', 4 * S]]);
-    assert.deepEqual(summary(steps, { fires: () => 50 * S, started, ended }), ['a 3..4', 'b 4..5']);
+    assert.deepEqual(summarize(steps, { triggerNs: () => 50 * S, started, ended }), [
+      'a 3..4',
+      'b 4..5',
+    ]);
   });
 
   it("ends or skips all steps from a guard stop on", () => {
-    const stop = { atNs: 6 * S, guard: 'g', isSure: true };
+    const stop = { atNs: 6 * S, guard: 'g', hasTripped: true };
     const steps = [step('a', 1, 2), step('b', 5, 9), step('c', 7, 8), step('d', 0, 1, { starts: when() })];
     const started = new Map([['a', S], ['b', 5 * S]]);
-    assert.deepEqual(summary(steps, { stop, started }), ['a 1..2', 'b 5..6', "c: guard 'g' stopped the timeline", "d: guard 'g' stopped the timeline"]);
+    assert.deepEqual(summarize(steps, { stop, started }), ['a 1..2', 'b 5..6', "c: guard 'g' stopped the timeline", "d: guard 'g' stopped the timeline"]);
   }); // prettier-ignore
 });

@@ -7,11 +7,11 @@ import { parseExpression } from '../../../../src/scenario/expression/parse.ts';
 
 const S = 1e9;
 const position = { file: 's.yml', line: 1, column: 1 };
-const silent = { add: () => undefined } as unknown as EventLog;
+const nullLog = { add: () => undefined } as unknown as EventLog;
 
-function board(): SignalBoard {
+function createBoard(): SignalBoard {
   const spec = { about: '', valueType: 'count', unit: '', resolutionNs: 1 } as const;
-  return new SignalBoard(silent, [
+  return new SignalBoard(nullLog, [
     { ...spec, path: 'x.n' },
     { ...spec, path: 'x.name' },
   ]);
@@ -32,7 +32,7 @@ function guarded(then: 'heal' | 'stop'): PlannedStep {
 }
 
 /** 'a 1..9', or what else it is */
-function where(live: StepTracker, nowS: number): string[] {
+function formatPlacement(live: StepTracker, nowS: number): string[] {
   return [...live.place(nowS * S)].map(([id, placed]) => {
     if (placed.type !== 'placed') return `${id} ${placed.type}`;
     return `${id} ${String(placed.step.startNs / S)}..${String(placed.step.endNs / S)}`;
@@ -45,46 +45,46 @@ function set(signals: SignalBoard, live: StepTracker, value: number | string, at
   live.settle(atS * S);
 }
 
-function begin(live: StepTracker, id: string, nowS: number): boolean {
+function startStep(live: StepTracker, id: string, nowS: number): boolean {
   const placed = live.place(nowS * S).get(id);
   assert.ok(placed?.type === 'placed');
-  return live.begun(placed.step);
+  return live.markStarted(placed.step);
 }
 
 describe('StepTracker', () => {
   it('ends a step when its guard has held long enough, but not if the hold is interrupted', () => {
-    const signals = board();
+    const signals = createBoard();
     const live = new StepTracker([guarded('heal'), step('b', 8, 9)], signals);
-    begin(live, 'a', 1);
+    startStep(live, 'a', 1);
     set(signals, live, 2, 3);
-    assert.deepEqual(where(live, 3), ['a 1..5', 'b 8..9']);
+    assert.deepEqual(formatPlacement(live, 3), ['a 1..5', 'b 8..9']);
     set(signals, live, 1, 4);
-    assert.deepEqual(where(live, 4), ['a 1..9', 'b 8..9']);
+    assert.deepEqual(formatPlacement(live, 4), ['a 1..9', 'b 8..9']);
     set(signals, live, 2, 6);
-    assert.deepEqual(where(live, 6), ['a 1..8', 'b 8..9']);
+    assert.deepEqual(formatPlacement(live, 6), ['a 1..8', 'b 8..9']);
     assert.equal(live.trippedAt('a', 8 * S)?.text, 'x.n > 1');
     assert.equal(live.trippedAt('a', 7 * S), undefined);
   });
 
   it('holds back steps while a guard may stop the timeline, and releases them if it does not', () => {
-    const signals = board();
+    const signals = createBoard();
     const live = new StepTracker([guarded('stop'), step('b', 4, 7), step('c', 6, 7)], signals);
-    begin(live, 'a', 1);
+    startStep(live, 'a', 1);
     set(signals, live, 2, 3);
-    assert.deepEqual(where(live, 3), ['a 1..5', 'b 4..5', 'c waiting']);
+    assert.deepEqual(formatPlacement(live, 3), ['a 1..5', 'b 4..5', 'c waiting']);
     set(signals, live, 1, 4);
-    assert.deepEqual(where(live, 4), ['a 1..9', 'b 4..7', 'c 6..7']);
+    assert.deepEqual(formatPlacement(live, 4), ['a 1..9', 'b 4..7', 'c 6..7']);
     set(signals, live, 2, 5);
-    begin(live, 'b', 5);
+    startStep(live, 'b', 5);
     assert.ok(live.trippedAt('a', 7 * S));
-    live.over('a', 7 * S);
-    assert.deepEqual(where(live, 7.1), ['a 1..7', 'b 4..7', 'c 6..7']);
+    live.markEnded('a', 7 * S);
+    assert.deepEqual(formatPlacement(live, 7.1), ['a 1..7', 'b 4..7', 'c 6..7']);
   });
 
   it('waits without polling until a due guard is reported', () => {
-    const signals = board();
+    const signals = createBoard();
     const live = new StepTracker([guarded('stop'), step('b', 6, 7)], signals);
-    begin(live, 'a', 1);
+    startStep(live, 'a', 1);
     set(signals, live, 2, 3);
     // its time has come, and the room has not said so yet
     const placed = live.place(5.001 * S).get('b');
@@ -92,31 +92,31 @@ describe('StepTracker', () => {
   });
 
   it('ends a step immediately if its guard is true at the start', () => {
-    const signals = board();
+    const signals = createBoard();
     const a = guarded('stop');
     const guard = { ...(a.guard ?? assert.fail()), holdNs: 0 };
     const live = new StepTracker([{ ...a, guard }, step('b', 6, 7)], signals);
     set(signals, live, 2, 0);
-    assert.deepEqual(where(live, 0), ['a 1..1.000001', 'b waiting']);
-    begin(live, 'a', 1);
+    assert.deepEqual(formatPlacement(live, 0), ['a 1..1.000001', 'b waiting']);
+    startStep(live, 'a', 1);
     assert.ok(live.trippedAt('a', 1 * S + 1000));
-    live.over('a', 1 * S + 1000);
-    assert.deepEqual(where(live, 2), ['a 1..1.000001', 'b skipped']);
+    live.markEnded('a', 1 * S + 1000);
+    assert.deepEqual(formatPlacement(live, 2), ['a 1..1.000001', 'b skipped']);
   });
 
   it('truncates running steps and skips later ones after a stop', () => {
-    const signals = board();
+    const signals = createBoard();
     const live = new StepTracker([guarded('stop'), step('b', 4, 20), step('c', 8, 9)], signals);
-    begin(live, 'a', 1);
-    begin(live, 'b', 4);
+    startStep(live, 'a', 1);
+    startStep(live, 'b', 4);
     set(signals, live, 2, 5);
     live.trippedAt('a', 7 * S);
-    live.over('a', 7 * S);
-    assert.deepEqual(where(live, 7), ['a 1..7', 'b 4..7', 'c skipped']);
+    live.markEnded('a', 7 * S);
+    assert.deepEqual(formatPlacement(live, 7), ['a 1..7', 'b 4..7', 'c skipped']);
   });
 
   it("follows a live target until the step starts, and then keeps it", () => {
-    const signals = board();
+    const signals = createBoard();
     const target = (link: string) => ({ directions: [{ link, direction: 'a>b' as const }], endpoints: [] });
     const live = { key: 'end', signal: 'x.name', choices: { r1: target('l1'), r2: target('l2') } };
     const fault = { kind: 'black-hole', params: {}, target: { directions: [], endpoints: [] }, live };
@@ -132,13 +132,13 @@ describe('StepTracker', () => {
     assert.equal(links(1), 'l1');
     set(signals, steps, 'r2', 2);
     assert.equal(links(2), 'l2');
-    assert.equal(begin(steps, 'a', 5), true);
+    assert.equal(startStep(steps, 'a', 5), true);
     set(signals, steps, 'r1', 6);
     assert.equal(links(6), 'l2');
   }); // prettier-ignore
 
   it('skips a step if the signal names no target', () => {
-    const signals = board();
+    const signals = createBoard();
     const live = { key: 'end', signal: 'x.name', choices: {} };
     const fault = {
       kind: 'black-hole',
@@ -148,7 +148,7 @@ describe('StepTracker', () => {
     };
     const steps = new StepTracker([step('a', 5, 9, { faults: [fault] })], signals);
     set(signals, steps, 'none', 1);
-    assert.equal(begin(steps, 'a', 5), false);
-    assert.deepEqual(where(steps, 5), ['a skipped']);
+    assert.equal(startStep(steps, 'a', 5), false);
+    assert.deepEqual(formatPlacement(steps, 5), ['a skipped']);
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { clockSkew } from '../../../../src/fault/clock-skew/clock-skew.ts';
 
 describe('clock-skew', () => {
-  const refusal = (service: string, clock: 'warp' | 'real'): string | undefined =>
+  const getUnsupportedReason = (service: string, clock: 'warp' | 'real'): string | undefined =>
     clockSkew.refuseWhere?.({ service, ahead: 1e9 }, { clock, driver: 'netns' });
 
   it('rejects a daemon that would bypass libfaketime or busy-wait', () => {
@@ -10,8 +10,8 @@ describe('clock-skew', () => {
       clockSkew.refuse?.({ service: 'etcd', ahead: 1e9 })?.message ?? '',
       /Go programs get the time directly from the kernel/,
     );
-    assert.match(refusal('bgpd', 'warp') ?? '', /busy-waits under libfaketime/);
-    assert.equal(refusal('bgpd', 'real'), undefined);
-    assert.equal(refusal('postgres', 'warp'), undefined);
+    assert.match(getUnsupportedReason('bgpd', 'warp') ?? '', /busy-waits under libfaketime/);
+    assert.equal(getUnsupportedReason('bgpd', 'real'), undefined);
+    assert.equal(getUnsupportedReason('postgres', 'warp'), undefined);
   });
 });

@@ -3,15 +3,15 @@ import { injectConfig } from '../../../../src/fault/config/config-run.ts';
 import type { NodeFaultContext } from '../../../../src/fault/inject.ts';
 import type { CommandResult } from '../../../../src/host/commands.ts';
 
-type Answer = Partial<Pick<CommandResult, 'code' | 'stdout' | 'stderr'>>;
+type VtyshResponse = Partial<Pick<CommandResult, 'code' | 'stdout' | 'stderr'>>;
 
 /** What vtysh of FRR 8.4.4 answers; gives the lines that daemons were given. */
-async function push(
+async function applyConfig(
   vtysh: readonly string[],
-  answers: { readonly check?: Answer; readonly give?: Answer },
+  answers: { readonly check?: VtyshResponse; readonly give?: VtyshResponse },
 ): Promise<{ readonly given: number; readonly refused: string }> {
   let given = 0;
-  const answer = (argv: readonly string[]): Answer => {
+  const answer = (argv: readonly string[]): VtyshResponse => {
     if (argv.some((word) => word.includes('--dryrun'))) return answers.check ?? {};
     if (!argv.includes('configure terminal')) return { stdout: 'interface eth1\n' };
     given++;
@@ -42,7 +42,7 @@ describe('config fault with FRR commands', () => {
   it('applies nothing if vtysh does not recognize a command', async () => {
     const stderr = 'line 3: % Unknown command[17]: bandwidht 8\n';
     const lines = ['interface eth1', 'bandwidth 7', 'bandwidht 8'];
-    assert.deepEqual(await push(lines, { check: { code: 2, stderr } }), {
+    assert.deepEqual(await applyConfig(lines, { check: { code: 2, stderr } }), {
       given: 0,
       refused: "r1: vtysh rejected 'bandwidht 8': Unknown command",
     });
@@ -50,7 +50,7 @@ describe('config fault with FRR commands', () => {
 
   it('accepts commands that are valid only interactively', async () => {
     const stderr = 'line 1: % Unknown command[4]: do clear bgp *\n';
-    const { given } = await push(['do clear bgp *'], { check: { code: 2, stderr } });
+    const { given } = await applyConfig(['do clear bgp *'], { check: { code: 2, stderr } });
     assert.equal(given, 1);
   });
 
@@ -63,7 +63,7 @@ describe('config fault with FRR commands', () => {
       '',
     ].join('\n');
     const lines = ['router bgp 65001', 'neighbor 10.9.9.9 shutdown'];
-    const { refused } = await push(lines, { give: { code: 1, stdout } });
+    const { refused } = await applyConfig(lines, { give: { code: 1, stdout } });
     assert.equal(
       refused,
       "r1: vtysh rejected 'neighbor 10.9.9.9 shutdown': Specify remote-as or peer-group commands first",
@@ -73,7 +73,7 @@ describe('config fault with FRR commands', () => {
   it('names the command whose daemon is not running', async () => {
     const stdout = 'r1# configure terminal\nr1(config)# router ospf\n';
     const answer = { code: 1, stdout, stderr: 'ospfd is not running\n' };
-    const { refused } = await push(['router ospf'], { give: answer });
+    const { refused } = await applyConfig(['router ospf'], { give: answer });
     assert.equal(refused, "r1: vtysh rejected 'router ospf': ospfd is not running");
   });
 });

@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import { changesAnswer } from '../../../../src/fault/dns/changes-answer.ts';
 import { dns } from '../../../../src/fault/dns/dns.ts';
 import {
-  addressAnswer,
-  addressQuery,
-  errorAnswer,
+  buildAddressAnswer,
+  buildAddressQuery,
+  buildErrorAnswer,
   RCODE,
   readQuestion,
 } from '../../../../src/observe/decode/dns-message.ts';
 
 describe('changesAnswer', () => {
-  const query = addressQuery(1, 'www.lab', 'A');
+  const query = buildAddressQuery(1, 'www.lab', 'A');
   const question = readQuestion(query) ?? assert.fail();
-  const found = addressAnswer(query, question, '10.0.0.80', 30) ?? assert.fail();
-  const missing = errorAnswer(query, question, RCODE.nxdomain);
-  const changes = (written: object, reply: Buffer): boolean =>
-    changesAnswer(dns.schema.parse(written), reply);
+  const found = buildAddressAnswer(query, question, '10.0.0.80', 30) ?? assert.fail();
+  const missing = buildErrorAnswer(query, question, RCODE.nxdomain);
+  const changes = (input: object, reply: Buffer): boolean =>
+    changesAnswer(dns.schema.parse(input), reply);
 
   it('does not count an answer that the daemon gives anyway', () => {
     assert.equal(changes({ answer: 'wrong', address: '10.0.0.80' }, found), false);

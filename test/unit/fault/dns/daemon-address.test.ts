@@ -1,22 +1,28 @@
 import assert from 'node:assert/strict';
-import { daemonAddress } from '../../../../src/fault/dns/daemon-address.ts';
+import { findDnsDaemonAddress } from '../../../../src/fault/dns/daemon-address.ts';
 
 describe('findDnsDaemonAddress', () => {
   const table = (...sockets: readonly string[]): string =>
     sockets.map((local, k) => `  ${k}: ${local} 00000000:0000 07\n`).join('');
 
   it('keeps the resolver if the daemon listens there', () => {
-    assert.equal(daemonAddress('127.0.0.1', table('00000000:0035')), '127.0.0.1');
-    assert.equal(daemonAddress('10.0.0.2', table('0100000A:0035', '0200000A:0035')), '10.0.0.2');
+    assert.equal(findDnsDaemonAddress('127.0.0.1', table('00000000:0035')), '127.0.0.1');
+    assert.equal(
+      findDnsDaemonAddress('10.0.0.2', table('0100000A:0035', '0200000A:0035')),
+      '10.0.0.2',
+    );
   });
 
   it('finds the only address of the daemon', () => {
-    assert.equal(daemonAddress('127.0.0.1', table('0100000A:0035', '00000000:007B')), '10.0.0.1');
+    assert.equal(
+      findDnsDaemonAddress('127.0.0.1', table('0100000A:0035', '00000000:007B')),
+      '10.0.0.1',
+    );
   });
 
   it('does not choose among several addresses', () => {
     assert.throws(
-      () => daemonAddress('127.0.0.1', table('0100000A:0035', '0200000A:0035')),
+      () => findDnsDaemonAddress('127.0.0.1', table('0100000A:0035', '0200000A:0035')),
       /one of 10.0.0.1, 10.0.0.2/,
     );
   });

@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { dns } from '../../../../src/fault/dns/dns.ts';
 
 describe('dns fault', () => {
-  const refusal = (written: object): string | undefined =>
-    dns.refuse?.(dns.schema.parse(written))?.message;
+  const getError = (input: object): string | undefined =>
+    dns.refuse?.(dns.schema.parse(input))?.message;
 
   it('rejects parameters that do not apply to the answer type', () => {
     assert.equal(
-      refusal({ answer: 'slow', delay: '1s', ttl: '5s' }),
+      getError({ answer: 'slow', delay: '1s', ttl: '5s' }),
       "'ttl' applies only to 'answer: ttl' and 'answer: wrong'",
     );
     assert.equal(
-      refusal({ answer: 'servfail', delay: '1s' }),
+      getError({ answer: 'servfail', delay: '1s' }),
       "'delay' applies only to 'answer: slow'",
     );
-    assert.equal(refusal({ answer: 'ttl', ttl: '5s' }), undefined);
-    assert.equal(refusal({ answer: 'wrong', address: '10.0.0.1', ttl: '5s' }), undefined);
+    assert.equal(getError({ answer: 'ttl', ttl: '5s' }), undefined);
+    assert.equal(getError({ answer: 'wrong', address: '10.0.0.1', ttl: '5s' }), undefined);
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { drop } from '../../../../src/fault/drop/drop.ts';
 
-function problem(own: unknown): string {
-  const result = drop.schema.safeParse(own);
+function getError(input: unknown): string {
+  const result = drop.schema.safeParse(input);
   const problem = result.success ? drop.refuse?.(result.data) : result.error.issues[0];
   return problem?.message ?? '';
 }
@@ -17,16 +17,16 @@ describe('drop', () => {
   });
 
   it('rejects an empty filter and suggests black-hole or impair', () => {
-    assert.match(problem({}), /use black-hole/);
-    assert.match(problem({ ratio: '30%' }), /use impair: \{loss: 30%\}/);
+    assert.match(getError({}), /use black-hole/);
+    assert.match(getError({ ratio: '30%' }), /use impair: \{loss: 30%\}/);
   });
 
   it('rejects a class that no frame can match', () => {
     assert.match(
-      problem({ protocol: 'bpdu', 'larger-than': '100B' }),
+      getError({ protocol: 'bpdu', 'larger-than': '100B' }),
       /applies only to IP packets/,
     );
-    assert.match(problem({ flow: {} }), /'flow' is empty/);
+    assert.match(getError({ flow: {} }), /'flow' is empty/);
   });
 
   it('rejects a flow that contradicts the protocol', () => {
@@ -43,10 +43,10 @@ describe('drop', () => {
       ['ospf', { protocol: 'udp' }, /ospf does not run over udp/],
     ];
     for (const [protocol, flow, expected] of cases) {
-      assert.match(problem({ protocol, flow }), expected, protocol);
+      assert.match(getError({ protocol, flow }), expected, protocol);
     }
     for (const flow of [{ protocol: 'tcp' }, { protocol: 'udp', ...port }, { source: 'fd00::1' }]) {
-      assert.equal(problem({ protocol: 'dns', flow }), '');
+      assert.equal(getError({ protocol: 'dns', flow }), '');
     }
   });
 
@@ -55,13 +55,16 @@ describe('drop', () => {
     assert.deepEqual(opening, { match: { opens: true }, ratio: 1 });
     assert.equal(drop.describe(opening), 'drop new TCP connections');
     for (const protocol of ['tcp', 'bgp', 'dns', 'ipv4']) {
-      assert.equal(problem({ protocol, connections: 'new' }), '', protocol);
+      assert.equal(getError({ protocol, connections: 'new' }), '', protocol);
     }
     for (const protocol of ['udp', 'arp', 'vrrp', 'vxlan']) {
-      assert.match(problem({ protocol, connections: 'new' }), /applies only to TCP/, protocol);
+      assert.match(getError({ protocol, connections: 'new' }), /applies only to TCP/, protocol);
     }
-    assert.match(problem({ flow: { protocol: 'udp' }, connections: 'new' }), /applies only to TCP/);
-    assert.notEqual(problem({ connections: 'old' }), '');
+    assert.match(
+      getError({ flow: { protocol: 'udp' }, connections: 'new' }),
+      /applies only to TCP/,
+    );
+    assert.notEqual(getError({ connections: 'old' }), '');
   });
 
   it('describes the flow', () => {

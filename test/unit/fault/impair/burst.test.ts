@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { burstPhases } from '../../../../src/fault/impair/burst.ts';
-import { randomStream } from '../../../../src/fault/random.ts';
+import { generateBursts } from '../../../../src/fault/impair/burst.ts';
+import { createRandomStream } from '../../../../src/fault/random.ts';
 
 const span = { fromNs: 0, toNs: 1000e9 };
 const model = { mean: 0.3, lengthNs: 200e6 };
 
 describe('generateBursts', () => {
-  const bursts = burstPhases(model, span, randomStream(1, 'burst'));
+  const bursts = generateBursts(model, span, createRandomStream(1, 'burst'));
   const lengths = bursts.map(({ fromNs, toNs }) => toNs - fromNs);
   const total = lengths.reduce((a, b) => a + b, 0);
 
@@ -36,13 +36,13 @@ describe('generateBursts', () => {
   it('starts inside a burst with the configured probability', () => {
     const short = { fromNs: 0, toNs: 1000 };
     const hits = Array.from({ length: 2000 }, (_, i) => i).filter(
-      (i) => burstPhases(model, short, randomStream(i, 'begin')).length > 0,
+      (i) => generateBursts(model, short, createRandomStream(i, 'begin')).length > 0,
     ).length;
     assert.ok(Math.abs(hits / 2000 - 0.3) < 4 * Math.sqrt((0.3 * 0.7) / 2000), String(hits));
   });
 
   it('returns no bursts for 0 %, and the whole span for 100 %', () => {
-    assert.deepEqual(burstPhases({ ...model, mean: 0 }, span, randomStream(1)), []);
-    assert.deepEqual(burstPhases({ ...model, mean: 1 }, span, randomStream(1)), [span]);
+    assert.deepEqual(generateBursts({ ...model, mean: 0 }, span, createRandomStream(1)), []);
+    assert.deepEqual(generateBursts({ ...model, mean: 1 }, span, createRandomStream(1)), [span]);
   });
 });

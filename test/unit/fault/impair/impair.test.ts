@@ -6,27 +6,27 @@ import type { WireDirection } from '../../../../src/want/want.ts';
 
 const at: WireDirection = { link: 'dci', direction: 'a>b' };
 
-function parse(own: unknown): ImpairParams {
-  return impair.schema.parse(own);
+function parse(input: unknown): ImpairParams {
+  return impair.schema.parse(input);
 }
 
 /** path: message of each problem */
-function problems(own: unknown): string[] {
-  const result = impair.schema.safeParse(own);
+function getProblems(input: unknown): string[] {
+  const result = impair.schema.safeParse(input);
   assert.ok(!result.success, 'the input was accepted');
   return result.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
 }
 
 describe('impair', () => {
   it('accepts every netem setting', () => {
-    const own = {
+    const input = {
       delay: '20ms', jitter: '5ms', distribution: 'pareto', loss: '1%', duplicate: '2%', corrupt: '3%',
       reorder: '4%', gap: 5, rate: '10mbit', limit: 100, slot: { min: '1ms', max: '2ms' },
       match: { protocol: 'udp', 'larger-than': '100B' },
     }; // prettier-ignore
-    const { limit: _, ...selective } = own;
-    const [want] = impair.wants(parse(selective), at, 'f');
-    assert.deepEqual(want, {
+    const { limit: _, ...selective } = input;
+    const [desired] = impair.wants(parse(selective), at, 'f');
+    assert.deepEqual(desired, {
       ...at,
       kind: 'impair',
       fault: 'f',
@@ -50,7 +50,7 @@ describe('impair', () => {
     );
   });
 
-  const bad: readonly [string, unknown, RegExp][] = [
+  const invalidCases: readonly [string, unknown, RegExp][] = [
     ['empty parameters', {}, /^: 'impair' has no effect/],
     ['only a class', { match: 'vrrp' }, /^: 'impair' has no effect/],
     ['a number without a unit', { delay: '20' }, /^delay: .*no unit/],
@@ -110,9 +110,9 @@ describe('impair', () => {
       /^match.flow: .*use the same address family/,
     ],
   ];
-  for (const [name, own, expected] of bad) {
+  for (const [name, input, expected] of invalidCases) {
     it(`rejects ${name}`, () => {
-      const found = problems(own);
+      const found = getProblems(input);
       assert.ok(
         found.some((problem) => expected.test(problem)),
         found.join('\n'),
@@ -121,45 +121,54 @@ describe('impair', () => {
   }
 
   it('needs netem only for impairments that nftables and the link cannot provide', () => {
-    const needs = (own: unknown): boolean => impair.wants(parse(own), at, 'f').some(needsNetem);
+    const needs = (input: unknown): boolean => impair.wants(parse(input), at, 'f').some(needsNetem);
     const burst = { mean: '30%', length: '200ms' };
-    for (const own of [
+    for (const input of [
       { loss: '1%' },
       { loss: { burst } },
       { duplicate: '1%' },
       { rate: '1mbit' },
       { limit: 5 },
     ]) {
-      assert.equal(needs(own), false, JSON.stringify(own));
+      assert.equal(needs(input), false, JSON.stringify(input));
     }
     const gemodel = { p: '1%', r: '10%' };
-    for (const own of [
+    for (const input of [
       { delay: '1ms' },
       { corrupt: '1%' },
       { loss: { gemodel } },
       { rate: '1mbit', match: 'bgp' },
     ]) {
-      assert.equal(needs(own), true, JSON.stringify(own));
+      assert.equal(needs(input), true, JSON.stringify(input));
     }
   });
 
   it('expects the long-term loss of its model', () => {
-    const dose = (loss: unknown): number => {
-      const [asked] = impair.asks(parse({ loss }));
-      return asked !== undefined && 'ratio' in asked ? (asked.ratio ?? NaN) : NaN;
+    const expectedLoss = (loss: unknown): number => {
+      const [effect] = impair.asks(parse({ loss }));
+      return effect !== undefined && 'ratio' in effect ? (effect.ratio ?? NaN) : NaN;
     };
-    const near = (actual: number, expected: number): void => {
+    const assertNear = (actual: number, expected: number): void => {
       assert.ok(
         Math.abs(actual - expected) < 1e-12,
         `${String(actual)} is not ${String(expected)}`,
       );
     };
-    near(dose('1%'), 0.01);
-    near(dose({ burst: { mean: '30%', length: '1s' } }), 0.3);
-    near(dose({ gemodel: { p: '1%', r: '9%' } }), 0.1);
-    near(dose({ gemodel: { p: '1%', r: '9%', 'loss-bad': '50%', 'loss-good': '10%' } }), 0.14);
-    near(dose({ state: { p13: '1%', p31: '9%', p32: '0%', p23: '0%', p14: '0%' } }), 0.1);
-    near(dose({ state: { p13: '0%', p31: '0%', p32: '0%', p23: '0%', p14: '25%' } }), 0.2);
+    assertNear(expectedLoss('1%'), 0.01);
+    assertNear(expectedLoss({ burst: { mean: '30%', length: '1s' } }), 0.3);
+    assertNear(expectedLoss({ gemodel: { p: '1%', r: '9%' } }), 0.1);
+    assertNear(
+      expectedLoss({ gemodel: { p: '1%', r: '9%', 'loss-bad': '50%', 'loss-good': '10%' } }),
+      0.14,
+    );
+    assertNear(
+      expectedLoss({ state: { p13: '1%', p31: '9%', p32: '0%', p23: '0%', p14: '0%' } }),
+      0.1,
+    );
+    assertNear(
+      expectedLoss({ state: { p13: '0%', p31: '0%', p32: '0%', p23: '0%', p14: '25%' } }),
+      0.2,
+    );
   });
 
   it('keeps a counting rule that drops nothing between bursts', () => {

@@ -1,41 +1,45 @@
 import assert from 'node:assert/strict';
 import { impair } from '../../../../src/fault/impair/impair.ts';
 import type { ImpairParams } from '../../../../src/fault/impair/impair-schema.ts';
-import { profiles } from '../../../../src/fault/impair/profiles.ts';
+import { impairProfiles } from '../../../../src/fault/impair/profiles.ts';
 
-function params(written: Readonly<Record<string, unknown>>): ImpairParams {
-  const unfolded = impair.unfold?.(written);
-  assert.ok(unfolded && 'written' in unfolded);
-  return impair.schema.parse(unfolded.written);
+function parseWithProfile(input: Readonly<Record<string, unknown>>): ImpairParams {
+  const expanded = impair.unfold?.(input);
+  assert.ok(expanded && 'written' in expanded);
+  return impair.schema.parse(expanded.written);
 }
 
 describe('impair profiles', () => {
-  for (const [name, { about, source }] of Object.entries(profiles)) {
+  for (const [name, { about, source }] of Object.entries(impairProfiles)) {
     it(`${name} is valid and cites its source`, () => {
-      assert.match(impair.describe(params({ profile: name })), new RegExp(`^${name}: `));
+      assert.match(impair.describe(parseWithProfile({ profile: name })), new RegExp(`^${name}: `));
       assert.ok(about.length > 10 && source.length > 20);
     });
   }
 
   it('lets explicit parameters override a profile', () => {
-    const { impairment, loss } = params({ profile: 'lte-moving', delay: '80ms', loss: '3%' });
+    const { impairment, loss } = parseWithProfile({
+      profile: 'lte-moving',
+      delay: '80ms',
+      loss: '3%',
+    });
     assert.deepEqual([impairment.delayNs, impairment.jitterNs], [80e6, 15e6]);
     assert.deepEqual(loss, { type: 'random', ratio: 0.03 });
   });
 
   it('uses values that match the descriptions', () => {
-    const { loss } = params({ profile: 'sfp-dying' });
+    const { loss } = parseWithProfile({ profile: 'sfp-dying' });
     const bits = 8 * 1518;
     const expected = 1 - (1 - 1e-7) ** bits;
     assert.ok(loss?.type === 'random' && Math.abs(loss.ratio - expected) < 1e-4);
-    const { impairment } = params({ profile: 'congested-wan' });
+    const { impairment } = parseWithProfile({ profile: 'congested-wan' });
     const fullNs = ((impairment.limitPackets ?? 0) * 1514 * 8e9) / (impairment.rateBitPerSec ?? 1);
     assert.ok(Math.abs(fullNs - 606e6) < 1e6);
   });
 
   it('rejects an unknown profile and suggests a similar name', () => {
-    const refused = impair.unfold?.({ profile: 'satelite-geo' });
-    assert.ok(refused && 'message' in refused);
-    assert.equal(refused.near, 'satellite-geo');
+    const rejection = impair.unfold?.({ profile: 'satelite-geo' });
+    assert.ok(rejection && 'message' in rejection);
+    assert.equal(rejection.near, 'satellite-geo');
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readTraceCsv } from '../../../../src/fault/impair/trace-csv.ts';
 
 /** `line:column message` of each problem */
-function problems(text: string): readonly string[] {
+function getProblems(text: string): readonly string[] {
   const { problems: found } = readTraceCsv(text);
   return found.map(({ line, column, message }) => `${String(line)}:${String(column)} ${message}`);
 }
@@ -33,7 +33,7 @@ describe('readTraceCsv', () => {
     ]);
   });
 
-  const figures = [
+  const expectedRows = [
     { atNs: 0, delayNs: 40e6, lossRatio: 0.005, rateBitPerSec: 9e6 },
     { atNs: 1e9, delayNs: 1042.5e6, lossRatio: 0.01, rateBitPerSec: 8.75e6 },
   ];
@@ -88,11 +88,11 @@ describe('readTraceCsv', () => {
       'time in s,delay in ms,loss in %,rate in mbit,\n0,40,0.5,9,\n1,1042.5,1,8.75,\n',
     ],
   ];
-  for (const [what, text] of forms) {
-    it(`parses the same rows with ${what}`, () => {
+  for (const [label, text] of forms) {
+    it(`parses the same rows with ${label}`, () => {
       const { rows, problems: found } = readTraceCsv(text);
       assert.deepEqual(found, []);
-      assert.equal(JSON.stringify(rows), JSON.stringify(figures));
+      assert.equal(JSON.stringify(rows), JSON.stringify(expectedRows));
     });
   }
 
@@ -104,7 +104,7 @@ describe('readTraceCsv', () => {
     assert.deepEqual(unused, ['Remarks', 'RSRP in dBm']);
   });
 
-  const bad: readonly [what: string, text: string, ...said: RegExp[]][] = [
+  const invalidCases: readonly [what: string, text: string, ...said: RegExp[]][] = [
     ['nothing', '', /^1:1 the trace is empty/],
     ['comments alone', '# a\n# b\n', /^1:1 the trace is empty/],
     ['no row', 'time in s,delay in ms\n', /^1:1 the trace has no data rows/],
@@ -185,11 +185,11 @@ describe('readTraceCsv', () => {
       /^3:3 200% is too large/,
     ],
   ];
-  for (const [what, text, ...said] of bad) {
-    it(`rejects ${what} and reports the position`, () => {
-      const found = problems(text);
-      assert.equal(found.length, said.length, found.join('\n'));
-      for (const [index, pattern] of said.entries()) assert.match(found[index] ?? '', pattern);
+  for (const [label, text, ...patterns] of invalidCases) {
+    it(`rejects ${label} and reports the position`, () => {
+      const found = getProblems(text);
+      assert.equal(found.length, patterns.length, found.join('\n'));
+      for (const [index, pattern] of patterns.entries()) assert.match(found[index] ?? '', pattern);
     });
   }
 
@@ -197,10 +197,13 @@ describe('readTraceCsv', () => {
     const rows = (n: number): string =>
       Array.from({ length: n }, (_, i) => `${String(i)},1\n`).join('');
     assert.deepEqual(readTraceCsv(`time in s,loss in %\n${rows(10_000)}`).problems, []);
-    assert.deepEqual(problems(`time in s,loss in %\n${rows(10_001)}`), [
+    assert.deepEqual(getProblems(`time in s,loss in %\n${rows(10_001)}`), [
       '10002:1 the trace has 10001 rows',
     ]);
-    assert.match(problems('#'.repeat(4_000_001))[0] ?? '', /^1:1 the trace has 4000001 characters/);
-    assert.equal(problems(`time in s,loss in %\n${'x,x\n'.repeat(50)}`).length, 10);
+    assert.match(
+      getProblems('#'.repeat(4_000_001))[0] ?? '',
+      /^1:1 the trace has 4000001 characters/,
+    );
+    assert.equal(getProblems(`time in s,loss in %\n${'x,x\n'.repeat(50)}`).length, 10);
   });
 });

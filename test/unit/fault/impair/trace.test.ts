@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { edgesOf } from '../../../../src/engine/timeline/edges.ts';
+import { computeBoundaries } from '../../../../src/engine/timeline/edges.ts';
 import type { FaultPhase } from '../../../../src/fault/fault.ts';
 import { impair } from '../../../../src/fault/impair/impair.ts';
 import type { ImpairParams } from '../../../../src/fault/impair/impair-schema.ts';
@@ -13,8 +13,8 @@ import { faultLab } from '../fault-lab.ts';
 const at = { link: 'dci', direction: 'a>b' } as const;
 const csv = 'time in s,delay in ms,loss in %\n0,20,0\n1,50,10\n3,0,0\n';
 
-function withText(own: Record<string, unknown>, text = csv): ImpairParams {
-  const found = impair.inLab?.(impair.schema.parse(own), {
+function resolveWithCsv(input: Record<string, unknown>, text = csv): ImpairParams {
+  const found = impair.inLab?.(impair.schema.parse(input), {
     topology: faultLab.star,
     nodes: () => undefined,
     random: xoroshiro128plus(1),
@@ -24,13 +24,13 @@ function withText(own: Record<string, unknown>, text = csv): ImpairParams {
   return found.params;
 }
 
-function phases(params: ImpairParams, fromS: number, toS: number): readonly FaultPhase[] {
+function getPhases(params: ImpairParams, fromS: number, toS: number): readonly FaultPhase[] {
   const span = { fromNs: fromS * 1e9, toNs: toS * 1e9 };
   return impair.phases?.(params, at, 'f', span, xoroshiro128plus(1)) ?? [];
 }
 
 /** `from-to row` in seconds */
-function shown(found: readonly FaultPhase[]): readonly string[] {
+function formatPhases(found: readonly FaultPhase[]): readonly string[] {
   return found.map(
     ({ fromNs, toNs, row }) =>
       `${String(fromNs / 1e9)}-${String(toNs / 1e9)} ${String(row)}`,
@@ -39,8 +39,8 @@ function shown(found: readonly FaultPhase[]): readonly string[] {
 
 describe('impair with a trace', () => {
   it('starts with the fault, and applies each row until the next one', () => {
-    const found = phases(withText({ trace: 'drive.csv' }), 10, 13.5);
-    assert.deepEqual(shown(found), ['10-11 1', '11-13 2', '13-13.5 3']);
+    const found = getPhases(resolveWithCsv({ trace: 'drive.csv' }), 10, 13.5);
+    assert.deepEqual(formatPhases(found), ['10-11 1', '11-13 2', '13-13.5 3']);
     assert.deepEqual(
       found.map(({ wants }) => wants),
       [{ delayNs: 20e6, lossRatio: 0 }, { delayNs: 50e6, lossRatio: 0.1 }, { lossRatio: 0 }].map(
@@ -52,12 +52,12 @@ describe('impair with a trace', () => {
   });
 
   it('holds the last row, or loops after giving it the length of the previous row', () => {
-    const held = withText({ trace: { file: 'drive.csv', 'at-end': 'hold' } });
-    assert.deepEqual(shown(phases(held, 0, 100)), ['0-1 1', '1-3 2', '3-100 3']);
-    const looped = withText({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
+    const held = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'hold' } });
+    assert.deepEqual(formatPhases(getPhases(held, 0, 100)), ['0-1 1', '1-3 2', '3-100 3']);
+    const looped = resolveWithCsv({ trace: { file: 'drive.csv', 'at-end': 'loop' } });
     const rounds = ['0-1 1', '1-3 2', '3-5 3', '5-6 1', '6-8 2', '8-9 3'];
-    assert.deepEqual(shown(phases(looped, 0, 9)), rounds);
-    const longest = [withText({ trace: 'drive.csv' }), held, looped].map(
+    assert.deepEqual(formatPhases(getPhases(looped, 0, 9)), rounds);
+    const longest = [resolveWithCsv({ trace: 'drive.csv' }), held, looped].map(
       (params) => impair.longest?.(params).ns,
     );
     assert.deepEqual(longest, [5e9, Infinity, 5e9 * Math.floor(20_000 / 3)]);
@@ -65,11 +65,11 @@ describe('impair with a trace', () => {
 
   it('creates one boundary per row for all directions, and clears the state at the end', () => {
     const directions = [at, { link: 'dci', direction: 'b>a' } as const];
-    const params = withText({ trace: 'drive.csv' });
+    const params = resolveWithCsv({ trace: 'drive.csv' });
     const span = { fromNs: 2e9, toNs: 6e9 };
     const step = { id: 's', startNs: span.fromNs, endNs: span.toNs, active: [span] };
     const faults = [{ kind: 'impair', params, target: { directions, endpoints: [] } }];
-    const edges = edgesOf([{ ...step, faults }], 1);
+    const edges = computeBoundaries([{ ...step, faults }], 1);
     assert.deepEqual(
       edges.map(({ atNs, wants, changes }) => [
         atNs / 1e9,
@@ -86,7 +86,7 @@ describe('impair with a trace', () => {
   });
 
   it('expects the time-weighted mean of each column', () => {
-    assert.deepEqual(impair.asks(withText({ trace: 'drive.csv' })), [
+    assert.deepEqual(impair.asks(resolveWithCsv({ trace: 'drive.csv' })), [
       { quantity: 'loss', ratio: (0.1 * 2) / 5 },
       { quantity: 'delay', ns: (20e6 + 2 * 50e6) / 5 },
       { quantity: 'impair', ratio: null },
@@ -94,7 +94,7 @@ describe('impair with a trace', () => {
   });
 
   it("describes the trace without its directory", () => {
-    const params = withText({ trace: { file: '/home/a/drive.csv', 'at-end': 'loop' }, match: 'udp' });
+    const params = resolveWithCsv({ trace: { file: '/home/a/drive.csv', 'at-end': 'loop' }, match: 'udp' });
     assert.equal(
       impair.describe(params),
       'trace drive.csv (3 rows, 5s, then repeats): delay 0s to 50ms, loss 0% to 10% (udp only)',
@@ -103,20 +103,20 @@ describe('impair with a trace', () => {
   }); // prettier-ignore
 
   it('rejects other impairments next to a trace', () => {
-    const refusals = (own: unknown): readonly string[] =>
-      impair.schema.safeParse(own).error?.issues.map(({ path }) => path.join('.')) ?? [];
-    assert.deepEqual(refusals({ trace: 'a.csv', delay: '1ms', loss: '1%', duplicate: '1%' }), [
+    const errorPaths = (input: unknown): readonly string[] =>
+      impair.schema.safeParse(input).error?.issues.map(({ path }) => path.join('.')) ?? [];
+    assert.deepEqual(errorPaths({ trace: 'a.csv', delay: '1ms', loss: '1%', duplicate: '1%' }), [
       'delay',
       'loss',
       'duplicate',
     ]);
-    assert.deepEqual(refusals({ trace: { file: 'a.csv', 'at-end': 'stop' } }), ['trace.at-end']);
-    assert.deepEqual(refusals({ trace: 'a.csv', match: 'udp', distribution: 'normal' }), []);
+    assert.deepEqual(errorPaths({ trace: { file: 'a.csv', 'at-end': 'stop' } }), ['trace.at-end']);
+    assert.deepEqual(errorPaths({ trace: 'a.csv', match: 'udp', distribution: 'normal' }), []);
   });
 
   it('needs netem for delays, and for a rate limit on a class', () => {
-    const needs = (text: string, own = {}): boolean =>
-      impair.wants(withText({ trace: 'a.csv', ...own }, text), at, 'f').some(needsNetem);
+    const needs = (text: string, input = {}): boolean =>
+      impair.wants(resolveWithCsv({ trace: 'a.csv', ...input }, text), at, 'f').some(needsNetem);
     assert.equal(needs(csv), true);
     const rates = 'time in s,rate in mbit\n0,1\n1,2\n';
     assert.equal(needs(rates), false);
@@ -132,14 +132,14 @@ describe('scenarios/traces/lte-drive.csv', () => {
     assert.equal(rows.length, 60);
     for (const [t, row] of rows.entries()) {
       const q = Math.sin((Math.PI * (t % 15)) / 15) ** 2;
-      const near = (value: number | undefined, wanted: number, step: number): void => {
-        assert.ok(Math.abs((value ?? NaN) - wanted) <= step * 0.5001, `row ${String(t + 1)}`);
+      const assertNear = (value: number | undefined, expected: number, step: number): void => {
+        assert.ok(Math.abs((value ?? NaN) - expected) <= step * 0.5001, `row ${String(t + 1)}`);
       };
       assert.equal(row.atNs, t * 1e9);
-      near(row.delayNs, (100 - 60 * q) * 1e6, 1e5);
-      near(row.jitterNs, (20 - 15 * q) * 1e6, 1e5);
-      near(row.lossRatio, (5 * (1 - q) ** 2) / 100, 1e-4);
-      near(row.rateBitPerSec, (1 + 8 * q) * 1e6, 1e5);
+      assertNear(row.delayNs, (100 - 60 * q) * 1e6, 1e5);
+      assertNear(row.jitterNs, (20 - 15 * q) * 1e6, 1e5);
+      assertNear(row.lossRatio, (5 * (1 - q) ** 2) / 100, 1e-4);
+      assertNear(row.rateBitPerSec, (1 + 8 * q) * 1e6, 1e5);
     }
   });
 });

@@ -2,63 +2,68 @@ import assert from 'node:assert/strict';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { faultKinds } from '../../../../src/fault/registry.ts';
 import { partition, type PartitionParams } from '../../../../src/fault/partition/partition.ts';
-import type { InLab } from '../../../../src/fault/fault.ts';
-import type { Refusal } from '../../../../src/scenario/refusal.ts';
-import { compose } from '../../../../src/want/compose.ts';
-import { faultLab, labOf } from '../fault-lab.ts';
+import type { ResolvedFaultParams } from '../../../../src/fault/fault.ts';
+import type { ParamRejection } from '../../../../src/scenario/refusal.ts';
+import { composeStates } from '../../../../src/want/compose.ts';
+import { faultLab, createFaultTopology } from '../fault-lab.ts';
 
-type Found = InLab<PartitionParams> | Refusal | undefined;
+type ResolveResult = ResolvedFaultParams<PartitionParams> | ParamRejection | undefined;
 
-function inLab(lab: ReturnType<typeof labOf>, written: object): Found {
+function resolvePartition(
+  lab: ReturnType<typeof createFaultTopology>,
+  input: object,
+): ResolveResult {
   const nodes = (name: string): readonly string[] | undefined =>
     lab.nodes.some((node) => node.name === name) ? [name] : undefined;
   const random = xoroshiro128plus(1);
   const names = { topology: lab, nodes, random, read: () => undefined };
-  return partition.inLab?.(partition.schema.parse(written), names);
+  return partition.inLab?.(partition.schema.parse(input), names);
 }
 
 /** `link direction: cut` or `link direction: addresses` for each wire */
-function wires(found: Found): readonly string[] {
+function formatCuts(found: ResolveResult): readonly string[] {
   assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
-  const wants = (found.directions ?? []).flatMap((at) => partition.wants(found.params, at, 'p'));
-  return wants.map((want) => {
-    const what = want.kind === 'drop' ? want.match.sourceMacs?.join(' ') : want.kind;
-    return `${want.link} ${want.direction}: ${what ?? ''}`;
+  const desiredStates = (found.directions ?? []).flatMap((at) =>
+    partition.wants(found.params, at, 'p'),
+  );
+  return desiredStates.map((desired) => {
+    const effect = desired.kind === 'drop' ? desired.match.sourceMacs?.join(' ') : desired.kind;
+    return `${desired.link} ${desired.direction}: ${effect ?? ''}`;
   });
 }
 
-const refusal = (found: Found): string =>
+const getError = (found: ResolveResult): string =>
   found !== undefined && 'message' in found ? found.message : 'not refused';
 
 describe('partition', () => {
-  const mesh = labOf(
+  const mesh = createFaultTopology(
     ['n1', 'n2', 'n3', 'n4'],
     ['n1 n2', 'n1 n3', 'n1 n4', 'n2 n3', 'n2 n4', 'n3 n4'],
   );
   const { star } = faultLab;
 
   it('cuts only the links between the sides, in both directions', () => {
-    assert.deepEqual(wires(inLab(mesh, { groups: [['n1', 'n2'], ['n3', 'n4']] })), [
+    assert.deepEqual(formatCuts(resolvePartition(mesh, { groups: [['n1', 'n2'], ['n3', 'n4']] })), [
       'n1~n3 b>a: cut', 'n1~n4 b>a: cut', 'n2~n3 b>a: cut', 'n2~n4 b>a: cut',
       'n1~n3 a>b: cut', 'n2~n3 a>b: cut', 'n1~n4 a>b: cut', 'n2~n4 a>b: cut',
     ]); // prettier-ignore
   });
 
   it('cuts only the direction toward the named side', () => {
-    const pair = labOf(['n1', 'n2'], ['n1 n2']);
-    assert.deepEqual(wires(inLab(pair, { groups: ['n1', 'n2'], toward: 'n2' })), [
+    const pair = createFaultTopology(['n1', 'n2'], ['n1 n2']);
+    assert.deepEqual(formatCuts(resolvePartition(pair, { groups: ['n1', 'n2'], toward: 'n2' })), [
       'n1~n2 a>b: cut',
     ]);
   });
 
   it('blocks the opposite node in a ring of four', () => {
-    assert.deepEqual(wires(inLab(mesh, { of: ['n1', 'n2', 'n3', 'n4'], into: 'ring' })), [
+    assert.deepEqual(formatCuts(resolvePartition(mesh, { of: ['n1', 'n2', 'n3', 'n4'], into: 'ring' })), [
       'n1~n3 b>a: cut', 'n2~n4 b>a: cut', 'n1~n3 a>b: cut', 'n2~n4 a>b: cut',
     ]); // prettier-ignore
   });
 
   it("drops by source address behind a switch on no side, and lets the switch's own frames pass", () => {
-    assert.deepEqual(wires(inLab(star, { groups: ['n1', ['n2', 'n3']] })), [
+    assert.deepEqual(formatCuts(resolvePartition(star, { groups: ['n1', ['n2', 'n3']] })), [
       'n1~sw b>a: 02:00:00:00:01:01 02:00:00:00:02:01',
       'n2~sw b>a: 02:00:00:00:00:01',
       'n3~sw b>a: 02:00:00:00:00:01',
@@ -66,31 +71,31 @@ describe('partition', () => {
   });
 
   it('drops by source address behind two switches', () => {
-    const two = labOf(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
-    assert.deepEqual(wires(inLab(two, { groups: ['n1', 'n2'] })), [
+    const two = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
+    assert.deepEqual(formatCuts(resolvePartition(two, { groups: ['n1', 'n2'] })), [
       'n1~sw1 b>a: 02:00:00:00:01:01', 'sw2~n2 a>b: 02:00:00:00:00:01',
     ]); // prettier-ignore
   });
 
   it('cuts off a switch together with its side', () => {
-    const two = labOf(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
-    assert.deepEqual(wires(inLab(two, { groups: [['n1', 'sw1'], ['n2', 'sw2']] })), [
+    const two = createFaultTopology(['n1', 'n2', 'sw1', 'sw2'], ['n1 sw1', 'sw1 sw2', 'sw2 n2']);
+    assert.deepEqual(formatCuts(resolvePartition(two, { groups: [['n1', 'sw1'], ['n2', 'sw2']] })), [
       'sw1~sw2 b>a: cut', 'sw1~sw2 a>b: cut',
     ]); // prettier-ignore
   });
 
   it('rejects a partition that a router on no side bypasses', () => {
-    const routed = labOf(['n1', 'r', 'n2'], ['n1 r', 'r n2']);
+    const routed = createFaultTopology(['n1', 'r', 'n2'], ['n1 r', 'r n2']);
     assert.equal(
-      refusal(inLab(routed, { groups: ['n1', 'n2'] })),
+      getError(resolvePartition(routed, { groups: ['n1', 'n2'] })),
       'n2 can also reach n1 through r, which is not on any side of the partition',
     );
   });
 
-  const lan = labOf(['a', 'b', 'c', 'sw'], ['a sw', 'b sw', 'c sw']);
+  const lan = createFaultTopology(['a', 'b', 'c', 'sw'], ['a sw', 'b sw', 'c sw']);
 
   it('does not treat a host on the same switch as a bypass', () => {
-    assert.deepEqual(wires(inLab(lan, { groups: ['a', 'b'] })), [
+    assert.deepEqual(formatCuts(resolvePartition(lan, { groups: ['a', 'b'] })), [
       'a~sw b>a: 02:00:00:00:01:01',
       'b~sw b>a: 02:00:00:00:00:01',
     ]);
@@ -105,46 +110,52 @@ describe('partition', () => {
       const nodes = lan.nodes.map((node) =>
         node.name === 'c' ? { ...node, exec: exec.map((line) => line.split(' ')) } : node,
       );
-      assert.match(refusal(inLab({ ...lan, nodes }, { groups: ['a', 'b'] })), /b can also reach a through c/);
+      assert.match(getError(resolvePartition({ ...lan, nodes }, { groups: ['a', 'b'] })), /b can also reach a through c/);
     });
   } // prettier-ignore
 
   it('treats a node with a loopback address and one link as a host', () => {
     const exec = ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.9.9.9/32 dev lo'];
     const nodes = lan.nodes.map((node) => ({ ...node, exec: exec.map((line) => line.split(' ')) }));
-    assert.equal(wires(inLab({ ...lan, nodes }, { groups: ['a', 'b'] })).length, 2);
+    assert.equal(formatCuts(resolvePartition({ ...lan, nodes }, { groups: ['a', 'b'] })).length, 2);
   });
 
   it('detects a bypass through two routers in a row', () => {
-    const around = labOf(
+    const around = createFaultTopology(
       ['a', 'b', 'r', 's', 'sw1', 'sw2'],
       ['a sw1', 'b sw1', 'r sw1', 'r sw2', 's sw2', 's sw1'],
     );
-    assert.match(refusal(inLab(around, { groups: ['a', 'b'] })), /b can also reach a through r/);
+    assert.match(
+      getError(resolvePartition(around, { groups: ['a', 'b'] })),
+      /b can also reach a through r/,
+    );
   });
 
   it('rejects a node on two sides, too few nodes, a node on no side, and unconnected sides', () => {
     assert.equal(
-      refusal(inLab(mesh, { groups: [['n1', 'n2'], 'n2'] })),
+      getError(resolvePartition(mesh, { groups: [['n1', 'n2'], 'n2'] })),
       'n2 is on two sides of the partition',
     );
-    assert.match(refusal(inLab(mesh, { of: ['n1', 'n2', 'n3'], into: 'ring' })), /at least 4/);
     assert.match(
-      refusal(inLab(mesh, { groups: ['n1', 'n2'], toward: 'n3' })),
+      getError(resolvePartition(mesh, { of: ['n1', 'n2', 'n3'], into: 'ring' })),
+      /at least 4/,
+    );
+    assert.match(
+      getError(resolvePartition(mesh, { groups: ['n1', 'n2'], toward: 'n3' })),
       /n3 is not on any side/,
     );
     assert.match(
-      refusal(inLab(mesh, { of: ['n1', 'n2', 'n3'], into: 'bridge', middle: 'n4' })),
+      getError(resolvePartition(mesh, { of: ['n1', 'n2', 'n3'], into: 'bridge', middle: 'n4' })),
       /n4 is not one of the nodes/,
     );
-    const islands = labOf(['n1', 'n2', 'n3', 'n4'], ['n1 n3', 'n2 n4']);
+    const islands = createFaultTopology(['n1', 'n2', 'n3', 'n4'], ['n1 n3', 'n2 n4']);
     assert.equal(
-      refusal(inLab(islands, { groups: ['n1', 'n2'] })),
+      getError(resolvePartition(islands, { groups: ['n1', 'n2'] })),
       'no link connects the sides of the partition',
     );
   });
 
-  for (const [why, written] of [
+  for (const [label, input] of [
     ['neither groups nor of', {}],
     ['both', { groups: ['a', 'b'], of: 'a', into: 'halves' }],
     ['of without into', { of: ['a', 'b'] }],
@@ -152,18 +163,20 @@ describe('partition', () => {
     ['a middle of halves', { of: ['a', 'b'], into: 'halves', middle: 'a' }],
     ['shuffled groups', { groups: ['a', 'b'], shuffle: true }],
   ] as const) {
-    it(`rejects ${why} in the schema`, () => {
-      assert.equal(faultKinds['partition']?.schema.safeParse(written).success, false);
+    it(`rejects ${label} in the schema`, () => {
+      assert.equal(faultKinds['partition']?.schema.safeParse(input).success, false);
     });
   }
 
   it('composes 200 link ends into one desired state, for one transaction', () => {
     const names = Array.from({ length: 100 }, (_, i) => `h${String(i)}`);
-    const wide = labOf([...names, 'sw'], names.map((name) => `${name} sw`)); // prettier-ignore
-    const found = inLab(wide, { of: names, into: 'halves' });
+    const wide = createFaultTopology([...names, 'sw'], names.map((name) => `${name} sw`)); // prettier-ignore
+    const found = resolvePartition(wide, { of: names, into: 'halves' });
     assert.ok(found !== undefined && 'params' in found);
-    const wants = (found.directions ?? []).flatMap((at) => partition.wants(found.params, at, 'p'));
-    const states = compose(wants);
+    const desiredStates = (found.directions ?? []).flatMap((at) =>
+      partition.wants(found.params, at, 'p'),
+    );
+    const states = composeStates(desiredStates);
     assert.equal(states.size, 100);
     for (const { drops } of states.values()) assert.equal(drops[0]?.match.sourceMacs?.length, 50);
   });

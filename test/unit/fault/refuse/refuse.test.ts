@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { refuse } from '../../../../src/fault/refuse/refuse.ts';
 
-function problem(own: unknown): string {
-  const result = refuse.schema.safeParse(own);
+function getError(input: unknown): string {
+  const result = refuse.schema.safeParse(input);
   const problem = result.success ? refuse.refuse?.(result.data) : result.error.issues[0];
   return problem?.message ?? '';
 }
@@ -20,8 +20,8 @@ describe('refuse', () => {
 
   it('rejects protocols that cannot be answered', () => {
     for (const protocol of ['arp', 'vrrp', 'bpdu', 'ndp', 'multicast', 'ipv6']) {
-      assert.match(problem({ protocol }), /use drop/, protocol);
+      assert.match(getError({ protocol }), /use drop/, protocol);
     }
-    assert.match(problem({ protocol: 'udp', connections: 'new' }), /applies only to TCP/);
+    assert.match(getError({ protocol: 'udp', connections: 'new' }), /applies only to TCP/);
   });
 });

@@ -7,23 +7,23 @@ import type { UndoStep } from '../../../../src/undo/journal.ts';
 /** Gives what the node is told, and what undoes it; `shown` is what it answers to that. */
 async function inject(
   params: object,
-  shown: (argv: readonly string[]) => string,
+  respond: (argv: readonly string[]) => string,
 ): Promise<readonly [told: readonly (readonly string[])[], undo: readonly string[]]> {
-  const told: (readonly string[])[] = [];
+  const commands: (readonly string[])[] = [];
   const steps: UndoStep[] = [];
   const node = {
     name: 'r1',
     initPid: null,
     services: [],
     exec: (argv: readonly string[]): Promise<CommandResult> => {
-      if (!argv.some((word) => /^show\b/u.test(word))) told.push(argv);
-      return Promise.resolve({ argv, code: 0, signal: null, stdout: shown(argv), stderr: '' });
+      if (!argv.some((word) => /^show\b/u.test(word))) commands.push(argv);
+      return Promise.resolve({ argv, code: 0, signal: null, stdout: respond(argv), stderr: '' });
     },
   };
   const undo = {
     step: async (step: UndoStep) => {
       steps.push(step);
-      await step.act();
+      await step.apply();
     },
   };
   await injectRoute({
@@ -34,23 +34,26 @@ async function inject(
   } as unknown as NodeFaultContext);
   const [step, ...others] = steps;
   assert.ok(step?.undo.do === 'run');
-  assert.deepEqual([told.length, others.length], [1, 0]);
-  return [told, step.undo.argv];
+  assert.deepEqual([commands.length, others.length], [1, 0]);
+  return [commands, step.undo.argv];
 }
 
 describe('route leak', () => {
   it('undoes the lines in their original order, because vtysh stops at a line that was never applied', async () => {
-    let given: readonly string[] = [];
+    let applied: readonly string[] = [];
     const [, undo] = await inject({ leak: '10.98.0.0/16' }, (argv) => {
-      if (argv.includes('configure terminal')) given = linesIn(argv);
-      return ['router bgp 65001', ...given.map((line) => ` ${line}`)].join('\n');
+      if (argv.includes('configure terminal')) applied = getNetworkLines(argv);
+      return ['router bgp 65001', ...applied.map((line) => ` ${line}`)].join('\n');
     });
-    assert.deepEqual(given, ['no bgp network import-check', 'network 10.98.0.0/16']);
-    assert.deepEqual(linesIn(undo), ['bgp network import-check', 'no network 10.98.0.0/16']);
+    assert.deepEqual(applied, ['no bgp network import-check', 'network 10.98.0.0/16']);
+    assert.deepEqual(getNetworkLines(undo), [
+      'bgp network import-check',
+      'no network 10.98.0.0/16',
+    ]);
   });
 
   /** Without the blocks that they stand in. */
-  function linesIn(argv: readonly string[]): readonly string[] {
+  function getNetworkLines(argv: readonly string[]): readonly string[] {
     return argv.filter((word) => /network/u.test(word));
   }
 });

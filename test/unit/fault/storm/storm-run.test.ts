@@ -1,23 +1,26 @@
 import assert from 'node:assert/strict';
-import { linkSeen } from '../../observe/two-site-lab.ts';
-import { heard } from '../heard.ts';
+import { linkObservation } from '../../observe/two-site-lab.ts';
+import { createReactionFixture } from '../heard.ts';
 
 describe('storm verification', () => {
-  const port = (tS, portState) => ({ type: 'link', ...linkSeen(tS, 'sw-b:eth2', { portState }) });
+  const port = (tS, portState) => ({
+    type: 'link',
+    ...linkObservation(tS, 'sw-b:eth2', { portState }),
+  });
 
   it('reports no reaction if spanning tree blocked the port throughout', async () => {
-    const { heeding, heeded } = await heard('storm', {});
-    assert.equal(heeded(), null);
-    heeding.onReport(port(1, 4));
-    heeding.onReport(port(11, 4));
-    assert.deepEqual(heeded(), { seen: 1, hit: 0 });
+    const { heeding: monitor, heeded: measure } = await createReactionFixture('storm', {});
+    assert.equal(measure(), null);
+    monitor.onReport(port(1, 4));
+    monitor.onReport(port(11, 4));
+    assert.deepEqual(measure(), { seen: 1, hit: 0 });
   });
 
   it('returns null if the port was forwarding for part of the time', async () => {
-    const { heeding, heeded } = await heard('storm', {});
-    heeding.onReport(port(1, 3));
-    assert.equal(heeded(), null);
-    heeding.onReport(port(11, 4));
-    assert.equal(heeded(), null);
+    const { heeding: monitor, heeded: measure } = await createReactionFixture('storm', {});
+    monitor.onReport(port(1, 3));
+    assert.equal(measure(), null);
+    monitor.onReport(port(11, 4));
+    assert.equal(measure(), null);
   });
 });

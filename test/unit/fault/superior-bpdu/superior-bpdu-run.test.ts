@@ -1,21 +1,27 @@
 import assert from 'node:assert/strict';
 import { bpdu } from '../../observe/two-site-lab.ts';
-import { heard } from '../heard.ts';
+import { createReactionFixture } from '../heard.ts';
 
 describe('superior-bpdu verification', () => {
   const params = { priority: 0, mac: '02:ca:06:00:00:01' };
 
   it('reports no receiver if only the rogue runs spanning tree', async () => {
-    const { heeding, heeded } = await heard('superior-bpdu', params);
-    heeding.onFrame(bpdu(11, { bridgeId: '0000.02ca06000001' }));
-    assert.deepEqual(heeded(), { seen: 0, hit: 0 });
+    const { heeding: monitor, heeded: measure } = await createReactionFixture(
+      'superior-bpdu',
+      params,
+    );
+    monitor.onFrame(bpdu(11, { bridgeId: '0000.02ca06000001' }));
+    assert.deepEqual(measure(), { seen: 0, hit: 0 });
   });
 
   it('detects the new root port by its silence', async () => {
-    const { heeding, heeded } = await heard('superior-bpdu', params);
-    heeding.onFrame(bpdu(9.8));
-    assert.deepEqual(heeded(), { seen: 1, hit: 1 });
-    heeding.onFrame(bpdu(15.8));
-    assert.deepEqual(heeded(), { seen: 1, hit: 0 });
+    const { heeding: monitor, heeded: measure } = await createReactionFixture(
+      'superior-bpdu',
+      params,
+    );
+    monitor.onFrame(bpdu(9.8));
+    assert.deepEqual(measure(), { seen: 1, hit: 1 });
+    monitor.onFrame(bpdu(15.8));
+    assert.deepEqual(measure(), { seen: 1, hit: 0 });
   });
 });

@@ -11,7 +11,7 @@ const topology = (...lines: string[]): string =>
 const links = (...lines: string[]): string =>
   topology(NODES, 'links:', ...lines.map((line) => `  ${line}`));
 
-interface Bad {
+interface BadLabCase {
   readonly what: string;
   readonly text: string;
   /** line:column */
@@ -20,7 +20,7 @@ interface Bad {
   readonly near?: string;
 }
 
-const bad: readonly Bad[] = [
+const cases: readonly BadLabCase[] = [
   { what: 'not YAML', text: 'name: [lab\n', at: '1:7', says: /never closed/ },
   { what: 'an empty file', text: '', at: '1:1', says: /empty/ },
   { what: 'a list', text: '- name: lab\n', at: '1:1', says: /a lab file must be a map/ },
@@ -118,7 +118,7 @@ const bad: readonly Bad[] = [
   { what: 'a null link', text: links('-'), at: '5:5', says: /a link must be a map/ },
 ]; // prettier-ignore
 
-function problemsOf(text: string, environment = {}): ChaosError {
+function readInvalidLab(text: string, environment = {}): ChaosError {
   const options = { environment, directory: '/lab', exists: () => false };
   try {
     readTopology(text, 'bad.clab.yml', options);
@@ -130,9 +130,9 @@ function problemsOf(text: string, environment = {}): ChaosError {
 }
 
 describe('invalid lab files', () => {
-  for (const { what, text, at, says, near } of bad) {
+  for (const { what, text, at, says, near } of cases) {
     it(`reports ${what} at ${at}`, () => {
-      const error = problemsOf(text);
+      const error = readInvalidLab(text);
       assert.equal(error.code, 'invalid');
       const [problem] = error.problems;
       assert.ok(problem);
@@ -145,7 +145,7 @@ describe('invalid lab files', () => {
   }
 
   it('reports all problems at once, in file order', () => {
-    const error = problemsOf(
+    const error = readInvalidLab(
       topology('nodes: {a: {kind: linx}, b: {image: x}}', "links: [{endpoints: ['c:e', 'a:e']}]"),
     );
     const lines = error.problems.map(({ position: { line, column } }) => [line, column]);
@@ -157,7 +157,7 @@ describe('invalid lab files', () => {
   });
 
   it('reports both a misspelled and a missing topology key', () => {
-    const { problems } = problemsOf('name: lab\ntopologie:\n  nodes: {}\n');
+    const { problems } = readInvalidLab('name: lab\ntopologie:\n  nodes: {}\n');
     assert.deepEqual(
       problems.map(({ near, position }) => [position.line, near]),
       [
@@ -169,7 +169,7 @@ describe('invalid lab files', () => {
 
   it('does not report the links when the nodes are missing', () => {
     const link = 'links: [{endpoints: ["a:eth1", "b:eth1"]}]';
-    const { problems } = problemsOf(topology(NODES.replace('nodes', 'nodse'), link));
+    const { problems } = readInvalidLab(topology(NODES.replace('nodes', 'nodse'), link));
     assert.deepEqual(
       problems.map(({ near, position }) => [position.line, near]),
       [
@@ -181,19 +181,19 @@ describe('invalid lab files', () => {
 
   it('explains why a node inherited no image', () => {
     const kinds = 'kinds: {linux: {image: linux}}';
-    const { problems } = problemsOf(topology(kinds, 'nodes: {a: {kind: Linux}}'));
+    const { problems } = readInvalidLab(topology(kinds, 'nodes: {a: {kind: Linux}}'));
     assert.match(problems[0]?.hint ?? '', /'Linux' does not inherit from kinds\.linux/);
   });
 
   it('reports positions in the original file, before substitution', () => {
     const text = links('- endpoints: ["${NODE:=a}:eth1", "$OTHER:eth1", "x"]');
-    assert.deepEqual(problemsOf(text, { OTHER: 'a-long-name' }).problems[0]?.position, {
+    assert.deepEqual(readInvalidLab(text, { OTHER: 'a-long-name' }).problems[0]?.position, {
       file: 'bad.clab.yml',
       line: 5,
       column: 18,
     });
     const other = links('- endpoints: ["${NODE:=a}:eth1", "$OTHER:eth1"]');
-    const [problem] = problemsOf(other, { OTHER: 'a-long-name' }).problems;
+    const [problem] = readInvalidLab(other, { OTHER: 'a-long-name' }).problems;
     assert.match(problem?.message ?? '', /'a-long-name'/);
     assert.deepEqual([problem?.position.line, problem?.position.column], [5, 38]);
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { containerEnvironments } from '../../../../src/lab/clab/container-environment.ts';
+import { createEnvironmentBuilder } from '../../../../src/lab/clab/container-environment.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 describe('node environment', () => {
@@ -14,7 +14,7 @@ topology:
   links: [{endpoints: ['a:eth1', 'b:eth1']}, {endpoints: ['a:eth2', 'b:eth2']}]
 `;
     const topology = readTopology(text, 'x.yml', { environment: {}, directory: '/lab' });
-    const [b, a] = topology.nodes.map(containerEnvironments(topology));
+    const [b, a] = topology.nodes.map(createEnvironmentBuilder(topology));
     const noProxy = '10.0.0.1,localhost,127.0.0.1,::1,*.local,a,b';
     assert.deepEqual(b, {
       A: '1',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readEnvFile } from '../../../../src/lab/clab/env-file.ts';
+import { parseEnvFile } from '../../../../src/lab/clab/env-file.ts';
 
 describe('parseEnvFile', () => {
   // what github.com/joho/godotenv 1.5.1 gives for the same text
@@ -26,21 +26,21 @@ describe('parseEnvFile', () => {
     it(JSON.stringify(text), () => {
       for (const end of ['\n', '\r\n', '\r']) {
         const written = `# first\n\n${text}\n`.replaceAll('\n', end);
-        assert.deepEqual(readEnvFile(written), { variables, problems: [] }, JSON.stringify(end));
+        assert.deepEqual(parseEnvFile(written), { variables, problems: [] }, JSON.stringify(end));
       }
     });
   }
 
   it('reports the position of an invalid line or an unclosed quote', () => {
-    const at = (text: string): unknown =>
-      readEnvFile(text).problems.map(({ line, column }) => [line, column]);
-    assert.deepEqual(at('A=1\n  hello\nB=2\n'), [[2, 3]]);
-    assert.deepEqual(at('A=1\nB="x\nC=2\n'), [[2, 3]]);
+    const problemPositions = (text: string): unknown =>
+      parseEnvFile(text).problems.map(({ line, column }) => [line, column]);
+    assert.deepEqual(problemPositions('A=1\n  hello\nB=2\n'), [[2, 3]]);
+    assert.deepEqual(problemPositions('A=1\nB="x\nC=2\n'), [[2, 3]]);
   });
 
   it('stays fast on very long lines', () => {
-    const { problems } = readEnvFile(`${'a'.repeat(100_000)}${' a'.repeat(100_000)}!`);
+    const { problems } = parseEnvFile(`${'a'.repeat(100_000)}${' a'.repeat(100_000)}!`);
     assert.equal(problems.length, 1);
-    assert.deepEqual(readEnvFile(`A=${' '.repeat(100_000)}x`).variables, { A: 'x' });
+    assert.deepEqual(parseEnvFile(`A=${' '.repeat(100_000)}x`).variables, { A: 'x' });
   });
 });

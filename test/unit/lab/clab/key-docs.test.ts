@@ -1,31 +1,31 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { format, resolveConfig } from 'prettier';
-import { keyDocs } from '../../../../src/lab/clab/key-docs.ts';
-import { nodeKeys, TABLE_DRIVERS } from '../../../../src/lab/clab/node-keys.ts';
+import { renderLabKeyDocs } from '../../../../src/lab/clab/key-docs.ts';
+import { nodeKeys, LAB_FILE_DRIVERS } from '../../../../src/lab/clab/node-keys.ts';
 import { drivers } from '../../../../src/lab/registry.ts';
 
 describe('lab key reference', () => {
   it('matches docs/reference/lab-keys.md (CHAOS_UPDATE_DOCS=1 updates it)', async () => {
     const file = new URL('../../../../docs/reference/lab-keys.md', import.meta.url).pathname;
     const style = (await resolveConfig(file)) ?? {};
-    const formatted = await format(keyDocs(), { ...style, filepath: file });
+    const formatted = await format(renderLabKeyDocs(), { ...style, filepath: file });
     if (process.env['CHAOS_UPDATE_DOCS'] !== undefined) writeFileSync(file, formatted);
     assert.equal(readFileSync(file, 'utf8'), formatted);
   });
 
   it('has a column for every driver that starts labs from files', () => {
     // a lab that runs already has been raised by containerlab itself
-    const raising = Object.keys(drivers).filter((name) => name !== 'attach');
-    assert.deepEqual([...TABLE_DRIVERS].sort(), raising.sort());
+    const labFileDrivers = Object.keys(drivers).filter((name) => name !== 'attach');
+    assert.deepEqual([...LAB_FILE_DRIVERS].sort(), labFileDrivers.sort());
   });
 
   for (const [key, use] of Object.entries(nodeKeys)) {
-    for (const driver of TABLE_DRIVERS) {
-      const said = use[driver];
-      if (!('lost' in said)) continue;
+    for (const driver of LAB_FILE_DRIVERS) {
+      const support = use[driver];
+      if (!('lost' in support)) continue;
       it(`${key}: explains why ${driver} ignores it and gives a remedy`, () => {
-        assert.match(said.lost, /^[^.]{10,}; [^.]{8,}[^.]$/);
+        assert.match(support.lost, /^[^.]{10,}; [^.]{8,}[^.]$/);
       });
     }
   }

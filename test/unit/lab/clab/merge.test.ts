@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { LabDocument } from '../../../../src/lab/clab/document.ts';
 import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
-const nodesOf = (...lines: string[]): unknown => {
+const readNodes = (...lines: string[]): unknown => {
   const text = ['name: x', 'topology:', '  nodes:', ...lines.map((line) => `    ${line}`)].join(
     '\n',
   );
@@ -13,14 +13,14 @@ const nodesOf = (...lines: string[]): unknown => {
 // what containerlab 0.79 (yaml.v2 2.4.0, strict) makes of the same texts; run, not read
 describe("aliases and '<<' in lab files", () => {
   it('accepts an alias as a whole node', () => {
-    assert.deepEqual(nodesOf('a: &a {kind: linux, exec: [ip a]}', 'b: *a'), {
+    assert.deepEqual(readNodes('a: &a {kind: linux, exec: [ip a]}', 'b: *a'), {
       a: { kind: 'linux', exec: ['ip a'] },
       b: { kind: 'linux', exec: ['ip a'] },
     });
   });
 
   it("lets the node's scalars and lists replace merged ones, and merges maps and structs", () => {
-    const nodes = nodesOf(
+    const nodes = readNodes(
       'a: &a',
       '  kind: linux',
       '  env: {A: 1}',
@@ -44,7 +44,7 @@ describe("aliases and '<<' in lab files", () => {
 
   it('lets a merge replace earlier keys, and the first merge of a list win', () => {
     assert.deepEqual(
-      nodesOf(
+      readNodes(
         'a: &a {image: one, type: t}',
         'b: &b {image: two, user: u}',
         'c: {image: own, <<: *a}',
@@ -61,7 +61,7 @@ describe("aliases and '<<' in lab files", () => {
 
   it('reads scalars like Go: octal, underscores, y and n, and fractions as integers', () => {
     assert.deepEqual(
-      nodesOf(
+      readNodes(
         'a: {startup-delay: 0x10, cpu: 1_0, memory: 010, privileged: y, healthcheck: {retries: 2.9, timeout: 010}, image: null}',
       ),
       {

@@ -3,14 +3,15 @@ import { ChaosError } from '../../../../src/errors.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const options = { environment: {}, directory: '/lab' };
-const chaos = (...packages) => `config: {vars: {chaos: {packages: [${packages.join(', ')}]}}}`;
+const packagesConfig = (...packages) =>
+  `config: {vars: {chaos: {packages: [${packages.join(', ')}]}}}`;
 
 function read(lines, more = {}) {
   const text = ['name: x', 'topology:', ...lines.map((line) => `  ${line}`), ''].join('\n');
   return readTopology(text, 'x.clab.yml', { ...options, ...more });
 }
 
-function problemsOf(lines, more) {
+function readProblems(lines, more) {
   try {
     read(lines, more);
   } catch (error) {
@@ -21,22 +22,22 @@ function problemsOf(lines, more) {
 }
 
 /** By node. */
-function packagesOf(lines) {
+function readPackagesByNode(lines) {
   return Object.fromEntries(read(lines).nodes.map(({ name, packages }) => [name, packages]));
 }
 
 describe('added packages', () => {
   it('uses the whole list of the most specific level: node, group, kind, defaults', () => {
-    const found = packagesOf([
-      `defaults: {kind: linux, image: linux, ${chaos('mtr-tiny')}}`,
-      `kinds: {linux: {${chaos('haproxy', 'keepalived')}}}`,
-      `groups: {g: {${chaos('nginx')}}, h: {config: {vars: {other: 1}}}}`,
+    const found = readPackagesByNode([
+      `defaults: {kind: linux, image: linux, ${packagesConfig('mtr-tiny')}}`,
+      `kinds: {linux: {${packagesConfig('haproxy', 'keepalived')}}}`,
+      `groups: {g: {${packagesConfig('nginx')}}, h: {config: {vars: {other: 1}}}}`,
       'nodes:',
-      `  a: {${chaos('zsh', 'bird2', 'zsh')}}`,
+      `  a: {${packagesConfig('zsh', 'bird2', 'zsh')}}`,
       '  b: {group: g}',
       '  c: {group: h}',
       '  d:',
-      `  e: {${chaos()}}`,
+      `  e: {${packagesConfig()}}`,
     ]);
     assert.deepEqual(found, {
       a: ['bird2', 'zsh'],
@@ -48,30 +49,32 @@ describe('added packages', () => {
   });
 
   it('reports config as ignored only if it has other variables', () => {
-    const lost = (config) =>
+    const ignoredKeys = (config) =>
       read([`nodes: {a: {kind: linux, image: linux, ${config}}}`]).notHonoured.map(
         ({ key }) => key,
       );
-    assert.deepEqual(lost(chaos('mtr-tiny')), []);
-    assert.deepEqual(lost('config: {vars: {chaos: {packages: [mtr-tiny]}, role: spine}}'), [
+    assert.deepEqual(ignoredKeys(packagesConfig('mtr-tiny')), []);
+    assert.deepEqual(ignoredKeys('config: {vars: {chaos: {packages: [mtr-tiny]}, role: spine}}'), [
       'config',
     ]);
   });
 
   it('rejects an unknown package and suggests a similar name', () => {
     const archive = new Set(['haproxy', 'keepalived']);
-    const lines = [`nodes: {a: {kind: linux, image: linux, ${chaos('keepalived', 'haproxi')}}}`];
-    const [problem, ...others] = problemsOf(lines, { packageNames: () => archive });
+    const lines = [
+      `nodes: {a: {kind: linux, image: linux, ${packagesConfig('keepalived', 'haproxi')}}}`,
+    ];
+    const [problem, ...others] = readProblems(lines, { packageNames: () => archive });
     assert.deepEqual(others, []);
     assert.equal(problem?.message, "Debian has no package 'haproxi'");
     assert.equal(problem.near, 'haproxy');
     assert.equal(problem.position.column, 89);
-    assert.deepEqual(problemsOf(lines), []);
+    assert.deepEqual(readProblems(lines), []);
   });
 
   it('rejects packages for containers and pulled images', () => {
-    const lines = [`nodes: {a: {kind: linux, image: 'alpine:3', ${chaos('haproxy')}}}`];
-    const messages = (more) => problemsOf(lines, more).map(({ message }) => message);
+    const lines = [`nodes: {a: {kind: linux, image: 'alpine:3', ${packagesConfig('haproxy')}}}`];
+    const messages = (more) => readProblems(lines, more).map(({ message }) => message);
     assert.deepEqual(messages({ foreignImages: true }), ['packages cannot be added to containers']);
     assert.deepEqual(messages({ isPulled: () => true }), [
       "packages cannot be added to the pulled image 'alpine:3'",
@@ -79,15 +82,15 @@ describe('added packages', () => {
   });
 
   it('ignores packages in an existing lab', () => {
-    const lines = [`nodes: {a: {kind: linux, image: linux, ${chaos('haproxy')}}}`];
+    const lines = [`nodes: {a: {kind: linux, image: linux, ${packagesConfig('haproxy')}}}`];
     assert.equal(read(lines, { isRunning: true }).nodes[0]?.packages, undefined);
   });
 
   it('warns about a daemon that is neither configured nor started', () => {
     const idle = (more) =>
-      read([`nodes: {a: {kind: linux, image: linux, ${chaos('haproxy')}${more}}}`]).notHonoured.map(
-        ({ message }) => message,
-      );
+      read([
+        `nodes: {a: {kind: linux, image: linux, ${packagesConfig('haproxy')}${more}}}`,
+      ]).notHonoured.map(({ message }) => message);
     assert.deepEqual(idle(''), [
       'haproxy is installed but not started: bind /etc/haproxy/haproxy.cfg, or start it in exec',
     ]);
@@ -97,17 +100,20 @@ describe('added packages', () => {
   });
 
   it('suggests a package when the configuration of a missing daemon is bound', () => {
-    const said = (image, target, packages = '') =>
+    const notices = (image, target, packages = '') =>
       read([
         `nodes: {a: {kind: linux, image: ${image}, binds: ['x:${target}'] ${packages}}}`,
       ]).notHonoured.map(({ message }) => message);
-    assert.deepEqual(said('keepalived', '/etc/haproxy/haproxy.cfg'), [
+    assert.deepEqual(notices('keepalived', '/etc/haproxy/haproxy.cfg'), [
       '/etc/haproxy/haproxy.cfg configures haproxy, which is not installed in the node; add it with config: {vars: {chaos: {packages: [haproxy]}}}',
     ]);
-    assert.match(said('linux', '/etc/frr').join(), /packages: \[frr\]/);
-    assert.deepEqual(said('haproxy', '/etc/haproxy/haproxy.cfg'), []);
-    assert.deepEqual(said('keepalived', '/etc/haproxy/haproxy.cfg', `, ${chaos('haproxy')}`), []);
-    assert.deepEqual(said('firewall', '/etc/frr/daemons'), []);
-    assert.deepEqual(said('linux', '/etc'), []);
+    assert.match(notices('linux', '/etc/frr').join(), /packages: \[frr\]/);
+    assert.deepEqual(notices('haproxy', '/etc/haproxy/haproxy.cfg'), []);
+    assert.deepEqual(
+      notices('keepalived', '/etc/haproxy/haproxy.cfg', `, ${packagesConfig('haproxy')}`),
+      [],
+    );
+    assert.deepEqual(notices('firewall', '/etc/frr/daemons'), []);
+    assert.deepEqual(notices('linux', '/etc'), []);
   });
 });

@@ -12,7 +12,7 @@ function read(text: string, environment: Record<string, string> = {}): Topology 
   });
 }
 
-function nodeOf(topology: Topology, name: string): TopologyNode {
+function getNode(topology: Topology, name: string): TopologyNode {
   const node = topology.nodes.find((candidate) => candidate.name === name);
   assert.ok(node);
   return node;
@@ -57,7 +57,7 @@ topology:
 
   it('inherits from group, kind and defaults, key by key', () => {
     const topology = read(inherited, { HOME: '/home/me' });
-    const r1 = nodeOf(topology, 'R1.Core');
+    const r1 = getNode(topology, 'R1.Core');
     assert.equal(topology.name, 'Lab.1');
     assert.equal(r1.image, 'quay.io/frrouting/frr:10.5.1');
     assert.equal(r1.mappedImage, 'frr');
@@ -76,7 +76,7 @@ topology:
   });
 
   it('lets the node override inherited values, and expands magic variables', () => {
-    const r2 = nodeOf(read(inherited, { HOME: '/h' }), 'r2');
+    const r2 = getNode(read(inherited, { HOME: '/h' }), 'r2');
     assert.equal(r2.env['D'], 'node');
     assert.deepEqual(r2.exec.at(-1), ['echo', 'r2', 'clab-Lab.1', '/lab/clab-Lab.1']);
     assert.deepEqual(r2.binds[1], {
@@ -90,8 +90,8 @@ topology:
   it("lets the file's sysctls override the image's", () => {
     const topology = read(inherited, { HOME: '/h' });
     // image frr: 1; defaults of the file: 0
-    assert.equal(nodeOf(topology, 'R1.Core').sysctls['net.ipv4.ip_forward'], '0');
-    assert.equal(nodeOf(topology, 'R1.Core').sysctls['net.ipv6.conf.all.forwarding'], '1');
+    assert.equal(getNode(topology, 'R1.Core').sysctls['net.ipv4.ip_forward'], '0');
+    assert.equal(getNode(topology, 'R1.Core').sysctls['net.ipv6.conf.all.forwarding'], '1');
   });
 
   it('inherits the kind from the group, and treats an undefined group as a label', () => {
@@ -412,11 +412,11 @@ topology:
       { from: '/lab/a/x.conf', to: 'lab/1/x.conf' },
       { from: '/lab/b/x.conf', to: 'lab/2/x.conf' },
     ]);
-    assert.deepEqual(nodeOf(planned.topology, 'b').binds, [
+    assert.deepEqual(getNode(planned.topology, 'b').binds, [
       { source: 'lab/0/common.conf', target: '/etc/c.conf', readOnly: true },
       { source: 'lab/2/x.conf', target: '/etc/x.conf', readOnly: false },
     ]);
-    assert.equal(nodeOf(topology, 'b').binds[1]?.source, '/lab/b/x.conf');
+    assert.equal(getNode(topology, 'b').binds[1]?.source, '/lab/b/x.conf');
   });
 
   it('warns about a misspelled group and about shell operators in exec', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { dump } from 'js-yaml';
-import { NumberText } from '../../../../src/lab/clab/document.ts';
+import { NumberLiteral } from '../../../../src/lab/clab/document.ts';
 import type { DocumentValue, LabDocument } from '../../../../src/lab/clab/document.ts';
 import { readDocument } from '../../../../src/lab/clab/read-topology.ts';
 import { writeDocument } from '../../../../src/lab/clab/write-document.ts';
@@ -29,8 +29,8 @@ describe('lab file round trip', () => {
     fc.assert(
       fc.property(anyLab, styles, (lab, style) => {
         // js-yaml writes YAML 1.2 and knows nothing of templates: what it writes may well mean something else
-        const text = dump(plain(lab), style).replaceAll('{{', '{ {').replaceAll('$', '');
-        const document = readOrNothing(text);
+        const text = dump(toPlainValue(lab), style).replaceAll('{{', '{ {').replaceAll('$', '');
+        const document = tryRead(text);
         if (document !== undefined) {
           reads += 1;
           assert.deepEqual(read(writeDocument(document)), document);
@@ -42,7 +42,7 @@ describe('lab file round trip', () => {
   });
 });
 
-function readOrNothing(text: string): LabDocument | undefined {
+function tryRead(text: string): LabDocument | undefined {
   try {
     return read(text);
   } catch {
@@ -50,9 +50,9 @@ function readOrNothing(text: string): LabDocument | undefined {
   }
 }
 
-function plain(value: DocumentValue): unknown {
-  if (value instanceof NumberText) return Number(value.text);
-  if (Array.isArray(value)) return value.map(plain);
+function toPlainValue(value: DocumentValue): unknown {
+  if (value instanceof NumberLiteral) return Number(value.text);
+  if (Array.isArray(value)) return value.map(toPlainValue);
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, plain(item)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, toPlainValue(item)]));
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { globSync } from 'tinyglobby';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
-import { imageFor } from '../../../../src/service/registry.ts';
+import { findBuiltInImage } from '../../../../src/service/registry.ts';
 
 describe('bundled labs', () => {
   const files = globSync('labs/*/*.clab.yml').sort();
@@ -19,7 +19,8 @@ describe('bundled labs', () => {
       });
       assert.deepEqual(topology.notHonoured, []);
       assert.equal(file, `labs/${topology.name}/${topology.name}.clab.yml`);
-      for (const node of topology.nodes) assert.equal(imageFor(node.image)?.exact, true, node.name);
+      for (const node of topology.nodes)
+        assert.equal(findBuiltInImage(node.image)?.exact, true, node.name);
     });
   }
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { OpenQuote, splitCommand } from '../../../../src/lab/clab/shlex.ts';
+import { UnclosedQuoteError, splitCommand } from '../../../../src/lab/clab/shlex.ts';
 
 describe('splitCommand', () => {
   const cases: readonly (readonly [string, readonly string[]])[] = [
@@ -23,15 +23,15 @@ describe('splitCommand', () => {
   it('reports the position of an unclosed quote or a trailing backslash', () => {
     assert.throws(
       () => splitCommand('echo "a'),
-      (e) => e instanceof OpenQuote && e.index === 5,
+      (e) => e instanceof UnclosedQuoteError && e.index === 5,
     );
     assert.throws(
       () => splitCommand("a 'b"),
-      (e) => e instanceof OpenQuote && e.index === 2,
+      (e) => e instanceof UnclosedQuoteError && e.index === 2,
     );
     assert.throws(
       () => splitCommand('a b\\'),
-      (e) => e instanceof OpenQuote && e.index === 3,
+      (e) => e instanceof UnclosedQuoteError && e.index === 3,
     );
   });
 });

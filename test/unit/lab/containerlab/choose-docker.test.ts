@@ -1,29 +1,33 @@
 import assert from 'node:assert/strict';
 import {
   chooseDocker,
-  type DockerAsked,
-  type DockerOffer,
-  type DockerOffers,
+  type DockerRequest,
+  type DockerAvailability,
+  type DockerAvailabilities,
 } from '../../../../src/lab/containerlab/choose-docker.ts';
 
-const works: DockerOffer = { works: true, detail: 'answers' };
-const lacks = (detail: string, ...fix: readonly string[]): DockerOffer => ({
+const available: DockerAvailability = { works: true, detail: 'answers' };
+const unavailable = (detail: string, ...fix: readonly string[]): DockerAvailability => ({
   ...{ works: false, detail },
   ...(fix.length > 0 && { fix }),
 });
 
-const all: DockerOffers = { host: works, own: works, guest: works };
-const auto: DockerAsked = { docker: 'auto', kernel: 'auto', clock: 'auto' };
+const all: DockerAvailabilities = { host: available, own: available, guest: available };
+const auto: DockerRequest = { docker: 'auto', kernel: 'auto', clock: 'auto' };
 
 describe('chooseDocker', () => {
-  const choices: readonly (readonly [Partial<DockerAsked>, Partial<DockerOffers>, string])[] = [
+  const choices: readonly (readonly [
+    Partial<DockerRequest>,
+    Partial<DockerAvailabilities>,
+    string,
+  ])[] = [
     [{}, {}, 'host'],
-    [{}, { host: lacks('no daemon answers') }, 'own'],
-    [{}, { host: lacks('no daemon answers'), own: lacks('no /proc/modules') }, 'guest'],
-    [{ kernel: 'host' }, { host: lacks('no daemon answers') }, 'own'],
+    [{}, { host: unavailable('no daemon answers') }, 'own'],
+    [{}, { host: unavailable('no daemon answers'), own: unavailable('no /proc/modules') }, 'guest'],
+    [{ kernel: 'host' }, { host: unavailable('no daemon answers') }, 'own'],
     [{ kernel: 'embedded' }, {}, 'guest'],
     [{ docker: 'own' }, {}, 'own'],
-    [{ docker: 'own' }, { own: lacks('no /proc/modules') }, 'guest'],
+    [{ docker: 'own' }, { own: unavailable('no /proc/modules') }, 'guest'],
     [{ docker: 'own', kernel: 'embedded' }, {}, 'guest'],
     [{ docker: 'host', kernel: 'host', clock: 'real' }, {}, 'host'],
   ];
@@ -35,7 +39,11 @@ describe('chooseDocker', () => {
   }
 
   it('explains the choice and why the preferred ones were skipped', () => {
-    const offers = { ...all, host: lacks('no daemon answers'), own: lacks('no /proc/modules') };
+    const offers = {
+      ...all,
+      host: unavailable('no daemon answers'),
+      own: unavailable('no /proc/modules'),
+    };
     assert.equal(
       chooseDocker(auto, offers).why,
       'a private Docker in the embedded kernel (answers); ' +
@@ -47,7 +55,7 @@ describe('chooseDocker', () => {
   it('rejects an explicit choice that is unavailable, with a fix', () => {
     const offers = {
       ...all,
-      own: lacks('dockerd is not installed', 'apt-get', 'install', '-y', 'docker.io'),
+      own: unavailable('dockerd is not installed', 'apt-get', 'install', '-y', 'docker.io'),
     };
     assert.throws(() => chooseDocker({ ...auto, docker: 'own', kernel: 'host' }, offers), {
       code: 'cannot-run-here',
@@ -55,7 +63,7 @@ describe('chooseDocker', () => {
       hint: 'apt-get install -y docker.io\n  or: --kernel embedded\n  or: --driver netns',
     });
     assert.throws(
-      () => chooseDocker({ ...auto, docker: 'host' }, { ...all, host: lacks('none') }),
+      () => chooseDocker({ ...auto, docker: 'host' }, { ...all, host: unavailable('none') }),
       {
         code: 'cannot-run-here',
         message: /the host's Docker: none$/,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { writeDocument } from '../../../../src/lab/clab/write-document.ts';
-import { deployDocument } from '../../../../src/lab/containerlab/lab-document.ts';
+import { createDeployDocument } from '../../../../src/lab/containerlab/lab-document.ts';
 
 const LAB = `
 name: pair
@@ -24,7 +24,7 @@ topology:
 
 describe('createDeployDocument', () => {
   const topology = readTopology(LAB, 'pair.clab.yml', { environment: {}, directory: '/lab' });
-  const document = deployDocument(topology, {
+  const document = createDeployDocument(topology, {
     name: 'chaos-pair',
     run: 'a1b2',
     bindSource: (node, index) => `/run/binds/${node}/${String(index)}`,

@@ -1,34 +1,34 @@
 import assert from 'node:assert/strict';
 import { address, type AddressParams } from '../../../../src/observe/address/address.ts';
 import { AddressReducer } from '../../../../src/observe/address/address-reducer.ts';
-import { addressSeen, Board, lab, linkSeen } from '../two-site-lab.ts';
+import { addressObservation, SignalRecorder, lab, linkObservation } from '../two-site-lab.ts';
 
 const PAIR = { address: '10.0.0.100', nodes: ['fw-a', 'fw-b'] };
 
-function start(params: AddressParams): { board: Board; reducer: AddressReducer } {
-  const board = new Board(address.signals('vip', params, lab));
+function start(params: AddressParams): { board: SignalRecorder; reducer: AddressReducer } {
+  const board = new SignalRecorder(address.signals('vip', params, lab));
   return { board, reducer: new AddressReducer('vip', params, lab, board.set) };
 }
 
 describe('AddressReducer', () => {
   it('leaves the totals unset until every node has reported', () => {
     const { board, reducer } = start(PAIR);
-    reducer.onAddress(addressSeen(1, 'fw-a:eth1', '10.0.0.100/24'));
+    reducer.onAddress(addressObservation(1, 'fw-a:eth1', '10.0.0.100/24'));
     assert.equal(board.get('vip.holds["fw-a"]'), true);
     assert.equal(board.get('vip.holders'), undefined);
-    reducer.onLink(linkSeen(2, 'fw-b:eth1'));
+    reducer.onLink(linkObservation(2, 'fw-b:eth1'));
     assert.equal(board.get('vip.holder'), 'fw-a');
   });
 
   it('reports two holders and no holder', () => {
     const { board, reducer } = start(PAIR);
-    reducer.onLink(linkSeen(1, 'fw-a:eth1'));
-    reducer.onLink(linkSeen(1, 'fw-b:eth1'));
-    reducer.onAddress(addressSeen(2, 'fw-a:eth1', '10.0.0.100/24'));
-    reducer.onAddress(addressSeen(3, 'fw-b:eth1', '10.0.0.100/32'));
-    reducer.onAddress(addressSeen(3, 'fw-b:eth1', '10.0.0.10/32'));
-    reducer.onAddress(addressSeen(4, 'fw-a:eth1', '10.0.0.100/24', false));
-    reducer.onLink(linkSeen(5, 'fw-b:eth1', { gone: true }));
+    reducer.onLink(linkObservation(1, 'fw-a:eth1'));
+    reducer.onLink(linkObservation(1, 'fw-b:eth1'));
+    reducer.onAddress(addressObservation(2, 'fw-a:eth1', '10.0.0.100/24'));
+    reducer.onAddress(addressObservation(3, 'fw-b:eth1', '10.0.0.100/32'));
+    reducer.onAddress(addressObservation(3, 'fw-b:eth1', '10.0.0.10/32'));
+    reducer.onAddress(addressObservation(4, 'fw-a:eth1', '10.0.0.100/24', false));
+    reducer.onLink(linkObservation(5, 'fw-b:eth1', { gone: true }));
     assert.deepEqual(board.history('vip.holders'), [[0, 1], [1, 2], [2, 3], [1, 4], [0, 5]]); // prettier-ignore
     assert.deepEqual(
       board.history('vip.holder').map(([holder]) => holder),
@@ -38,29 +38,29 @@ describe('AddressReducer', () => {
 
   it('does not count an interface without carrier', () => {
     const { board, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
-    reducer.onLink(linkSeen(1, 'fw-a:eth1'));
-    reducer.onLink(linkSeen(1, 'fw-b:eth1'));
-    reducer.onAddress(addressSeen(2, 'fw-a:eth1', 'fd00::1/64'));
-    reducer.onLink(linkSeen(3, 'fw-a:eth1', { carrier: false }));
-    reducer.onLink(linkSeen(4, 'fw-a:eth1'));
+    reducer.onLink(linkObservation(1, 'fw-a:eth1'));
+    reducer.onLink(linkObservation(1, 'fw-b:eth1'));
+    reducer.onAddress(addressObservation(2, 'fw-a:eth1', 'fd00::1/64'));
+    reducer.onLink(linkObservation(3, 'fw-a:eth1', { carrier: false }));
+    reducer.onLink(linkObservation(4, 'fw-a:eth1'));
     assert.deepEqual(board.history('vip.holders'), [[0, 1], [1, 2], [0, 3], [1, 4]]); // prettier-ignore
   });
 
   describe('without a node list', () => {
-    const hold = (reducer: AddressReducer, tS: number, end: string, present = true): void => {
-      reducer.onAddress(addressSeen(tS, end, '10.0.0.100/24', present));
+    const setAddress = (reducer: AddressReducer, tS: number, end: string, present = true): void => {
+      reducer.onAddress(addressObservation(tS, end, '10.0.0.100/24', present));
     };
-    const up = (): ReturnType<typeof start> => {
+    const startWithAllNodes = (): ReturnType<typeof start> => {
       const started = start({ address: '10.0.0.100' });
-      for (const { name } of lab.nodes) started.reducer.onLink(linkSeen(0, `${name}:eth1`));
+      for (const { name } of lab.nodes) started.reducer.onLink(linkObservation(0, `${name}:eth1`));
       return started;
     };
-    const holders = (board: Board) => board.history('vip.holders').map(([count]) => count);
+    const holders = (board: SignalRecorder) => board.history('vip.holders').map(([count]) => count);
 
     it('does not report a conflict for the same address in separate networks', () => {
-      const { board, reducer } = up();
-      hold(reducer, 1, 'fw-a:eth2');
-      hold(reducer, 2, 'fw-b:eth2');
+      const { board, reducer } = startWithAllNodes();
+      setAddress(reducer, 1, 'fw-a:eth2');
+      setAddress(reducer, 2, 'fw-b:eth2');
       assert.deepEqual(holders(board), [0, 1]);
       assert.equal(board.get('vip.holder'), null);
       assert.match(
@@ -68,25 +68,25 @@ describe('AddressReducer', () => {
         /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/,
       );
       // one network lacks it now, the other one has it: neither 1 nor 0 is true of both
-      hold(reducer, 3, 'fw-a:eth2', false);
+      setAddress(reducer, 3, 'fw-a:eth2', false);
       assert.equal(board.get('vip.holders'), null);
-      hold(reducer, 4, 'fw-b:eth2', false);
+      setAddress(reducer, 4, 'fw-b:eth2', false);
       assert.equal(board.get('vip.holders'), 0);
     });
 
     it('counts one holder when the address moves between networks', () => {
-      const { board, reducer } = up();
-      hold(reducer, 1, 'fw-a:eth2');
-      hold(reducer, 2, 'fw-a:eth2', false);
-      hold(reducer, 3, 'fw-b:eth2');
+      const { board, reducer } = startWithAllNodes();
+      setAddress(reducer, 1, 'fw-a:eth2');
+      setAddress(reducer, 2, 'fw-a:eth2', false);
+      setAddress(reducer, 3, 'fw-b:eth2');
       assert.deepEqual(holders(board), [0, 1, 0, 1]);
       assert.equal(board.get('vip.holder'), 'fw-b');
     });
 
     it('counts two holders in a bridged LAN and adds a notice', () => {
-      const { board, reducer } = up();
-      hold(reducer, 1, 'fw-a:eth1');
-      hold(reducer, 2, 'fw-b:eth1');
+      const { board, reducer } = startWithAllNodes();
+      setAddress(reducer, 1, 'fw-a:eth1');
+      setAddress(reducer, 2, 'fw-b:eth1');
       assert.deepEqual(holders(board), [0, 1, 2]);
       assert.equal(board.get('vip.holder'), 'several');
       assert.match(reducer.notices.get('together') ?? '', /counted together\. If VLANs or tunnels/);
@@ -94,17 +94,17 @@ describe('AddressReducer', () => {
 
     it('treats LANs as one network if a bridge or tunnel in a node may connect them', () => {
       const port = { bridge: 'br0', portState: 3 } as const;
-      const bridged = up();
+      const bridged = startWithAllNodes();
       for (const end of ['r1:eth1', 'r1:eth2', 'r2:eth1', 'r2:eth2'])
-        bridged.reducer.onLink(linkSeen(1, end, port));
-      const tunnelled = up();
+        bridged.reducer.onLink(linkObservation(1, end, port));
+      const tunnelled = startWithAllNodes();
       for (const end of ['r1:eth1', 'r1:vxlan0', 'r2:eth1', 'r2:vxlan0'])
-        tunnelled.reducer.onLink(linkSeen(1, end, port));
-      const onLoopback = up();
-      hold(onLoopback.reducer, 1, 'r1:lo');
+        tunnelled.reducer.onLink(linkObservation(1, end, port));
+      const onLoopback = startWithAllNodes();
+      setAddress(onLoopback.reducer, 1, 'r1:lo');
       for (const { board, reducer } of [bridged, tunnelled, onLoopback]) {
-        hold(reducer, 2, 'fw-a:eth2');
-        hold(reducer, 3, 'fw-b:eth2');
+        setAddress(reducer, 2, 'fw-a:eth2');
+        setAddress(reducer, 3, 'fw-b:eth2');
         assert.equal(board.get('vip.holder'), 'several');
         assert.equal(reducer.notices.get('apart'), undefined);
       }

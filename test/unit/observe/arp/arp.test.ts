@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { arp } from '../../../../src/observe/arp/arp.ts';
-import { CachesReducer } from '../../../../src/observe/arp/caches-reducer.ts';
+import { NeighborCacheReducer } from '../../../../src/observe/arp/caches-reducer.ts';
 import { MacTablesReducer } from '../../../../src/observe/arp/mac-tables-reducer.ts';
-import { addressSeen, Board, lab, linkSeen, S } from '../two-site-lab.ts';
+import { addressObservation, SignalRecorder, lab, linkObservation, S } from '../two-site-lab.ts';
 
 const address = '10.0.0.1';
 const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
@@ -19,61 +19,61 @@ describe('NeighborCacheReducer', () => {
   let board, reducer;
   const learn = (host, mac) =>
     reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
-  const hold = (end, present = true) =>
-    reducer.onAddress(addressSeen(1, end, `${address}/24`, present));
-  const seen = () =>
+  const setAddress = (end, present = true) =>
+    reducer.onAddress(addressObservation(1, end, `${address}/24`, present));
+  const readSignals = () =>
     ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => board.get(`gw.${name}`));
 
   beforeEach(() => {
     const nodes = ['r1', 'r2'];
-    board = new Board(arp.signals('gw', { address, nodes }, lab));
-    reducer = new CachesReducer('gw', address, nodes, board.set);
-    reducer.onLink(linkSeen(0, 'fw-a:eth1', { mac: A }));
-    reducer.onLink(linkSeen(0, 'fw-b:eth1', { mac: B }));
-    hold('fw-a:eth1');
+    board = new SignalRecorder(arp.signals('gw', { address, nodes }, lab));
+    reducer = new NeighborCacheReducer('gw', address, nodes, board.set);
+    reducer.onLink(linkObservation(0, 'fw-a:eth1', { mac: A }));
+    reducer.onLink(linkObservation(0, 'fw-b:eth1', { mac: B }));
+    setAddress('fw-a:eth1');
     for (const node of nodes) reducer.onKnown(node, 0);
     learn('r1', A);
   });
 
   it('counts a host as misled until its entry is removed, and counts the later move', () => {
-    assert.deepEqual(seen(), ['fw-a', false, 0, 0]);
-    reducer.onLink(linkSeen(1, 'fw-a:eth1', { mac: A, gone: true }));
-    assert.deepEqual(seen(), ['fw-a', false, 1, 0]);
-    hold('fw-b:eth1');
-    assert.deepEqual(seen(), ['fw-a', true, 1, 0]);
+    assert.deepEqual(readSignals(), ['fw-a', false, 0, 0]);
+    reducer.onLink(linkObservation(1, 'fw-a:eth1', { mac: A, gone: true }));
+    assert.deepEqual(readSignals(), ['fw-a', false, 1, 0]);
+    setAddress('fw-b:eth1');
+    assert.deepEqual(readSignals(), ['fw-a', true, 1, 0]);
     learn('r1', '');
-    assert.deepEqual(seen(), ['none', false, 0, 0]);
+    assert.deepEqual(readSignals(), ['none', false, 0, 0]);
     learn('r1', B);
-    assert.deepEqual(seen(), ['fw-b', false, 0, 1]);
+    assert.deepEqual(readSignals(), ['fw-b', false, 0, 1]);
   });
 
   it('reports a conflict when all hosts have cached the same spoofed MAC address', () => {
     for (const host of ['r1', 'r2']) learn(host, '02:ca:06:00:00:01');
-    assert.deepEqual(seen(), ['other', true, 2, 1]);
+    assert.deepEqual(readSignals(), ['other', true, 2, 1]);
   });
 
   it('attributes a virtual MAC address to the nodes that hold the IP address', () => {
     for (const end of ['fw-a:vrrp', 'fw-b:vrrp'])
-      reducer.onLink(linkSeen(1, end, { mac: VIRTUAL }));
+      reducer.onLink(linkObservation(1, end, { mac: VIRTUAL }));
     learn('r1', VIRTUAL);
-    hold('fw-b:vrrp');
-    assert.deepEqual(seen(), ['several', true, 0, 1]);
-    hold('fw-a:eth1', false);
-    assert.deepEqual(seen(), ['fw-b', false, 0, 1]);
+    setAddress('fw-b:vrrp');
+    assert.deepEqual(readSignals(), ['several', true, 0, 1]);
+    setAddress('fw-a:eth1', false);
+    assert.deepEqual(readSignals(), ['fw-b', false, 0, 1]);
   });
 
   it('reports unknown totals while a cache is lost, and keeps the move count unknown afterward', () => {
     reducer.onLost('r2', S);
     learn('r1', B);
-    assert.deepEqual(seen(), ['fw-b', null, null, null]);
+    assert.deepEqual(readSignals(), ['fw-b', null, null, null]);
     reducer.onKnown('r2', S);
-    assert.deepEqual(seen(), ['fw-b', true, 1, null]);
+    assert.deepEqual(readSignals(), ['fw-b', true, 1, null]);
   });
 });
 
 describe('MacTablesReducer', () => {
   it('distinguishes VLANs, and reports unknown for a switch that is not a Linux bridge', () => {
-    const board = new Board(arp.signals('l2', { mac: A }, lab));
+    const board = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
     const reducer = new MacTablesReducer('l2', { mac: A }, lab, board.set);
     const learn = (key, index) =>
       reducer.onEntry(
@@ -81,23 +81,23 @@ describe('MacTablesReducer', () => {
         { key, address: null, mac: A, index, bridge: 5, vlan: Number(key.slice(5)), present: true },
         S,
       );
-    const seen = (node) =>
+    const readSignals = (node) =>
       ['port', 'macs', 'mac-moves'].map((name) => board.get(`l2.${name}["${node}"]`));
-    reducer.onLink(linkSeen(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
-    reducer.onLink(linkSeen(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
-    reducer.onLink(linkSeen(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
+    reducer.onLink(linkObservation(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
+    reducer.onLink(linkObservation(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
+    reducer.onLink(linkObservation(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
     for (const node of ['sw-a', 'sw-b']) reducer.onKnown(node, 0);
     reducer.onBridge('sw-a', { index: 5, filtersVlans: true, present: true }, 0);
     learn('vlan 10', 1);
     learn('vlan 20', 9);
-    assert.deepEqual(seen('sw-a'), ['several', 1, 0]);
+    assert.deepEqual(readSignals('sw-a'), ['several', 1, 0]);
     learn('vlan 10', 9);
-    assert.deepEqual(seen('sw-a'), ['other', 1, 1]);
-    assert.deepEqual(seen('sw-b'), [null, null, null]);
+    assert.deepEqual(readSignals('sw-a'), ['other', 1, 1]);
+    assert.deepEqual(readSignals('sw-b'), [null, null, null]);
   });
 
   it('uses only the entries that the bridge looks up, with and without VLAN filtering', () => {
-    const board = new Board(arp.signals('l2', { mac: A }, lab));
+    const board = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
     const reducer = new MacTablesReducer('l2', { mac: A }, lab, board.set);
     const learn = (vlan, index) =>
       reducer.onEntry(
@@ -105,16 +105,16 @@ describe('MacTablesReducer', () => {
         { key: `${vlan}`, address: null, mac: A, index, bridge: 5, vlan, present: true },
         S,
       );
-    const seen = () => ['port', 'mac-moves'].map((name) => board.get(`l2.${name}["sw-a"]`));
+    const readSignals = () => ['port', 'mac-moves'].map((name) => board.get(`l2.${name}["sw-a"]`));
     for (const ifindex of [1, 2])
-      reducer.onLink(linkSeen(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
+      reducer.onLink(linkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
     reducer.onKnown('sw-a', 0);
     learn(0, 1);
     learn(1, 1);
     learn(0, 2);
-    assert.deepEqual(seen(), ['eth2', 1]);
+    assert.deepEqual(readSignals(), ['eth2', 1]);
     reducer.onBridge('sw-a', { index: 5, filtersVlans: true, present: true }, 2 * S);
     learn(0, 1);
-    assert.deepEqual(seen(), ['eth1', 1]);
+    assert.deepEqual(readSignals(), ['eth1', 1]);
   });
 });

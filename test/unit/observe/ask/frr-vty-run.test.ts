@@ -70,11 +70,11 @@ describe('FrrVty', () => {
   });
 
   it('reassembles a response that arrives in chunks, with a split trailer', async () => {
-    const pieces = [Buffer.from('{"neigh'), Buffer.from('bors":{}}\0\0'), Buffer.of(0, 0)];
+    const chunks = [Buffer.from('{"neigh'), Buffer.from('bors":{}}\0\0'), Buffer.of(0, 0)];
     server.answer = (socket) => {
       const next = (): void => {
-        const piece = pieces.shift();
-        if (piece !== undefined) socket.write(piece, () => setTimeout(next, 5));
+        const chunk = chunks.shift();
+        if (chunk !== undefined) socket.write(chunk, () => setTimeout(next, 5));
       };
       next();
     };
@@ -94,16 +94,16 @@ describe('FrrVty', () => {
   });
 
   it('returns null when no daemon is listening', async () => {
-    const nowhere = new FrrVty(() => `${server.path}-missing`);
-    assert.equal(await nowhere.query('show version'), null);
-    assert.equal(await nowhere.query('show version'), null);
+    const missingVty = new FrrVty(() => `${server.path}-missing`);
+    assert.equal(await missingVty.query('show version'), null);
+    assert.equal(await missingVty.query('show version'), null);
   });
 
   it('rejects a concurrent query, and resolves the pending query on close', async () => {
     server.answer = () => undefined;
-    const asked = vty.query('show version');
+    const pending = vty.query('show version');
     await assert.rejects(async () => vty.query('again'), /already in progress/);
     vty.close();
-    assert.equal(await asked, null);
+    assert.equal(await pending, null);
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { splitObjects } from '../../../../src/observe/ask/json-objects.ts';
+import { splitJsonObjects } from '../../../../src/observe/ask/json-objects.ts';
 
 describe('splitJsonObjects', () => {
   it('finds the same objects for every split position, including strings with braces and quotes', () => {
@@ -8,8 +8,8 @@ describe('splitJsonObjects', () => {
     );
     const stream = objects.join('');
     for (let at = 0; at <= stream.length; at += 1) {
-      const first = splitObjects(stream.slice(0, at));
-      const second = splitObjects(first.rest + stream.slice(at));
+      const first = splitJsonObjects(stream.slice(0, at));
+      const second = splitJsonObjects(first.rest + stream.slice(at));
       assert.deepEqual([...first.objects, ...second.objects, second.rest], [...objects, '']);
     }
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { startPolling } from '../../../../src/observe/ask/polling-run.ts';
 
-interface Asked {
+interface PollSimulation {
   readonly silentFrom: number;
   readonly polls: number;
   /** then it answers after all */
@@ -11,18 +11,24 @@ interface Asked {
 }
 
 /** Daemons that answer at once, or owe their answer from a poll on until they are given up. */
-async function asked({ silentFrom, polls, lateAt, isRound = true, several }: Asked) {
-  const told: string[] = [];
+async function simulatePolling({
+  silentFrom,
+  polls,
+  lateAt,
+  isRound = true,
+  several,
+}: PollSimulation) {
+  const events: string[] = [];
   let now = 0;
   let tick = (): void => undefined;
-  let answer = (_: { name: string } | null): void => undefined;
+  let respond = (_: { name: string } | null): void => undefined;
   const open = (name: string) => ({
-    ask: () =>
+    query: () =>
       name === 'b' && now >= silentFrom && now < (lateAt ?? Infinity)
-        ? new Promise<{ name: string } | null>((resolve) => (answer = resolve))
+        ? new Promise<{ name: string } | null>((resolve) => (respond = resolve))
         : Promise.resolve({ name }),
-    ...(isRound && { drop: () => answer(null) }),
-    close: () => answer(null),
+    ...(isRound && { drop: () => respond(null) }),
+    close: () => respond(null),
   });
   const watch = startPolling(
     {
@@ -31,66 +37,78 @@ async function asked({ silentFrom, polls, lateAt, isRound = true, several }: Ask
       open: (node) => open(node as unknown as string),
       reducer: {
         several,
-        onAnswer(node, seen, tNs, sinceNs) {
-          if (seen === null) told.push(`${node} silent since ${sinceNs}, told at ${tNs}`);
-          else if (!isRound) told.push(`${node} at ${tNs}`);
+        onAnswer(node, response, tNs, sinceNs) {
+          if (response === null) events.push(`${node} silent since ${sinceNs}, told at ${tNs}`);
+          else if (!isRound) events.push(`${node} at ${tNs}`);
         },
         ...(isRound && {
           onRound: (tNs: number, sinceNs: number) =>
-            void told.push(`round of ${sinceNs} at ${tNs}`),
+            void events.push(`round of ${sinceNs} at ${tNs}`),
         }),
       },
     },
     {
       id: 'db',
       lab: { node: (name: string) => name },
-      room: { now: () => now },
+      linkNamespace: { now: () => now },
       beforeTimeline: () => undefined,
       every: (_: number, body: () => void) => (tick = body),
-      emit: (tNs: number, { message }: { message: string }) => told.push(`${tNs}: ${message}`),
+      emit: (tNs: number, { message }: { message: string }) => events.push(`${tNs}: ${message}`),
     } as unknown as Parameters<typeof startPolling>[1],
   );
   for (now = 1; now <= polls; now += 1) {
-    if (now === lateAt) answer({ name: 'b' });
+    if (now === lateAt) respond({ name: 'b' });
     tick();
     await new Promise(setImmediate);
   }
-  const because = watch.explain?.('db.leader');
+  const explanation = watch.explain?.('db.leader');
   await watch.stop();
-  return { told, because };
+  return { told: events, because: explanation };
 }
 
 describe('startPolling', () => {
   it('reports since when a member has not responded, and explains the unknown signal', async () => {
-    const { told, because } = await asked({ silentFrom: 3, polls: 7 });
-    assert.deepEqual(told.slice(0, 4), [
+    const { told: events, because: explanation } = await simulatePolling({
+      silentFrom: 3,
+      polls: 7,
+    });
+    assert.deepEqual(events.slice(0, 4), [
       'round of 1 at 1',
       'round of 2 at 2',
       'b silent since 3, told at 6',
       'round of 3 at 6',
     ]);
-    assert.deepEqual(because, ['b does not respond']);
+    assert.deepEqual(explanation, ['b does not respond']);
   });
 
   it('reports an overdue response at the end of a run', async () => {
-    const { told } = await asked({ silentFrom: 3, polls: 4 });
-    assert.deepEqual(told.slice(2), ['b silent since 3, told at 5', 'round of 3 at 5']);
+    const { told: events } = await simulatePolling({ silentFrom: 3, polls: 4 });
+    assert.deepEqual(events.slice(2), ['b silent since 3, told at 5', 'round of 3 at 5']);
   });
 
   it('does not treat a pending response as missing', async () => {
-    assert.deepEqual((await asked({ silentFrom: 3, polls: 3 })).told.length, 2);
+    assert.deepEqual((await simulatePolling({ silentFrom: 3, polls: 3 })).told.length, 2);
   });
 
   it('warns once that the polled daemons do not belong together', async () => {
     const several = 'a and b are different clusters';
-    const { told, because } = await asked({ silentFrom: 9, polls: 2, several });
-    assert.deepEqual(told, ['round of 1 at 1', `1: db: ${several}`, 'round of 2 at 2']);
-    assert.deepEqual(because, [several]);
+    const { told: events, because: explanation } = await simulatePolling({
+      silentFrom: 9,
+      polls: 2,
+      several,
+    });
+    assert.deepEqual(events, ['round of 1 at 1', `1: db: ${several}`, 'round of 2 at 2']);
+    assert.deepEqual(explanation, [several]);
   });
 
   it('polls each daemon independently without rounds, and accepts a late response', async () => {
-    const { told } = await asked({ silentFrom: 2, lateAt: 6, polls: 7, isRound: false });
-    assert.deepEqual(told, [
+    const { told: events } = await simulatePolling({
+      silentFrom: 2,
+      lateAt: 6,
+      polls: 7,
+      isRound: false,
+    });
+    assert.deepEqual(events, [
       ...['a at 1', 'b at 1', 'a at 2', 'a at 3', 'a at 4'],
       ...['b silent since 2, told at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
     ]);

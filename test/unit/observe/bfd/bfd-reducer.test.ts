@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
 import { BfdReducer } from '../../../../src/observe/bfd/bfd-reducer.ts';
 import { bfd } from '../../../../src/observe/bfd/bfd.ts';
-import { addressSeen, Board, lab, S } from '../two-site-lab.ts';
+import { addressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
 
-const session = (neighbor, more = {}) => ({
+const session = (neighbor, overrides = {}) => ({
   ...{ name: neighbor, neighbor, interface: '', state: 'up' },
-  ...{ detectionTimeNs: S, diagnostic: 'none', ...more },
+  ...{ detectionTimeNs: S, diagnostic: 'none', ...overrides },
 });
 
 describe('BfdReducer', () => {
   let board, reducer;
-  const whole = () => [board.get('fast.sessions'), board.get('fast.up')];
+  const readTotals = () => [board.get('fast.sessions'), board.get('fast.up')];
   beforeEach(() => {
     const params = { nodes: ['r1', 'r2'], poll: S };
-    board = new Board(bfd.signals('fast', params, lab));
+    board = new SignalRecorder(bfd.signals('fast', params, lab));
     reducer = new BfdReducer('fast', params, lab, board.set);
-    reducer.onAddress(addressSeen(0, 'r1:eth2', '10.0.12.1/30'));
-    reducer.onAddress(addressSeen(0, 'r2:eth2', '10.0.12.2/30'));
+    reducer.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/30'));
+    reducer.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/30'));
     reducer.onAnswer('r1', [session('10.0.12.2'), session('10.0.9.9')], S);
     reducer.onAnswer('r2', [session('10.0.12.1')], S);
   });
 
   it('counts a session while both ends have it, and resets flaps when the lab is ready', () => {
-    assert.deepEqual(whole(), [2, true]);
+    assert.deepEqual(readTotals(), [2, true]);
     reducer.onAnswer('r2', [session('10.0.12.1', { state: 'down' })], 2 * S);
-    assert.deepEqual(whole(), [1, false]);
+    assert.deepEqual(readTotals(), [1, false]);
     reducer.forgetFlaps(3 * S);
     assert.deepEqual(board.history('fast.flaps["r2","r1"]'), [[0, 1], [1, 2], [0, 3]]); // prettier-ignore
   });
@@ -47,30 +47,30 @@ describe('BfdReducer', () => {
     assert.deepEqual([flapsAfter(4), flapsAfter(6)], [null, null]);
   });
 
-  for (const [answer, expected] of [
+  for (const [response, expected] of [
     ['down', 'daemon-down'],
     [[session('10.0.12.1', { state: 'admin-down' })], 'admin-down'],
     [[], null],
   ]) {
     it(`reports the diagnostic ${expected} when the daemon gives none`, () => {
-      reducer.onAnswer('r2', answer, 2 * S);
+      reducer.onAnswer('r2', response, 2 * S);
       assert.equal(board.get('fast.diagnostic["r2","r1"]'), expected);
     });
   }
 
   it('counts a removed session as missing until another replaces it', () => {
     reducer.onAnswer('r1', [session('10.0.12.2')], 2 * S);
-    assert.deepEqual(whole(), [1, false]);
+    assert.deepEqual(readTotals(), [1, false]);
     const successor = session('10.0.9.9', { name: 'on eth3', target: '10.0.9.9' });
     reducer.onAnswer('r1', [session('10.0.12.2'), successor], 3 * S);
-    assert.deepEqual(whole(), [2, true]);
+    assert.deepEqual(readTotals(), [2, true]);
   });
 });
 
 describe('BfdReducer with parallel links to one address', () => {
   it('counts the session on one link as missing while the other stays up', () => {
     const params = { nodes: ['r1'], poll: S };
-    const board = new Board(bfd.signals('fast', params, lab));
+    const board = new SignalRecorder(bfd.signals('fast', params, lab));
     const reducer = new BfdReducer('fast', params, lab, board.set);
     const on = (name) => session('10.0.9.9', { name, target: '10.0.9.9', interface: name });
     reducer.onAnswer('r1', [on('eth2'), on('eth3')], S);

@@ -6,10 +6,10 @@ const upSince = (since) =>
 
 describe('BIRD BFD sessions', () => {
   it('are unknown if a row has an unknown state or format', () => {
-    const answer = upSince('22:13:20.999');
-    assert.throws(() => birdBfd.table.parse(answer.replace('Up', 'Drained')), /state 'Drained'/);
+    const response = upSince('22:13:20.999');
+    assert.throws(() => birdBfd.table.parse(response.replace('Up', 'Drained')), /state 'Drained'/);
     assert.throws(
-      () => birdBfd.table.parse(answer.replace('0.900', '0.900 echo')),
+      () => birdBfd.table.parse(response.replace('0.900', '0.900 echo')),
       /unknown format/,
     );
   });

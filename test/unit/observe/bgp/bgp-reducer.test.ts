@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { BgpReducer } from '../../../../src/observe/bgp/bgp-reducer.ts';
 import { bgp } from '../../../../src/observe/bgp/bgp.ts';
 import { parseBgpSessions } from '../../../../src/observe/bgp/frr-bgp.ts';
-import { addressSeen, Board, lab, linkSeen, S } from '../two-site-lab.ts';
+import { addressObservation, SignalRecorder, lab, linkObservation, S } from '../two-site-lab.ts';
 
 /** FRR 8.4.4 and 10.3, shortened: both answer with these keys */
-function answer(neighbors: Readonly<Record<string, readonly [state: string, ...ends: unknown[]]>>) {
+function createSessions(
+  neighbors: Readonly<Record<string, readonly [state: string, ...ends: unknown[]]>>,
+) {
   const lines = Object.entries(neighbors).map(([name, [bgpState, ...ends]]) => {
     const [hostLocal = 'Unknown', portLocal = -1, hostForeign = 'Unknown', portForeign = -1] = ends;
     return [name, { remoteAs: 65002, bgpState, hostLocal, portLocal, hostForeign, portForeign }];
@@ -16,18 +18,18 @@ function answer(neighbors: Readonly<Record<string, readonly [state: string, ...e
   return sessions;
 }
 
-const R1 = answer({ '10.0.12.2': ['Established', '10.0.12.1', 179, '10.0.12.2', 38800] });
-const R2 = answer({ '10.0.12.1': ['Established', '10.0.12.2', 38800, '10.0.12.1', 179] });
+const R1 = createSessions({ '10.0.12.2': ['Established', '10.0.12.1', 179, '10.0.12.2', 38800] });
+const R2 = createSessions({ '10.0.12.1': ['Established', '10.0.12.2', 38800, '10.0.12.1', 179] });
 
 function start(nodes?: readonly string[]) {
   const params = { nodes, poll: S };
-  const board = new Board(bgp.signals('core', params, lab));
+  const board = new SignalRecorder(bgp.signals('core', params, lab));
   const reasons = new Map();
   const core = new BgpReducer('core', params, lab, board.set, (key, reason) =>
     reasons.set(key, reason),
   );
-  core.onAddress(addressSeen(0, 'r1:eth2', '10.0.12.1/30'));
-  core.onAddress(addressSeen(0, 'r2:eth2', '10.0.12.2/30'));
+  core.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/30'));
+  core.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/30'));
   return { board, core, reasons };
 }
 
@@ -44,7 +46,7 @@ describe('BgpReducer', () => {
     const { board, core } = start();
     core.onAnswer('r1', R1, 1 * S);
     assert.equal(board.get('core.sessions'), null);
-    core.onAnswer('r2', answer({ '10.0.12.1': ['OpenConfirm'] }), 1 * S);
+    core.onAnswer('r2', createSessions({ '10.0.12.1': ['OpenConfirm'] }), 1 * S);
     assert.equal(board.get('core.sessions'), 0);
     assert.equal(board.get('core.state["r2","r1"]'), 'openconfirm');
     core.onAnswer('r2', R2, 2 * S);
@@ -56,14 +58,16 @@ describe('BgpReducer', () => {
     const { board, core } = start();
     core.onAnswer('r1', R1, 1 * S);
     const next = ['Established', '10.0.12.2', 40000, '10.0.12.1', 179] as const;
-    core.onAnswer('r2', answer({ '10.0.12.1': next }), 1 * S);
+    core.onAnswer('r2', createSessions({ '10.0.12.1': next }), 1 * S);
     assert.equal(board.get('core.sessions'), 0);
     assert.equal(board.get('core.established'), false);
   });
 
   it('counts the sessions of a dead or starting daemon as missing', () => {
     const { board, core } = start(['r1', 'r2']);
-    const outside = answer({ '10.0.9.9': ['Established', '10.0.9.1', 179, '10.0.9.9', 41000] });
+    const outside = createSessions({
+      '10.0.9.9': ['Established', '10.0.9.1', 179, '10.0.9.9', 41000],
+    });
     core.onAnswer('r1', R1, 1 * S);
     core.onAnswer('r2', [...R2, ...outside], 1 * S);
     assert.equal(board.get('core.sessions'), 2);
@@ -102,11 +106,11 @@ describe('BgpReducer', () => {
 
   it('resolves an interface to its remote node, and a duplicate address to the adjacent node', () => {
     const { board, core } = start();
-    core.onAnswer('r1', answer({ eth2: ['Idle'] }), 1 * S);
+    core.onAnswer('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'idle');
     for (const end of ['client-a:eth1', 'r2:eth3'])
-      core.onAddress(addressSeen(1, end, '10.0.9.2/30'));
-    core.onAnswer('r1', answer({ '10.0.9.2': ['Active'] }), 2 * S);
+      core.onAddress(addressObservation(1, end, '10.0.9.2/30'));
+    core.onAnswer('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'active');
   });
 });
@@ -147,25 +151,25 @@ describe('BgpReducer with dynamic neighbors', () => {
 describe('BgpReducer with the same address on two nodes', () => {
   const inVrf = (vrf: string) =>
     parseBgpSessions(JSON.stringify({ [vrf]: { '10.0.9.2': { bgpState: 'Established' } } }));
-  function startWithTwins() {
+  function startWithDuplicateAddress() {
     const started = start(['r1', 'r2']);
     for (const end of ['fw-a:eth2', 'r2:eth3'])
-      started.core.onAddress(addressSeen(0, end, '10.0.9.2/30'));
+      started.core.onAddress(addressObservation(0, end, '10.0.9.2/30'));
     started.core.onAnswer('r2', [], 0);
     return started;
   }
 
   it('finds the peer by the VRF of the session', () => {
-    const { board, core } = startWithTwins();
-    core.onLink(linkSeen(0, 'r1:eth1', { bridge: 'red' }));
-    core.onLink(linkSeen(0, 'r1:eth3', { bridge: 'blue' }));
+    const { board, core } = startWithDuplicateAddress();
+    core.onLink(linkObservation(0, 'r1:eth1', { bridge: 'red' }));
+    core.onLink(linkObservation(0, 'r1:eth3', { bridge: 'blue' }));
     core.onAnswer('r1', inVrf('red'), S);
     core.onAnswer('r1', inVrf('blue'), 2 * S);
     assert.deepEqual(board.history('core.state["r1","r2"]'), [['none', 1], ['established', 2]]); // prettier-ignore
   });
 
   it('is unknown if nothing distinguishes the two nodes, and names both', () => {
-    const { board, core, reasons } = startWithTwins();
+    const { board, core, reasons } = startWithDuplicateAddress();
     core.onAnswer('r1', inVrf('default'), S);
     const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) =>
       board.get(`core.${name}`),
@@ -197,13 +201,13 @@ describe('bgp observer', () => {
 
 describe('bgp observer prefix', () => {
   it('is rejected if it has host bits', () => {
-    const refuse = (prefix) => bgp.refuse({ prefix, poll: S }, lab);
-    assert.deepEqual(refuse('10.5.0.1/24'), {
+    const validate = (prefix) => bgp.refuse({ prefix, poll: S }, lab);
+    assert.deepEqual(validate('10.5.0.1/24'), {
       path: ['prefix'],
       message: "'10.5.0.1/24' has host bits set",
       expected: '10.5.0.0/24 or 10.5.0.1/32',
     });
-    assert.equal(refuse('fd00::1/64').expected, 'fd00::/64 or fd00::1/128');
-    assert.equal(refuse('FD00:0::/64'), undefined);
+    assert.equal(validate('fd00::1/64').expected, 'fd00::/64 or fd00::1/128');
+    assert.equal(validate('FD00:0::/64'), undefined);
   });
 });

@@ -6,13 +6,13 @@ const instance = (name, state, neighbor) =>
 
 describe('BIRD BGP sessions', () => {
   it('are dynamic if their neighbor is in a range that BIRD listens for', () => {
-    const answer = [
+    const response = [
       instance('listener', 'Passive', 'range:   fe80::/64'),
       instance('dynbgp1', 'Active', 'address: fe80::2%eth1'),
       instance('uplink', 'Down', 'address: 10.0.0.2'),
     ].join('\n');
     assert.deepEqual(
-      birdBgp.table.parse(answer).map((row) => [row.name, row.interface, row.isDynamic]),
+      birdBgp.table.parse(response).map((row) => [row.name, row.interface, row.isDynamic]),
       [
         ['dynbgp1', 'eth1', true],
         ['uplink', undefined, false],

@@ -10,7 +10,7 @@ const route = (head, type, asPath?) =>
     ...(asPath ? [`\tBGP.as_path: ${asPath}`] : []),
   ].join('\n');
 const table = (name, ...routes) => `Table ${name}:\n${PREFIX}${routes.join('\n')}\n`;
-const answer = (...routes) => table('master4', ...routes);
+const defaultTable = (...routes) => table('master4', ...routes);
 const second = route('  unicast [b 12:00:00.000] (100) [AS7i]', 'BGP', '4 5 6 7');
 const ospf = route('  unicast [core 12:00:00.000] * I (150/10) [10.0.0.9]', 'OSPF');
 
@@ -42,7 +42,7 @@ const session = (state, ...lines) =>
     '',
   ].join('\n');
 
-function read(routes, { vrf = undefined, protocols = session('Established') } = {}) {
+function readRoute(routes, { vrf = undefined, protocols = session('Established') } = {}) {
   const { query } = new BirdRouteReader({ prefix: PREFIX, vrf });
   return query(async (command) => (command.startsWith('show route') ? routes : protocols));
 }
@@ -59,34 +59,37 @@ describe('BirdRouteReader', () => {
       'BGP',
       '1',
     );
-    const found = await read(answer(best, second, unreachable));
+    const found = await readRoute(defaultTable(best, second, unreachable));
     assert.equal(found.paths, 2);
     assert.deepEqual(found.best, { neighbor: { address: '10.9.9.9' }, asPathLength: 2 });
   });
 
   it('does not guess the best of several paths when an OSPF route hides it', async () => {
-    assert.equal((await read(answer(ospf))).paths, 0);
-    assert.equal((await read(answer(ospf, second))).best.neighbor.address, '10.0.0.2');
-    await assert.rejects(read(answer(ospf, second, second)), /hides its best BGP path/);
+    assert.equal((await readRoute(defaultTable(ospf))).paths, 0);
+    assert.equal((await readRoute(defaultTable(ospf, second))).best.neighbor.address, '10.0.0.2');
+    await assert.rejects(readRoute(defaultTable(ospf, second, second)), /hides its best BGP path/);
   });
 
   it('rejects an error, an unknown source and a path without an AS path', async () => {
-    await assert.rejects(read('syntax error, unexpected END'), /unknown format/);
-    await assert.rejects(read(answer(second.replace('BGP univ', 'L3VPN univ'))), /'L3VPN'/);
-    await assert.rejects(read(BIRD_3.replace('bgp_path', 'bgp_route')), /unknown format/);
+    await assert.rejects(readRoute('syntax error, unexpected END'), /unknown format/);
+    await assert.rejects(
+      readRoute(defaultTable(second.replace('BGP univ', 'L3VPN univ'))),
+      /'L3VPN'/,
+    );
+    await assert.rejects(readRoute(BIRD_3.replace('bgp_path', 'bgp_route')), /unknown format/);
   });
 
   it('reads the output of BIRD 3', async () => {
-    const { paths, stalePaths, best } = await read(BIRD_3);
+    const { paths, stalePaths, best } = await readRoute(BIRD_3);
     assert.deepEqual([paths, stalePaths, best.asPathLength], [1, 0, 1]);
     assert.equal(best.neighbor.address, '10.0.3.1');
     const none = 'Table master4:\n\nTable master6:\nNetwork not found';
-    assert.deepEqual(await read(none), { paths: 0, stalePaths: 0 });
+    assert.deepEqual(await readRoute(none), { paths: 0, stalePaths: 0 });
   });
 
   it('counts the paths that graceful restart and LLGR retain', async () => {
     const restart = '    Neighbor graceful restart active';
-    const stale = async (routes, protocols) => (await read(routes, { protocols })).stalePaths;
+    const stale = async (routes, protocols) => (await readRoute(routes, { protocols })).stalePaths;
     assert.equal(await stale(BIRD_3, session('Active', restart)), 1);
     assert.equal(await stale(BIRD_3, session('Established', restart)), null);
     assert.equal(await stale(BIRD_3.replace('(100)', '(100s)'), session('Established')), 1);
@@ -94,9 +97,10 @@ describe('BirdRouteReader', () => {
 
   it('finds the table of a VRF, and requires `vrf` if the prefix is only in that table', async () => {
     const routes = table('t_green', second);
-    for (const vrf of ['green', 't_green']) assert.equal((await read(routes, { vrf })).paths, 1);
-    assert.equal((await read(routes, { vrf: 'default' })).paths, 0);
-    await assert.rejects(read(routes), /only in the table 't_green'/);
-    await assert.rejects(read(routes, { vrf: 'gren' }), /named 'gren'/);
+    for (const vrf of ['green', 't_green'])
+      assert.equal((await readRoute(routes, { vrf })).paths, 1);
+    assert.equal((await readRoute(routes, { vrf: 'default' })).paths, 0);
+    await assert.rejects(readRoute(routes), /only in the table 't_green'/);
+    await assert.rejects(readRoute(routes, { vrf: 'gren' }), /named 'gren'/);
   });
 });

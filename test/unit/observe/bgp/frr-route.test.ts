@@ -11,11 +11,11 @@ const LEARNED = {
   nexthops: [{ ip: '10.0.1.1', afi: 'ipv4' }],
   peer: { peerId: '10.0.9.9', routerId: '0.0.0.1', type: 'external' },
 };
-const OWN = { ...LEARNED, sourced: true, local: true, peer: { peerId: '0.0.0.0' } };
-const leakedFrom = (nhVrfName) => ({ ...OWN, nhVrfName });
+const LOCAL = { ...LEARNED, sourced: true, local: true, peer: { peerId: '0.0.0.0' } };
+const leakedFrom = (nhVrfName) => ({ ...LOCAL, nhVrfName });
 
 /** @param tables the paths of each VRF, and of the VPN table */
-function reader(vrf?) {
+function createReader(vrf?) {
   const { query } = new FrrRouteReader({ prefix: PREFIX, vrf });
   return ({ vpn, ...tables }) =>
     query(async (command) => {
@@ -28,32 +28,34 @@ function reader(vrf?) {
 
 describe('FrrRouteReader', () => {
   it('does not count invalid, dampened, history or removed paths', async () => {
-    const marks = [
+    const variants = [
       { valid: false },
       { dampeningSuppressed: true },
       { valid: undefined, dampeningHistoryEntry: true },
       { removed: true },
     ];
-    const paths = marks.map((mark) => ({ ...LEARNED, ...mark }));
-    assert.deepEqual(await reader()({ default: paths }), { paths: 0, stalePaths: 0 });
+    const paths = variants.map((variant) => ({ ...LEARNED, ...variant }));
+    assert.deepEqual(await createReader()({ default: paths }), { paths: 0, stalePaths: 0 });
   });
 
   it('counts stale paths, which stay in use', async () => {
-    const marks = [{ stale: true }, { community: { string: '1:1 llgr-stale' } }, {}];
-    const found = await reader()({ default: marks.map((mark) => ({ ...LEARNED, ...mark })) });
+    const variants = [{ stale: true }, { community: { string: '1:1 llgr-stale' } }, {}];
+    const found = await createReader()({
+      default: variants.map((variant) => ({ ...LEARNED, ...variant })),
+    });
     assert.deepEqual([found.paths, found.stalePaths], [3, 2]);
   });
 
   it('does not treat the stale path of an unnumbered neighbor as local', async () => {
     for (const peerId of ['0.0.0.0', '(unspec)']) {
       const path = { ...LEARNED, stale: true, peer: { peerId, interface: 'eth1' } };
-      const { neighbor } = (await reader()({ default: [path] })).best;
+      const { neighbor } = (await createReader()({ default: [path] })).best;
       assert.deepEqual([neighbor.address, neighbor.interface], [undefined, 'eth1']);
     }
   });
 
   it('follows a leaked path to its sender, in a VRF or in the VPN table', async () => {
-    const fromVrf = await reader()({
+    const fromVrf = await createReader()({
       default: [leakedFrom('red')],
       red: [{ ...LEARNED, stale: true }],
     });
@@ -62,21 +64,21 @@ describe('FrrRouteReader', () => {
       ['10.0.9.9', 'red'],
     );
     assert.equal(fromVrf.stalePaths, 1);
-    const fromVpn = await reader('red')({
+    const fromVpn = await createReader('red')({
       default: [],
       red: [leakedFrom('default')],
       vpn: [LEARNED],
     });
     assert.equal(fromVpn.best.neighbor.address, '10.0.9.9');
     assert.equal(
-      (await reader()({ default: [leakedFrom('red')], red: [OWN] })).best.neighbor,
+      (await createReader()({ default: [leakedFrom('red')], red: [LOCAL] })).best.neighbor,
       null,
     );
   });
 
   it('keeps the sender of a leaked path that outlives its original, and does not guess one', async () => {
     const orphan = { default: [leakedFrom('red')], red: [] };
-    const read = reader();
+    const read = createReader();
     await assert.rejects(read(orphan), /leaked from the VRF 'red'/);
     await read({ ...orphan, red: [LEARNED] });
     assert.equal((await read(orphan)).best.neighbor.address, '10.0.9.9');
@@ -84,18 +86,18 @@ describe('FrrRouteReader', () => {
 
   it('requires `vrf` if the prefix has only ever been in another VRF', async () => {
     const onlyRed = { default: [], red: [LEARNED] };
-    const read = reader();
+    const read = createReader();
     await assert.rejects(read(onlyRed), /only in the VRF 'red'/);
     await read({ ...onlyRed, default: [LEARNED] });
     assert.equal((await read(onlyRed)).paths, 0);
-    assert.equal((await reader('default')(onlyRed)).paths, 0);
-    await assert.rejects(reader('rde')(onlyRed), /no BGP instance in the VRF 'rde'/);
+    assert.equal((await createReader('default')(onlyRed)).paths, 0);
+    await assert.rejects(createReader('rde')(onlyRed), /no BGP instance in the VRF 'rde'/);
   });
 
   it('does not treat an unknown response as an empty table', async () => {
     const { query } = new FrrRouteReader({ prefix: PREFIX, vrf: undefined });
-    const ask = async (command) =>
+    const sendCommand = async (command) =>
       command.includes('vrfs') ? '{"vrfs":{"default":{}}}' : '{"routes":[]}';
-    await assert.rejects(query(ask), /unknown format/);
+    await assert.rejects(query(sendCommand), /unknown format/);
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { TCP_STATE } from '../../../../src/observe/conntrack/connection-seen.ts';
 import { ConntrackReducer } from '../../../../src/observe/conntrack/conntrack-reducer.ts';
 import { conntrack } from '../../../../src/observe/conntrack/conntrack.ts';
-import { addressSeen, Board, lab, S } from '../two-site-lab.ts';
+import { addressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const { SYN_SENT, ESTABLISHED, FIN_WAIT, CLOSE } = TCP_STATE;
 const params = { pair: ['fw-a', 'fw-b'], poll: S };
@@ -28,107 +28,108 @@ describe('conntrack', () => {
 
 describe('ConntrackReducer', () => {
   let board, reducer;
-  const tell = (tS, node, more = {}) => reducer.onEntry(node, { ...SESSION, ...more }, tS * S);
-  const leave = (tS, node, flows, isComplete = true) =>
+  const reportEntry = (tS, node, overrides = {}) =>
+    reducer.onEntry(node, { ...SESSION, ...overrides }, tS * S);
+  const reportEgress = (tS, node, flows, isComplete = true) =>
     reducer.onLeaving(node, { flows: new Set(flows), isComplete }, tS * S);
-  const seen = (...names) => names.map((name) => board.get(`ct.${name}`));
+  const readSignals = (...names) => names.map((name) => board.get(`ct.${name}`));
 
   beforeEach(() => {
-    board = new Board(conntrack.signals('ct', params, lab));
+    board = new SignalRecorder(conntrack.signals('ct', params, lab));
     reducer = new ConntrackReducer('ct', params, lab, board.set);
     for (const node of params.pair) reducer.onKnown(node, 0);
   });
 
   it('increases the lag at each poll until the session is synchronized', () => {
-    tell(1, 'fw-a');
+    reportEntry(1, 'fw-a');
     reducer.onKnown('fw-a', 2 * S);
-    tell(2.5, 'fw-b');
+    reportEntry(2.5, 'fw-b');
     assert.deepEqual(board.history('ct.lag').slice(-3), [[S, 1], [1.5 * S, 2], [0, 2.5]]); // prettier-ignore
     assert.deepEqual(board.history('ct.missing').slice(-2), [[1, 1], [0, 2.5]]); // prettier-ignore
   });
 
   it('counts a flushed session as missing, but not an ended session', () => {
-    for (const node of params.pair) tell(1, node);
-    tell(2, 'fw-a', { present: false });
-    assert.deepEqual(seen('missing'), [1]);
-    tell(3, 'fw-a', { tcpState: FIN_WAIT });
-    tell(4, 'fw-a', { present: false });
-    assert.deepEqual(seen('missing'), [0]);
+    for (const node of params.pair) reportEntry(1, node);
+    reportEntry(2, 'fw-a', { present: false });
+    assert.deepEqual(readSignals('missing'), [1]);
+    reportEntry(3, 'fw-a', { tcpState: FIN_WAIT });
+    reportEntry(4, 'fw-a', { present: false });
+    assert.deepEqual(readSignals('missing'), [0]);
   });
 
   it('does not treat the leftover of an earlier connection as a synchronized session', () => {
-    for (const node of params.pair) tell(1, node, { tcpState: FIN_WAIT });
-    tell(2, 'fw-a', { tcpState: SYN_SENT, isByPacket: true });
-    tell(2, 'fw-a');
-    tell(3, 'fw-b', { tcpState: FIN_WAIT });
-    assert.deepEqual(seen('missing'), [1]);
+    for (const node of params.pair) reportEntry(1, node, { tcpState: FIN_WAIT });
+    reportEntry(2, 'fw-a', { tcpState: SYN_SENT, isByPacket: true });
+    reportEntry(2, 'fw-a');
+    reportEntry(3, 'fw-b', { tcpState: FIN_WAIT });
+    assert.deepEqual(readSignals('missing'), [1]);
   });
 
   it('ignores connections to a prefix while a firewall has a local route for it', () => {
     reducer.onLocalRoutes('fw-b', ['fd00::/64', '10.0.2.0/24']);
-    tell(1, 'fw-a');
-    assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
+    reportEntry(1, 'fw-a');
+    assert.deepEqual(readSignals('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
     reducer.onLocalRoutes('fw-b', ['10.0.3.0/24']);
-    tell(2, 'fw-a', { key: 'later' });
-    assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [2, 1, 1]);
+    reportEntry(2, 'fw-a', { key: 'later' });
+    assert.deepEqual(readSignals('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [2, 1, 1]);
   });
 
   it("ignores the firewalls' own connections", () => {
-    reducer.onAddress(addressSeen(0, 'fw-b:eth1', `${SESSION.server}/24`));
-    tell(1, 'fw-a');
-    assert.deepEqual(seen('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
+    reducer.onAddress(addressObservation(0, 'fw-b:eth1', `${SESSION.server}/24`));
+    reportEntry(1, 'fw-a');
+    assert.deepEqual(readSignals('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
   });
 
   it('counts a surviving session once, when a reply has passed the other firewall', () => {
-    tell(1, 'fw-a');
-    tell(2, 'fw-a', { packets: [5, 5], present: false });
-    leave(2, 'fw-a', ['request', 'answer']);
-    tell(3, 'fw-b', { packets: [3, 0] });
-    leave(3, 'fw-b', ['request']);
-    leave(4, 'fw-b', ['answer']);
-    leave(5, 'fw-b', ['request', 'answer']);
-    tell(5, 'fw-b', { packets: [9, 9] });
+    reportEntry(1, 'fw-a');
+    reportEntry(2, 'fw-a', { packets: [5, 5], present: false });
+    reportEgress(2, 'fw-a', ['request', 'answer']);
+    reportEntry(3, 'fw-b', { packets: [3, 0] });
+    reportEgress(3, 'fw-b', ['request']);
+    reportEgress(4, 'fw-b', ['answer']);
+    reportEgress(5, 'fw-b', ['request', 'answer']);
+    reportEntry(5, 'fw-b', { packets: [9, 9] });
     assert.deepEqual(board.history('ct.survived').slice(-2), [[0, 0], [1, 4]]); // prettier-ignore
   });
 
   it('does not count a session whose replies a firewall counts and then drops', () => {
-    tell(1, 'fw-a', { packets: [5, 5] });
-    leave(1, 'fw-a', ['request', 'answer']);
-    leave(2, 'fw-b', ['request']);
-    tell(2, 'fw-b', { packets: [9, 9] });
-    assert.deepEqual(seen('survived'), [0]);
+    reportEntry(1, 'fw-a', { packets: [5, 5] });
+    reportEgress(1, 'fw-a', ['request', 'answer']);
+    reportEgress(2, 'fw-b', ['request']);
+    reportEntry(2, 'fw-b', { packets: [9, 9] });
+    assert.deepEqual(readSignals('survived'), [0]);
   });
 
   it('is unknown while a counted session may have left unseen', () => {
-    tell(1, 'fw-a', { packets: [5, 5] });
-    leave(1, 'fw-a', ['request', 'answer']);
-    leave(2, 'fw-b', ['request'], false);
-    tell(2, 'fw-b', { packets: [9, 9] });
-    leave(3, 'fw-b', ['answer']);
+    reportEntry(1, 'fw-a', { packets: [5, 5] });
+    reportEgress(1, 'fw-a', ['request', 'answer']);
+    reportEgress(2, 'fw-b', ['request'], false);
+    reportEntry(2, 'fw-b', { packets: [9, 9] });
+    reportEgress(3, 'fw-b', ['answer']);
     assert.deepEqual(board.history('ct.survived').slice(-3), [[0, 0], [null, 2], [1, 3]]); // prettier-ignore
   });
 
   it('does not treat a reset as a reply', () => {
-    tell(1, 'fw-a', { packets: [5, 5] });
-    leave(1, 'fw-a', ['request', 'answer']);
-    leave(2, 'fw-b', ['request'], false);
-    tell(2, 'fw-b', { packets: [1, 1], tcpState: CLOSE });
-    assert.deepEqual(seen('survived'), [0]);
+    reportEntry(1, 'fw-a', { packets: [5, 5] });
+    reportEgress(1, 'fw-a', ['request', 'answer']);
+    reportEgress(2, 'fw-b', ['request'], false);
+    reportEntry(2, 'fw-b', { packets: [1, 1], tcpState: CLOSE });
+    assert.deepEqual(readSignals('survived'), [0]);
   });
 
   it('reports unknown survivors without packet counters', () => {
     reducer.onUncounted();
-    tell(1, 'fw-a');
-    assert.deepEqual(seen('survived', 'missing'), [null, 1]);
+    reportEntry(1, 'fw-a');
+    assert.deepEqual(readSignals('survived', 'missing'), [null, 1]);
   });
 
   it('reports missing sessions but an unknown lag after lost events', () => {
     reducer.onLost('fw-a', S);
-    tell(2, 'fw-a');
-    assert.deepEqual(seen('entries["fw-a"]', 'missing', 'lag'), [null, null, null]);
+    reportEntry(2, 'fw-a');
+    assert.deepEqual(readSignals('entries["fw-a"]', 'missing', 'lag'), [null, null, null]);
     for (const tS of [2, 3]) reducer.onKnown('fw-a', tS * S);
-    assert.deepEqual(seen('missing', 'lag', 'survived'), [1, null, null]);
-    tell(4, 'fw-b');
-    assert.deepEqual(seen('missing', 'lag', 'survived'), [0, 0, null]);
+    assert.deepEqual(readSignals('missing', 'lag', 'survived'), [1, null, null]);
+    reportEntry(4, 'fw-b');
+    assert.deepEqual(readSignals('missing', 'lag', 'survived'), [0, 0, null]);
   });
 });

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import {
   decodeFrame,
-  frameSummary,
-  type CapturedFrame,
+  summarizeFrame,
+  type UndecodedFrame,
 } from '../../../../src/observe/decode/decode.ts';
-import type { Frame } from '../../../../src/observe/decode/frame.ts';
+import type { ControlFrame } from '../../../../src/observe/decode/frame.ts';
 
 // Captured (tcpdump -xx) from a Linux 6.18 bridge with forward_delay 4 s, keepalived 2.2.7, FRR 8.4.4 ospfd.
 const CONFIG =
@@ -52,22 +52,22 @@ const ALL = [
   ARP_REQUEST, ARP_REPLY, GRATUITOUS,
 ]; // prettier-ignore
 
-function captured(bytes: Uint8Array): CapturedFrame {
+function toCapturedFrame(bytes: Uint8Array): UndecodedFrame {
   return { tNs: 5, link: 'dci', direction: 'a>b', stage: 'in', bytes };
 }
 
-function decode(hex: string): Frame | undefined {
-  return decodeFrame(captured(Buffer.from(hex, 'hex')));
+function decode(hex: string): ControlFrame | undefined {
+  return decodeFrame(toCapturedFrame(Buffer.from(hex, 'hex')));
 }
 
-function summary(hex: string): string {
+function summarize(hex: string): string {
   const frame = decode(hex);
   assert.ok(frame);
-  return frameSummary(frame);
+  return summarizeFrame(frame);
 }
 
 /** The same frame with an 802.1Q tag after the addresses. */
-function tagged(hex: string, ...types: readonly string[]): string {
+function addVlanTags(hex: string, ...types: readonly string[]): string {
   return hex.slice(0, 24) + types.map((type) => `${type}000a`).join('') + hex.slice(24);
 }
 
@@ -237,11 +237,14 @@ describe('decodeFrame', () => {
 
   it('decodes tagged frames and reports their VLANs, ignoring priority-only tags', () => {
     for (const hex of [VRRP2, VRRP6, HELLO, ARP_REPLY, CONFIG]) {
-      const [one, two] = [decode(tagged(hex, '8100')), decode(tagged(hex, '88a8', '8100'))];
+      const [one, two] = [
+        decode(addVlanTags(hex, '8100')),
+        decode(addVlanTags(hex, '88a8', '8100')),
+      ];
       for (const frame of [one, two]) assert.deepEqual(frame?.body, decode(hex)?.body);
       assert.deepEqual([one?.vlans, two?.vlans], [[10], [10, 10]]);
-      const prioritised = decode(`${hex.slice(0, 24)}8100e000${hex.slice(24)}`);
-      assert.deepEqual(prioritised, decode(hex));
+      const priorityTagged = decode(`${hex.slice(0, 24)}8100e000${hex.slice(24)}`);
+      assert.deepEqual(priorityTagged, decode(hex));
     }
   });
 
@@ -259,14 +262,14 @@ describe('decodeFrame', () => {
         const inAuthentication =
           ![VRRP2, VRRP3, VRRP6].includes(hex) && at >= 14 + 20 + 16 && at < 14 + 20 + 24;
         if (inAuthentication) continue; // RFC 2328 D.4: not in the checksum
-        assert.equal(decodeFrame(captured(bytes)), undefined, `byte ${at} of ${hex}`);
+        assert.equal(decodeFrame(toCapturedFrame(bytes)), undefined, `byte ${at} of ${hex}`);
       }
     }
   });
 
   it('decodes a packet that the capture has truncated', () => {
     const bytes = Buffer.from(UPDATE, 'hex').subarray(0, 70);
-    const body = decodeFrame(captured(bytes))?.body;
+    const body = decodeFrame(toCapturedFrame(bytes))?.body;
     assert.ok(body?.protocol === 'ospf');
     assert.equal(body.packetType, 'link-state-update');
   });
@@ -276,13 +279,13 @@ describe('decodeFrame', () => {
     const bytes = Buffer.from(VRRP2, 'hex');
     bytes[23] = 17;
     bytes.writeUInt16BE(bytes.readUInt16BE(24) + 95, 24);
-    assert.equal(decodeFrame(captured(bytes)), undefined);
+    assert.equal(decodeFrame(toCapturedFrame(bytes)), undefined);
   });
 
   it('never throws on random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 256 }), (bytes) => {
-        decodeFrame(captured(bytes));
+        decodeFrame(toCapturedFrame(bytes));
       }),
       { seed: 1 },
     );
@@ -298,8 +301,8 @@ describe('decodeFrame', () => {
       fc.property(mutation, ({ hex, keep, changes }) => {
         const bytes = Buffer.from(hex, 'hex').subarray(0, keep);
         for (const [at, value] of changes) if (at < bytes.length) bytes[at] = value;
-        const frame = decodeFrame(captured(bytes));
-        if (frame !== undefined) assert.ok(frameSummary(frame).length > 0);
+        const frame = decodeFrame(toCapturedFrame(bytes));
+        if (frame !== undefined) assert.ok(summarizeFrame(frame).length > 0);
       }),
       { numRuns: 2000, seed: 1 },
     );
@@ -308,7 +311,7 @@ describe('decodeFrame', () => {
 
 describe('summarizeFrame', () => {
   it('summarizes each frame type in one line', () => {
-    assert.deepEqual(ALL.map(summary), [
+    assert.deepEqual(ALL.map(summarize), [
       'STP root 8000.aac1ab0000b0 cost 0 from 8000.aac1ab0000b0 port 8004',
       'STP root 8000.aac1ab0000b0 cost 0 from 8000.aac1ab0000b0 port 8004 TC TCA',
       'STP topology change notification from 82:f3:11:58:7a:27',
@@ -325,6 +328,6 @@ describe('summarizeFrame', () => {
       'ARP 10.0.12.3 is at aa:c1:ab:00:00:03',
       'ARP gratuitous: 10.0.12.103 is at aa:c1:ab:00:00:01',
     ]);
-    assert.equal(summary(tagged(VRRP2, '8100')), `VLAN 10: ${summary(VRRP2)}`);
+    assert.equal(summarize(addVlanTags(VRRP2, '8100')), `VLAN 10: ${summarize(VRRP2)}`);
   });
 });

@@ -97,12 +97,12 @@ describe('parseOspfNeighbors', () => {
 
 describe('parseOspf6Neighbors', () => {
   // FRR 8.4.4
-  const answer = (state: string): string => `{
+  const response = (state: string): string => `{
     "neighbors":[{"neighborId":"2.2.2.2","priority":1,"deadTime":"00:00:03","state":"${state}",
       "ifState":"DR","duration":"00:00:05","interfaceName":"eth1","interfaceState":"BDR"}]}`;
 
   it('reads the router ID, the local interface and the state', () => {
-    assert.deepEqual(parseOspf6Neighbors(answer('Full')), [
+    assert.deepEqual(parseOspf6Neighbors(response('Full')), [
       {
         routerId: '2.2.2.2',
         address: '',
@@ -112,11 +112,13 @@ describe('parseOspf6Neighbors', () => {
         uptimeNs: 5e9,
       },
     ]);
-    assert.equal(parseOspf6Neighbors(answer('Twoway'))?.[0]?.state, 'two-way');
+    assert.equal(parseOspf6Neighbors(response('Twoway'))?.[0]?.state, 'two-way');
   });
 
   it('reads one JSON object for each VRF', () => {
-    const found = parseOspf6Neighbors(`${answer('Full')}\n{"neighbors":[]}\n${answer('Init')}\n`);
+    const found = parseOspf6Neighbors(
+      `${response('Full')}\n{"neighbors":[]}\n${response('Init')}\n`,
+    );
     assert.deepEqual(
       found?.map(({ state }) => state),
       ['full', 'init'],
@@ -125,8 +127,8 @@ describe('parseOspf6Neighbors', () => {
 
   it('does not treat an error or a truncated response as an empty table', () => {
     assert.equal(parseOspf6Neighbors('% Unknown command: show'), undefined);
-    assert.equal(parseOspf6Neighbors(`${answer('Full')}{"neighbors":[`), undefined);
-    assert.throws(() => parseOspf6Neighbors(answer('Resync')), /unknown OSPFv3 state/);
+    assert.equal(parseOspf6Neighbors(`${response('Full')}{"neighbors":[`), undefined);
+    assert.throws(() => parseOspf6Neighbors(response('Resync')), /unknown OSPFv3 state/);
   });
 
   it('returns no neighbors without OSPFv3, and undefined for another format', () => {

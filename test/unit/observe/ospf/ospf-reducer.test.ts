@@ -3,17 +3,24 @@ import type { FrameBody } from '../../../../src/observe/decode/frame.ts';
 import { ospf, type OspfParams } from '../../../../src/observe/ospf/ospf.ts';
 import type { OspfNeighbor } from '../../../../src/observe/ospf/ospf-neighbors.ts';
 import { OspfReducer } from '../../../../src/observe/ospf/ospf-reducer.ts';
-import { addressSeen, Board, frame, lab, linkSeen, S } from '../two-site-lab.ts';
+import {
+  addressObservation,
+  SignalRecorder,
+  frame,
+  lab,
+  linkObservation,
+  S,
+} from '../two-site-lab.ts';
 
 const params: OspfParams = { poll: S, version: 2 };
 
-function start(): { board: Board; core: OspfReducer } {
-  const board = new Board(ospf.signals('core', params, lab));
+function start(): { board: SignalRecorder; core: OspfReducer } {
+  const board = new SignalRecorder(ospf.signals('core', params, lab));
   const core = new OspfReducer('core', params, lab, board.set);
-  core.onAddress(addressSeen(0, 'r1:eth2', '10.0.12.1/24'));
-  core.onAddress(addressSeen(0, 'r2:eth2', '10.0.12.2/24'));
-  core.onAddress(addressSeen(0, 'r1:eth3', '10.0.13.1/24'));
-  core.onAddress(addressSeen(0, 'r2:eth3', '10.0.13.2/24'));
+  core.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/24'));
+  core.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/24'));
+  core.onAddress(addressObservation(0, 'r1:eth3', '10.0.13.1/24'));
+  core.onAddress(addressObservation(0, 'r2:eth3', '10.0.13.2/24'));
   return { board, core };
 }
 
@@ -58,33 +65,37 @@ describe('OspfReducer', () => {
   it('treats a router with two addresses in one network as one neighbor', () => {
     const { board, core } = start();
     // the shared address of a gateway pair, on an interface above eth2: nobody answers there
-    const again = { ...r1Sees('init'), localAddress: '10.0.12.100' };
-    core.onAnswer('r1', [r1Sees('full'), again], 1 * S);
+    const duplicate = { ...r1Sees('init'), localAddress: '10.0.12.100' };
+    core.onAnswer('r1', [r1Sees('full'), duplicate], 1 * S);
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
     assert.equal(board.get('core.full'), true);
-    core.onAnswer('r1', [r1Sees('loading'), again], 2 * S);
+    core.onAnswer('r1', [r1Sees('loading'), duplicate], 2 * S);
     assert.equal(board.get('core.full'), false);
   });
 
   it('names the missing adjacency and the mismatched parameters', () => {
     const { core } = start();
-    const said = (demands: object, area: string): FrameBody => {
+    const helloBody = (demands: object, area: string): FrameBody => {
       const body = { ...hello('1.1.1.1'), area, demands } as FrameBody;
       return body;
     };
     core.onAnswer('r1', [], 1 * S);
     core.onAnswer('r2', [r2Sees('init')], 1 * S);
-    core.onFrame(frame(1, ['core', 'a>b', 'in'], said({ 'hello interval': '1 s' }, '0.0.0.0')));
-    assert.deepEqual(core.missing(), [
+    core.onFrame(
+      frame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')),
+    );
+    assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): no hellos were seen from r2:eth2',
     ]);
-    core.onFrame(frame(1, ['core', 'b>a', 'in'], said({ 'hello interval': '10 s' }, '0.0.0.7')));
-    assert.deepEqual(core.missing(), [
+    core.onFrame(
+      frame(1, ['core', 'b>a', 'in'], helloBody({ 'hello interval': '10 s' }, '0.0.0.7')),
+    );
+    assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
     ]);
     core.onAnswer('r1', [r1Sees('full')], 2 * S);
     core.onAnswer('r2', [r2Sees('full')], 2 * S);
-    assert.deepEqual(core.missing(), []);
+    assert.deepEqual(core.describeMissing(), []);
   });
 
   it('counts an adjacency once, and only when both ends have it Full', () => {
@@ -122,8 +133,8 @@ describe('OspfReducer', () => {
 
   it('counts an adjacency with an unobserved router from its observed end', () => {
     const { board, core } = start();
-    const stranger = { ...r1Sees('full'), routerId: '9.9.9.9', address: '10.0.12.9' };
-    core.onAnswer('r1', [stranger], 1 * S);
+    const unobserved = { ...r1Sees('full'), routerId: '9.9.9.9', address: '10.0.12.9' };
+    core.onAnswer('r1', [unobserved], 1 * S);
     core.onAnswer('r2', [], 1 * S);
     assert.equal(board.get('core.neighbors'), 1);
     assert.equal(board.get('core.state["r1","r2"]'), 'none');
@@ -184,7 +195,7 @@ describe('OspfReducer', () => {
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
     core.onAnswer('r2', null, 5 * S, 2 * S);
     assert.deepEqual(board.log.at(-1), { path: 'core.full', value: null, atNs: 5 * S, sinceNs: 2 * S }); // prettier-ignore
-    assert.deepEqual(core.missing(), ['the OSPF daemon on r2 does not respond']);
+    assert.deepEqual(core.describeMissing(), ['the OSPF daemon on r2 does not respond']);
   });
 
   it('measures the time between delivered hellos', () => {
@@ -220,14 +231,14 @@ describe('OspfReducer in two networks with the same addresses and router IDs', (
 
   for (const version of [2, 3] as const) {
     it(`does not confuse the routers in version ${version}`, () => {
-      const own: OspfParams = { poll: S, version };
-      const board = new Board(ospf.signals('core', own, two));
-      const core = new OspfReducer('core', own, two, board.set);
+      const versionParams: OspfParams = { poll: S, version };
+      const board = new SignalRecorder(ospf.signals('core', versionParams, two));
+      const core = new OspfReducer('core', versionParams, two, board.set);
       for (const [left, right] of PAIRS) {
-        core.onAddress(addressSeen(0, `${left}:eth2`, '10.0.0.1/24'));
-        core.onAddress(addressSeen(0, `${right}:eth1`, '10.0.0.2/24'));
-        const said = { ...hello('1.1.1.1'), version } as FrameBody;
-        core.onFrame(frame(0, [`${left}~${right}`, 'a>b', 'in'], said));
+        core.onAddress(addressObservation(0, `${left}:eth2`, '10.0.0.1/24'));
+        core.onAddress(addressObservation(0, `${right}:eth1`, '10.0.0.2/24'));
+        const helloBody = { ...hello('1.1.1.1'), version } as FrameBody;
+        core.onFrame(frame(0, [`${left}~${right}`, 'a>b', 'in'], helloBody));
         const answer = { ...hello('2.2.2.2'), version } as FrameBody;
         core.onFrame(frame(0, [`${left}~${right}`, 'b>a', 'in'], answer));
       }
@@ -253,26 +264,26 @@ describe('OspfReducer in two networks with the same addresses and router IDs', (
 describe('OspfReducer on VLANs', () => {
   /** @param tags the VLANs of r1 and of r2 on the link between them */
   function onVlans(...tags: readonly (readonly [number, number])[]) {
-    const board = new Board(ospf.signals('core', params, lab));
+    const board = new SignalRecorder(ospf.signals('core', params, lab));
     const core = new OspfReducer('core', params, lab, board.set);
     for (const [side, direction] of (['a>b', 'b>a'] as const).entries()) {
       const [node, routerId] = side === 0 ? ['r1', '1.1.1.1'] : ['r2', '2.2.2.2'];
-      core.onLink(linkSeen(0, `${node}:eth2`, { ifindex: 2 }));
+      core.onLink(linkObservation(0, `${node}:eth2`, { ifindex: 2 }));
       for (const vlan of tags.map((pair) => pair[side]!)) {
-        core.onLink(linkSeen(0, `${node}:v${vlan}`, { lower: 2, vlan }));
-        core.onAddress(addressSeen(0, `${node}:v${vlan}`, `10.0.12.${side + 1}/24`));
+        core.onLink(linkObservation(0, `${node}:v${vlan}`, { lower: 2, vlan }));
+        core.onAddress(addressObservation(0, `${node}:v${vlan}`, `10.0.12.${side + 1}/24`));
         core.onFrame(frame(0, ['core', direction, 'in'], hello(routerId), [vlan]));
       }
     }
-    return (ofR1: readonly number[], ofR2: readonly number[]) => {
+    return (r1Vlans: readonly number[], r2Vlans: readonly number[]) => {
       core.onAnswer(
         'r1',
-        ofR1.map((vlan) => ({ ...r1Sees('full'), interface: `v${vlan}` })),
+        r1Vlans.map((vlan) => ({ ...r1Sees('full'), interface: `v${vlan}` })),
         S,
       );
       core.onAnswer(
         'r2',
-        ofR2.map((vlan) => ({ ...r2Sees('full'), interface: `v${vlan}` })),
+        r2Vlans.map((vlan) => ({ ...r2Sees('full'), interface: `v${vlan}` })),
         S,
       );
       return ['neighbors', 'full', 'state["r1","r2"]'].map((name) => board.get(`core.${name}`));

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { marksIn, QuorumtoolReader } from '../../../../src/observe/quorum/corosync-run.ts';
+import {
+  parseCorosyncClusterKeys,
+  QuorumtoolReader,
+} from '../../../../src/observe/quorum/corosync-run.ts';
 
 /** A block of corosync-quorumtool 3.1.7. */
 const block = (
@@ -40,37 +43,37 @@ describe('corosync status parsing', () => {
     const text = block('1.1f', 'Yes', [1, 2]);
     const row = text.indexOf('         2 ');
     read(reader, text.slice(0, row));
-    assert.equal(reader.seen, null);
+    assert.equal(reader.status, null);
     read(reader, text.slice(row));
     const view = { name: '1.1f', members: ['1', '2'] };
-    assert.deepEqual(reader.seen, { id: '2', leader: '1', term: 31, view });
+    assert.deepEqual(reader.status, { id: '2', leader: '1', term: 31, view });
     read(reader, block('2.d', 'No'));
-    const own = { name: '2.d', members: ['2'] };
-    assert.deepEqual(reader.seen, { id: '2', leader: null, term: 13, view: own });
+    const singleView = { name: '2.d', members: ['2'] };
+    assert.deepEqual(reader.status, { id: '2', leader: null, term: 13, view: singleView });
   });
 
   it('parses member IDs as hexadecimal only in the ring ID', () => {
     const reader = new QuorumtoolReader();
     read(reader, block('a.1f', 'Yes', [10, 16]));
-    assert.equal(reader.seen?.leader, '10');
+    assert.equal(reader.status?.leader, '10');
     read(reader, block('10.23', 'Yes', [16]));
-    assert.equal(reader.seen.leader, '16');
-    assert.deepEqual(reader.seen.view?.members, ['16']);
+    assert.equal(reader.status.leader, '16');
+    assert.deepEqual(reader.status.view?.members, ['16']);
   });
 
   it('returns null for unparsable output', () => {
     const reader = new QuorumtoolReader();
     read(reader, block('1.1f', 'Yes'));
     read(reader, 'Cannot initialize QUORUM service\nMembership information\n');
-    assert.equal(reader.seen, null);
+    assert.equal(reader.status, null);
   });
 
   it('identifies the cluster by its configured members, or else by its name', () => {
     const name = 'totem {\n  cluster_name: lab\n}\n';
     const list =
       'nodelist {\n  node {\n    ring0_addr: 10.0.1.1\n    # ring1_addr: 10.0.2.1\n  }\n}\n';
-    assert.deepEqual(marksIn(name + list), ['10.0.1.1']);
-    assert.deepEqual(marksIn(name), ['lab']);
-    assert.deepEqual(marksIn(''), []);
+    assert.deepEqual(parseCorosyncClusterKeys(name + list), ['10.0.1.1']);
+    assert.deepEqual(parseCorosyncClusterKeys(name), ['lab']);
+    assert.deepEqual(parseCorosyncClusterKeys(''), []);
   });
 });

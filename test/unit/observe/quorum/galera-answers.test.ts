@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { galeraMemberOf } from '../../../../src/observe/quorum/galera-answers.ts';
+import { parseGaleraStatus } from '../../../../src/observe/quorum/galera-answers.ts';
 
 const STATUS = {
   ...{ wsrep_gcomm_uuid: 'aa', wsrep_cluster_conf_id: '4', wsrep_cluster_status: 'Primary' },
   ...{ wsrep_ready: 'ON', wsrep_incoming_addresses: ',10.0.0.1:0,10.0.0.2:0' },
   ...{ wsrep_cluster_size: '3', wsrep_local_index: '2', wsrep_cluster_state_uuid: 'ff' },
 };
-const member = (changed: Record<string, string> = {}): ReturnType<typeof galeraMemberOf> =>
-  galeraMemberOf(new Map(Object.entries({ ...STATUS, ...changed })));
+const member = (changed: Record<string, string> = {}): ReturnType<typeof parseGaleraStatus> =>
+  parseGaleraStatus(new Map(Object.entries({ ...STATUS, ...changed })));
 
 describe('parseGaleraStatus', () => {
   it('returns the member and its membership', () => {
@@ -32,6 +32,6 @@ describe('parseGaleraStatus', () => {
   });
 
   it('returns null for a server without Galera', () => {
-    assert.equal(galeraMemberOf(new Map()), null);
+    assert.equal(parseGaleraStatus(new Map()), null);
   });
 });

@@ -1,26 +1,29 @@
 import assert from 'node:assert/strict';
-import type { Answer } from '../../../../src/observe/ask/daemon-session.ts';
-import { QuorumReducer, type MemberSeen } from '../../../../src/observe/quorum/quorum-reducer.ts';
+import type { DaemonResponse } from '../../../../src/observe/ask/daemon-session.ts';
+import {
+  QuorumReducer,
+  type QuorumMemberStatus,
+} from '../../../../src/observe/quorum/quorum-reducer.ts';
 import { quorum } from '../../../../src/observe/quorum/quorum.ts';
-import { Board, lab, S } from '../two-site-lab.ts';
+import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const params = { nodes: ['db-1', 'db-2', 'db-3'], poll: S };
 const name = (id: string | null): string | null => id && `db-${id}`;
 
 /** Rounds of answers as 'id>leader@term', 'id>@term' without a leader, 'down', or '?' for silence. */
-function play(...rounds: readonly (readonly string[])[]): Board {
-  const board = new Board(quorum.signals('db', params, lab));
+function runRounds(...rounds: readonly (readonly string[])[]): SignalRecorder {
+  const board = new SignalRecorder(quorum.signals('db', params, lab));
   const reducer = new QuorumReducer('db', params.nodes, board.set);
-  rounds.forEach((answers, second) => {
-    answers.forEach((text, index) => {
-      reducer.onAnswer(params.nodes[index] ?? '', answerOf(text), second * S);
+  rounds.forEach((responses, second) => {
+    responses.forEach((text, index) => {
+      reducer.onAnswer(params.nodes[index] ?? '', parseResponse(text), second * S);
     });
     reducer.onRound(second * S);
   });
   return board;
 }
 
-function answerOf(text: string): Answer<MemberSeen> {
+function parseResponse(text: string): DaemonResponse<QuorumMemberStatus> {
   if (text === 'down') return 'down';
   const [, id = '', leader = '', term = ''] = /^(\w)>(\w?)@(\d+)$/.exec(text) ?? [];
   return text === '?' ? null : { id, leader: leader || null, term: Number(term) };
@@ -28,9 +31,10 @@ function answerOf(text: string): Answer<MemberSeen> {
 
 describe('QuorumReducer', () => {
   it('does not count leaders while a member is not observed', () => {
-    const board = new Board(quorum.signals('db', params, lab));
+    const board = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
-    for (const [i, node] of params.nodes.entries()) reducer.onAnswer(node, answerOf(`${i}>1@5`), 0);
+    for (const [i, node] of params.nodes.entries())
+      reducer.onAnswer(node, parseResponse(`${i}>1@5`), 0);
     reducer.onRound(0);
     reducer.onUnwatched('db-4 is not observed', S);
     reducer.onRound(2 * S);
@@ -39,7 +43,7 @@ describe('QuorumReducer', () => {
   });
 
   it('reports the leader that all members follow', () => {
-    const board = play(['1>2@5', '2>2@5', '3>2@5']);
+    const board = runRounds(['1>2@5', '2>2@5', '3>2@5']);
     const values = ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes'];
     assert.deepEqual(
       values.map((each) => board.get(`db.${each}`)),
@@ -50,7 +54,7 @@ describe('QuorumReducer', () => {
   });
 
   it("counts an old leader that has not stepped down in addition to the majority's leader", () => {
-    const board = play(['1>1@2', '2>1@2', '3>1@2'], ['1>1@2', '2>3@3', '3>3@3']);
+    const board = runRounds(['1>1@2', '2>1@2', '3>1@2'], ['1>1@2', '2>3@3', '3>3@3']);
     assert.equal(board.get('db.leaders'), 2);
     assert.equal(board.get('db.majorities'), 2);
     assert.equal(board.get('db.leader'), 'db-3');
@@ -58,7 +62,7 @@ describe('QuorumReducer', () => {
   });
 
   it('ignores election attempts, but counts the same leader in a later term as an election', () => {
-    const board = play(
+    const board = runRounds(
       ['1>1@2', '2>1@2', '3>1@2'],
       ['1>1@2', '2>1@2', '3>@9'],
       ['1>1@10', '2>1@10', '3>1@10'],
@@ -72,14 +76,14 @@ describe('QuorumReducer', () => {
   });
 
   it('reports a stopped member as down and not as a leader', () => {
-    const board = play(['down', '2>@3', '3>@3']);
+    const board = runRounds(['down', '2>@3', '3>@3']);
     assert.equal(board.get('db.leaders'), 0);
     assert.equal(board.get('db.leader'), 'none');
     assert.equal(board.get('db.role["db-1"]'), 'down');
   });
 
   it("reports unknown counts but the majority's leader while a member does not respond", () => {
-    const board = play(['?', '2>2@3', '3>2@3']);
+    const board = runRounds(['?', '2>2@3', '3>2@3']);
     assert.equal(board.get('db.leaders'), null);
     assert.equal(board.get('db.quorate'), null);
     assert.equal(board.get('db.role["db-1"]'), null);
@@ -87,7 +91,7 @@ describe('QuorumReducer', () => {
   });
 
   it('reports an unknown term and election count while members do not respond', () => {
-    const board = play(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']); // prettier-ignore
+    const board = runRounds(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']); // prettier-ignore
     assert.deepEqual(board.history('db.term'), [
       [3, 0],
       [null, 1],
@@ -101,51 +105,51 @@ describe('QuorumReducer', () => {
   });
 
   it('reports an unknown leader when the unresponsive members could form a majority', () => {
-    assert.equal(play(['?', '2>2@3', '3>@3']).get('db.leader'), null);
-    assert.equal(play(['?', '2>@3', '3>@3']).get('db.leader'), 'none');
+    assert.equal(runRounds(['?', '2>2@3', '3>@3']).get('db.leader'), null);
+    assert.equal(runRounds(['?', '2>@3', '3>@3']).get('db.leader'), 'none');
   });
 
   /** Members that all believe to be in a majority: 'id: members of the view@number of the view'. */
-  const majorities = (...members: readonly string[]): unknown => {
-    const board = new Board(quorum.signals('db', params, lab));
+  const countMajorities = (...members: readonly string[]): unknown => {
+    const board = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
     members.forEach((text, index) => {
       const [, id = '', list = '', term = ''] = /^(\w): (\w+)@(\d+)$/.exec(text) ?? [];
       const view = { name: `${list}@${term}`, members: [...list] };
-      const seen = { id, leader: list[0] ?? '', term: Number(term), view };
-      reducer.onAnswer(params.nodes[index] ?? '', seen, S);
+      const status = { id, leader: list[0] ?? '', term: Number(term), view };
+      reducer.onAnswer(params.nodes[index] ?? '', status, S);
     });
     reducer.onRound(S);
     return board.get('db.majorities');
   };
 
   it('counts a member that a later membership excludes as a separate group', () => {
-    assert.equal(majorities('1: 123@4', '2: 123@4', '3: 123@4'), 1);
+    assert.equal(countMajorities('1: 123@4', '2: 123@4', '3: 123@4'), 1);
     // both memberships are called after member 1
-    assert.equal(majorities('1: 12@8', '2: 12@8', '3: 123@4'), 2);
+    assert.equal(countMajorities('1: 12@8', '2: 12@8', '3: 123@4'), 2);
   });
 
   it('does not count a member that is about to join the next membership', () => {
-    assert.equal(majorities('1: 12@8', '2: 123@4', '3: 12@8'), 1);
-    assert.equal(majorities('1: 12@8', '2: 123@4', '3: 123@4'), 2);
+    assert.equal(countMajorities('1: 12@8', '2: 123@4', '3: 12@8'), 1);
+    assert.equal(countMajorities('1: 12@8', '2: 123@4', '3: 123@4'), 2);
   });
 
   it('distinguishes two halves that have the same view number', () => {
-    assert.equal(majorities('1: 1@5', '2: 23@5', '3: 23@5'), 2);
+    assert.equal(countMajorities('1: 1@5', '2: 23@5', '3: 23@5'), 2);
   });
 
   it('counts two terms of the same leader as two majorities', () => {
-    assert.equal(play(['1>1@2', '2>1@9', '3>1@9']).get('db.majorities'), 2);
+    assert.equal(runRounds(['1>1@2', '2>1@9', '3>1@9']).get('db.majorities'), 2);
   });
 
   it('does not treat the leaders of two clusters as a split brain', () => {
-    const board = new Board(quorum.signals('db', params, lab));
+    const board = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
-    const leaderOf = (id: string, cluster: string): MemberSeen => ({
+    const createLeader = (id: string, cluster: string): QuorumMemberStatus => ({
       ...{ id, leader: id, term: 2, marks: [cluster] },
     });
-    reducer.onAnswer('db-1', leaderOf('1', 'x'), S);
-    reducer.onAnswer('db-2', leaderOf('2', 'y'), S);
+    reducer.onAnswer('db-1', createLeader('1', 'x'), S);
+    reducer.onAnswer('db-2', createLeader('2', 'y'), S);
     reducer.onAnswer('db-3', 'down', S);
     reducer.onRound(S);
     assert.match(reducer.several ?? '', /^db-1 and db-2 are different clusters/);

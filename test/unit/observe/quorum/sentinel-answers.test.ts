@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sentinelOf } from '../../../../src/observe/quorum/sentinel-answers.ts';
+import { toSentinelStatus } from '../../../../src/observe/quorum/sentinel-answers.ts';
 
 describe('toSentinelStatus', () => {
   const master = { address: ['10.0.0.1', '6379'], epoch: '3' } as const;
@@ -9,15 +9,15 @@ describe('toSentinelStatus', () => {
   ];
 
   it('reports no leader for a sentinel without quorum', () => {
-    const seen = (isQuorate: boolean) =>
-      sentinelOf('n', { ...master, others: [], id: 'aa', isQuorate });
-    assert.equal(seen(true).leader, '10.0.0.1:6379');
-    assert.equal(seen(false).leader, null);
-    assert.equal(seen(false).term, 3);
+    const status = (isQuorate: boolean) =>
+      toSentinelStatus('n', { ...master, others: [], id: 'aa', isQuorate });
+    assert.equal(status(true).leader, '10.0.0.1:6379');
+    assert.equal(status(false).leader, null);
+    assert.equal(status(false).term, 3);
   });
 
   it('includes only reachable sentinels in the membership', () => {
-    const seen = sentinelOf('n', { ...master, others, id: 'aa', isQuorate: true });
-    assert.deepEqual(seen.view, { name: '10.0.0.1:6379 3', members: ['aa', 'bb'], self: 'aa' });
+    const status = toSentinelStatus('n', { ...master, others, id: 'aa', isQuorate: true });
+    assert.deepEqual(status.view, { name: '10.0.0.1:6379 3', members: ['aa', 'bb'], self: 'aa' });
   });
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { Answer } from '../../../../src/observe/ask/daemon-session.ts';
+import type { DaemonResponse } from '../../../../src/observe/ask/daemon-session.ts';
 import { ReplicationReducer } from '../../../../src/observe/replication/replication-reducer.ts';
 import { replication } from '../../../../src/observe/replication/replication.ts';
-import { branchesOf } from '../../../../src/observe/replication/postgres-run.ts';
-import type { ServerSeen } from '../../../../src/observe/replication/server-seen.ts';
-import { Board, lab, S } from '../two-site-lab.ts';
+import { parseTimelineHistory } from '../../../../src/observe/replication/postgres-run.ts';
+import type { ReplicationStatus } from '../../../../src/observe/replication/server-seen.ts';
+import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const params = { nodes: ['pg-a', 'pg-b'], poll: S };
 
@@ -12,22 +12,27 @@ function primary(
   timeline: number,
   position: number,
   branches: [number, number][] = [],
-): ServerSeen {
+): ReplicationStatus {
   const left = new Map(branches.map(([history, at]) => [String(history), at]));
   return { role: 'primary', history: String(timeline), timeline, position, branches: left };
 }
 
-function replica(timeline: number, position: number): ServerSeen {
+function replica(timeline: number, position: number): ReplicationStatus {
   return { role: 'replica', history: String(timeline), timeline, position, branches: new Map() };
 }
 
 /** A round a second. */
-function play(...rounds: readonly (readonly [Answer<ServerSeen>, Answer<ServerSeen>])[]): Board {
-  const board = new Board(replication.signals('db', params, lab));
+function runRounds(
+  ...rounds: readonly (readonly [
+    DaemonResponse<ReplicationStatus>,
+    DaemonResponse<ReplicationStatus>,
+  ])[]
+): SignalRecorder {
+  const board = new SignalRecorder(replication.signals('db', params, lab));
   const reducer = new ReplicationReducer('db', params.nodes, board.set);
-  rounds.forEach((answers, second) => {
-    answers.forEach((answer, i) => {
-      reducer.onAnswer(params.nodes[i] ?? '', answer, second * S);
+  rounds.forEach((responses, second) => {
+    responses.forEach((response, i) => {
+      reducer.onAnswer(params.nodes[i] ?? '', response, second * S);
     });
     reducer.onRound(second * S);
   });
@@ -36,7 +41,7 @@ function play(...rounds: readonly (readonly [Answer<ServerSeen>, Answer<ServerSe
 
 describe('ReplicationReducer', () => {
   it('does not count primaries while a server is not observed', () => {
-    const board = new Board(replication.signals('db', params, lab));
+    const board = new SignalRecorder(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, board.set);
     reducer.onAnswer('pg-a', primary(1, 100), 0);
     reducer.onAnswer('pg-b', replica(1, 100), 0);
@@ -47,7 +52,7 @@ describe('ReplicationReducer', () => {
   });
 
   it("is in sync when a replica has the primary's data from the previous round", () => {
-    const board = play([primary(1, 100), replica(1, 90)], [primary(1, 200), replica(1, 100)]);
+    const board = runRounds([primary(1, 100), replica(1, 90)], [primary(1, 200), replica(1, 100)]);
     assert.deepEqual(board.history('db.in-sync'), [
       [false, 0],
       [true, 1],
@@ -57,7 +62,7 @@ describe('ReplicationReducer', () => {
   });
 
   it('measures the lag from when the primary wrote the oldest missing data', () => {
-    const board = play(
+    const board = runRounds(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 150), replica(1, 100)],
       [primary(1, 150), replica(1, 100)],
@@ -73,12 +78,12 @@ describe('ReplicationReducer', () => {
   });
 
   it('includes the writes made while a server was down or frozen', () => {
-    const away = (answer: Answer<ServerSeen>) =>
-      play(
+    const lagAfterOutage = (response: DaemonResponse<ReplicationStatus>) =>
+      runRounds(
         [primary(1, 100), replica(1, 100)],
-        [primary(1, 200), answer],
-        [primary(1, 300), answer],
-        [primary(1, 400), answer],
+        [primary(1, 200), response],
+        [primary(1, 300), response],
+        [primary(1, 400), response],
         [primary(1, 500), replica(1, 100)],
         [primary(1, 500), replica(1, 500)],
       ).history('db.lag["pg-b"]');
@@ -86,18 +91,18 @@ describe('ReplicationReducer', () => {
       [3 * S, 4],
       [0, 5],
     ];
-    assert.deepEqual(away('down').slice(-2), later);
-    assert.deepEqual(away(null).slice(-2), later);
+    assert.deepEqual(lagAfterOutage('down').slice(-2), later);
+    assert.deepEqual(lagAfterOutage(null).slice(-2), later);
   });
 
   it('reports an unknown lag for data written before the first poll', () => {
-    const board = play([primary(1, 100), replica(1, 40)], [primary(1, 100), replica(1, 50)]);
+    const board = runRounds([primary(1, 100), replica(1, 40)], [primary(1, 100), replica(1, 50)]);
     assert.equal(board.get('db.lag["pg-b"]'), null);
     assert.equal(board.get('db.behind["pg-b"]'), 50);
   });
 
   it('reports two primaries, and the diverged writes of the old one', () => {
-    const board = play(
+    const board = runRounds(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 180), primary(2, 130, [[1, 110]])],
     );
@@ -109,7 +114,7 @@ describe('ReplicationReducer', () => {
   });
 
   it('reports two simultaneously promoted servers as diverged, despite equal timeline numbers', () => {
-    const board = play(
+    const board = runRounds(
       [replica(1, 100), replica(1, 90)],
       [primary(2, 180, [[1, 100]]), primary(2, 130, [[1, 90]])],
     );
@@ -120,7 +125,7 @@ describe('ReplicationReducer', () => {
   });
 
   it('finds the branch position of an old primary when the new one reports only its parent history', () => {
-    const board = play(
+    const board = runRounds(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 130), primary(2, 120, [[1, 110]])],
       [primary(1, 150), primary(3, 140, [[2, 125]])],
@@ -130,7 +135,7 @@ describe('ReplicationReducer', () => {
   });
 
   it('reports an old primary without later writes as behind, not diverged', () => {
-    const board = play([replica(1, 110), primary(2, 130, [[1, 110]])]);
+    const board = runRounds([replica(1, 110), primary(2, 130, [[1, 110]])]);
     assert.equal(board.get('db.diverged'), 0);
     assert.equal(board.get('db.behind["pg-a"]'), 20);
   });
@@ -138,13 +143,17 @@ describe('ReplicationReducer', () => {
   it('reports the lag of a diverged server', () => {
     const before = [primary(1, 100), replica(1, 100)] as const;
     const promoted = (position: number) => primary(2, position, [[1, 100]]);
-    const board = play(before, [primary(1, 900), promoted(200)], [primary(1, 950), promoted(300)]);
+    const board = runRounds(
+      before,
+      [primary(1, 900), promoted(200)],
+      [primary(1, 950), promoted(300)],
+    );
     assert.equal(board.get('db.lag["pg-a"]'), S);
     assert.equal(board.get('db.parted["pg-a"]'), 850);
   });
 
   it('does not count heartbeats as writes on the old or the new primary', () => {
-    const writes = (count: number, server: ServerSeen): ServerSeen => ({
+    const writes = (count: number, server: ReplicationStatus): ReplicationStatus => ({
       ...server,
       writes: count,
     });
@@ -154,66 +163,69 @@ describe('ReplicationReducer', () => {
       [writes(4, primary(1, 180)), writes(4, replica(1, 100))],
       [writes(4, primary(1, 260)), promoted(150)],
     ] as const;
-    const idle = play(start, ...cut);
+    const idle = runRounds(start, ...cut);
     const values = ['diverged', 'parted["pg-a"]', 'behind["pg-a"]', 'lag["pg-a"]'];
     assert.deepEqual(
       values.map((name) => idle.get(`db.${name}`)),
       [0, 0, 0, 0],
     );
-    assert.equal(play(start, cut[0]).get('db.in-sync'), true);
-    const written = play(start, ...cut, [writes(5, primary(1, 300)), promoted(170)]);
+    assert.equal(runRounds(start, cut[0]).get('db.in-sync'), true);
+    const written = runRounds(start, ...cut, [writes(5, primary(1, 300)), promoted(170)]);
     assert.equal(written.get('db.diverged'), 1);
     assert.equal(written.get('db.parted["pg-a"]'), 40);
   });
 
   it('distinguishes two databases that have the same timeline numbers', () => {
-    const of = (database: string, server: ServerSeen): ServerSeen => ({ ...server, database });
-    const board = new Board(replication.signals('db', params, lab));
+    const createStatus = (database: string, server: ReplicationStatus): ReplicationStatus => ({
+      ...server,
+      database,
+    });
+    const board = new SignalRecorder(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, board.set);
-    reducer.onAnswer('pg-a', of('71', primary(1, 100)), S);
-    reducer.onAnswer('pg-b', of('72', primary(1, 900)), S);
+    reducer.onAnswer('pg-a', createStatus('71', primary(1, 100)), S);
+    reducer.onAnswer('pg-b', createStatus('72', primary(1, 900)), S);
     reducer.onRound(S);
     assert.match(reducer.several ?? '', /^pg-a and pg-b have different databases/);
     for (const name of ['primaries', 'primary', 'diverged', 'behind["pg-a"]']) {
       assert.equal(board.get(`db.${name}`), null, name);
     }
-    reducer.onAnswer('pg-b', of('71', replica(1, 100)), 2 * S);
+    reducer.onAnswer('pg-b', createStatus('71', replica(1, 100)), 2 * S);
     reducer.onRound(2 * S);
     assert.equal(board.get('db.primary'), 'pg-a');
   });
 
   it('does not treat two masters without a shared history as a split brain', () => {
-    const of = (history: string): ServerSeen => ({ ...primary(1, 100), history });
-    const play = (areNamed: boolean): Board => {
-      const board = new Board(replication.signals('db', params, lab));
+    const createStatus = (history: string): ReplicationStatus => ({ ...primary(1, 100), history });
+    const runRounds = (areNamed: boolean): SignalRecorder => {
+      const board = new SignalRecorder(replication.signals('db', params, lab));
       const reducer = new ReplicationReducer('db', params.nodes, board.set, areNamed);
-      reducer.onAnswer('pg-a', of('aa'), S);
-      reducer.onAnswer('pg-b', of('bb'), S);
+      reducer.onAnswer('pg-a', createStatus('aa'), S);
+      reducer.onAnswer('pg-b', createStatus('bb'), S);
       reducer.onRound(S);
       // one that is down keeps its database
       reducer.onAnswer('pg-b', 'down', 2 * S);
       reducer.onRound(2 * S);
       return board;
     };
-    assert.deepEqual(play(false).history('db.primaries'), [[null, 1]]);
-    assert.deepEqual(play(true).history('db.primaries'), [
+    assert.deepEqual(runRounds(false).history('db.primaries'), [[null, 1]]);
+    assert.deepEqual(runRounds(true).history('db.primaries'), [
       [2, 1],
       [1, 2],
     ]);
   });
 
   it('reports unknown totals while a server does not respond', () => {
-    const board = play([primary(1, 100), null]);
+    const board = runRounds([primary(1, 100), null]);
     for (const name of ['primaries', 'primary', 'in-sync', 'diverged', 'lag["pg-b"]']) {
       assert.equal(board.get(`db.${name}`), null, name);
     }
   });
 
   it('is not in sync without a running replica, or without a primary', () => {
-    const alone = play([primary(1, 100), 'down'], [primary(1, 100), 'down']);
+    const alone = runRounds([primary(1, 100), 'down'], [primary(1, 100), 'down']);
     assert.equal(alone.get('db.in-sync'), false);
     assert.equal(alone.get('db.role["pg-b"]'), 'down');
-    const headless = play(['down', replica(1, 100)]);
+    const headless = runRounds(['down', replica(1, 100)]);
     assert.equal(headless.get('db.primary'), 'none');
     assert.equal(headless.get('db.in-sync'), false);
   });
@@ -223,7 +235,7 @@ describe('parseTimelineHistory', () => {
   it('returns the position at which each earlier timeline ended', () => {
     const text = '1\t0/3000148\tno recovery target specified\n\n2\t1/A0\tbefore 2000-01-01\n';
     assert.deepEqual(
-      [...branchesOf(text)],
+      [...parseTimelineHistory(text)],
       [
         ['1', 0x3000148],
         ['2', 2 ** 32 + 0xa0],

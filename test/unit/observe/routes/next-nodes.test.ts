@@ -1,33 +1,41 @@
 import assert from 'node:assert/strict';
 import { macKey, neighborKey } from '../../../../src/observe/routes/neighbor-tables.ts';
-import { BRIDGE, by, IP, macOf, PORT, routed, TO } from './routed-lab.ts';
+import {
+  BRIDGE,
+  routeVia,
+  IP,
+  getEndpointMac,
+  PORT,
+  createRoutedLab,
+  DESTINATION,
+} from './routed-lab.ts';
 
-const entry = (key, mac, index, more) => ({
+const entry = (key, mac, index, overrides) => ({
   key,
   mac,
   index,
   isPermanent: false,
   present: true,
-  ...more,
+  ...overrides,
 });
-const vlan = (id, more) => ({
+const vlan = (id, overrides) => ({
   first: id,
   last: id,
   isPvid: false,
   isUntagged: false,
   forwards: true,
-  ...more,
+  ...overrides,
 });
 const access = (id) => [vlan(id, { isPvid: true, isUntagged: true })];
 
 /** r2 reaches r1 over a bond of the links `core` and `spare`. */
-function bonded(sharing, spare) {
-  const lab = routed();
+function createBondedLab(sharing, spare) {
+  const lab = createRoutedLab();
   for (const node of ['r1', 'r2']) {
     const addresses = node === 'r1' ? ['10.0.2.1/24'] : [];
     lab.device(`${node}:bond0`, {
       index: 40,
-      mac: macOf(`${node}:eth2`),
+      mac: getEndpointMac(`${node}:eth2`),
       type: { kind: 'bond', sharing },
       addresses,
     });
@@ -38,7 +46,7 @@ function bonded(sharing, spare) {
     });
     lab.device(`${node}:eth3`, { master: 40, bondMember: { sends: spare, receives: spare } });
   }
-  lab.table('r2', { [`${TO}/32`]: by([40, '10.0.2.1']) });
+  lab.table('r2', { [`${DESTINATION}/32`]: routeVia([40, '10.0.2.1']) });
   assert.equal(lab.fate(), 'delivered');
   return lab;
 }
@@ -48,30 +56,35 @@ describe('the path to a next hop', () => {
     [
       "frames from the sender's MAC address",
       'a>b',
-      { sourceMacs: [macOf('client-a:eth1')] },
+      { sourceMacs: [getEndpointMac('client-a:eth1')] },
       'black-hole',
     ],
-    ['frames from another MAC address', 'a>b', { sourceMacs: [macOf('fw-a:eth1')] }, 'delivered'],
+    [
+      'frames from another MAC address',
+      'a>b',
+      { sourceMacs: [getEndpointMac('fw-a:eth1')] },
+      'delivered',
+    ],
     ['IPv4', 'a>b', { protocol: 'ipv4' }, 'black-hole'],
     ['IPv4 in the other direction', 'b>a', { protocol: 'ipv4' }, 'delivered'],
     ['IPv6', 'a>b', { protocol: 'ipv6' }, 'delivered'],
     ['OSPF', 'a>b', { protocol: 'ospf' }, 'delivered'],
     ['TCP', 'a>b', { protocol: 'tcp' }, null],
     ['large packets', 'a>b', { largerThanBytes: 1000 }, null],
-    ['one flow', 'a>b', { flow: { destination: TO } }, null],
+    ['one flow', 'a>b', { flow: { destination: DESTINATION } }, null],
     ['a protocol that is not known', 'a>b', { protocol: 'future' }, null],
     ['ARP requests', 'a>b', { protocol: 'arp-request' }, null],
     ['all frames in the other direction, including ARP replies', 'b>a', {}, null],
   ]) {
     it(`is ${expected ?? 'unknown'} when a link between switches loses ${what}`, () => {
-      const { lose, at } = routed();
+      const { lose, at } = createRoutedLab();
       lose(['dci', direction, match]);
       assert.deepEqual(at('client-a'), ['fw-b', expected]);
     });
   }
 
   it('is not affected by a fault on another port of the switch', () => {
-    const { lose, fate } = routed();
+    const { lose, fate } = createRoutedLab();
     lose(['fw-a~sw-a', 'b>a', { protocol: 'tcp' }]);
     assert.equal(fate(), 'delivered');
   });
@@ -84,14 +97,14 @@ describe('the path to a next hop', () => {
     ['one member of a broadcast bond', 'copy', true, 'spare', 'delivered'],
   ]) {
     it(`is ${expected ?? 'unknown'} when ${what} is cut`, () => {
-      const { lose, fate } = bonded(sharing, spare);
+      const { lose, fate } = createBondedLab(sharing, spare);
       lose([link, 'a>b'], [link, 'b>a']);
       assert.equal(fate(), expected);
     });
   }
 
   it('ends at a port that spanning tree blocks, and between isolated ports', () => {
-    const { device, fate } = routed();
+    const { device, fate } = createRoutedLab();
     device('sw-b:eth1', { bridgePort: { ...PORT, forwards: false } });
     assert.equal(fate(), 'black-hole');
     device('sw-b:eth1', { bridgePort: { ...PORT, isIsolated: true } });
@@ -101,7 +114,7 @@ describe('the path to a next hop', () => {
   });
 
   it('stays in its VLAN', () => {
-    const { device, fate } = routed();
+    const { device, fate } = createRoutedLab();
     device('sw-a:br0', { type: { kind: 'bridge', filtersVlans: true } });
     device('sw-a:eth3', { vlans: access(10) });
     device('sw-a:eth1', { vlans: access(20) });
@@ -110,37 +123,37 @@ describe('the path to a next hop', () => {
     assert.equal(fate(), 'black-hole');
     device('fw-b:eth1.10', {
       index: 50,
-      mac: macOf('fw-b:eth1'),
+      mac: getEndpointMac('fw-b:eth1'),
       type: { kind: 'vlan', lower: 1, tag: 10 },
     });
     assert.equal(fate(), 'delivered');
   });
 
   it('is unknown while the neighbor cache has a MAC address that the gateway no longer has', () => {
-    const { reducer, notices, fate } = routed();
+    const { reducer, notices, fate } = createRoutedLab();
     const key = neighborKey(1, '10.0.0.2');
-    reducer.onEntry('client-a', entry(key, macOf('fw-a:eth1'), 1), 0);
+    reducer.onEntry('client-a', entry(key, getEndpointMac('fw-a:eth1'), 1), 0);
     assert.equal(fate(), null);
     assert.match(notices[0], /an outdated neighbor entry for 10\.0\.0\.2 \(client-a:eth1\)/u);
-    reducer.onEntry('client-a', entry(key, macOf('fw-b:eth1'), 1), 0);
+    reducer.onEntry('client-a', entry(key, getEndpointMac('fw-b:eth1'), 1), 0);
     assert.equal(fate(), 'delivered');
     reducer.onLost('client-a', 0);
     assert.equal(fate(), null);
   });
 
   it('follows a permanent neighbor entry', () => {
-    const { reducer, at } = routed();
+    const { reducer, at } = createRoutedLab();
     reducer.onEntry(
       'client-a',
-      entry(neighborKey(1, '10.0.0.2'), macOf('fw-a:eth1'), 1, { isPermanent: true }),
+      entry(neighborKey(1, '10.0.0.2'), getEndpointMac('fw-a:eth1'), 1, { isPermanent: true }),
       0,
     );
     assert.deepEqual(at('client-a'), ['fw-a', 'black-hole']);
   });
 
   it("is unknown while a switch has the gateway's MAC address on the wrong port", () => {
-    const { reducer, fate } = routed();
-    const mac = macOf('fw-b:eth1');
+    const { reducer, fate } = createRoutedLab();
+    const mac = getEndpointMac('fw-b:eth1');
     reducer.onEntry('client-a', entry(neighborKey(1, '10.0.0.2'), mac, 1), 0);
     reducer.onEntry('sw-a', entry(macKey(BRIDGE, 0, mac), mac, 2), 0);
     assert.equal(fate(), null);
@@ -149,7 +162,7 @@ describe('the path to a next hop', () => {
   });
 
   it('is unknown in a layer 2 loop', () => {
-    const { reducer, notices, fate } = routed();
+    const { reducer, notices, fate } = createRoutedLab();
     const copiedTo = [{ link: 'client-a~sw-a', direction: 'a>b' }];
     reducer.onObstacles(
       [{ link: 'fw-b~sw-b', direction: 'b>a', lost: [], mayBeLost: [], copiedTo }],
@@ -160,7 +173,7 @@ describe('the path to a next hop', () => {
   });
 
   it('is unknown if only a proxy could answer for the gateway', () => {
-    const { device, fate } = routed();
+    const { device, fate } = createRoutedLab();
     device('fw-b:eth1', { addresses: [], ip: { ...IP, proxies: { ipv4: true, ipv6: false } } });
     assert.equal(fate(), null);
   });

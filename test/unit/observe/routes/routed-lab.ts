@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
-import { familyOf } from '../../../../src/ip-address.ts';
-import { hostOf, networkOf } from '../../../../src/ip-prefix.ts';
+import { getIpFamily } from '../../../../src/ip-address.ts';
+import { toHostAddress, toNetworkPrefix } from '../../../../src/ip-prefix.ts';
 import { RoutesReducer } from '../../../../src/observe/routes/routes-reducer.ts';
 import { routes } from '../../../../src/observe/routes/routes.ts';
-import { TABLE } from '../../../../src/route.ts';
-import { Board, lab } from '../two-site-lab.ts';
+import { ROUTE_TABLE } from '../../../../src/route.ts';
+import { SignalRecorder, lab } from '../two-site-lab.ts';
 
-export const TO = '10.9.0.1';
+export const DESTINATION = '10.9.0.1';
 export const BRIDGE = 20;
 export const LOCAL = { action: 'local', hops: [] };
-export const by = (...hops) => ({
+export const routeVia = (...hops) => ({
   action: 'forward',
   hops: hops.map(([ifindex, gateway]) => ({ ifindex, gateway })),
 });
-export const rule = (action, more) => ({
+export const rule = (action, overrides) => ({
   family: 'ipv4',
   prefix: '0.0.0.0/0',
   action,
   suppressLength: -1,
-  ...more,
+  ...overrides,
 });
 export const IP = {
   forwards: { ipv4: true, ipv6: true },
@@ -30,22 +30,22 @@ export const SETTINGS = {
   ...{ avoidsDeadNeighbors: false, filters: {}, trafficControl: {} },
 };
 export const PORT = { forwards: true, isIsolated: false, hairpin: false };
-export const macOf = (end) =>
+export const getEndpointMac = (end) =>
   lab.links.flatMap(({ a, b }) => [a, b]).find((each) => `${each.node}:${each.interface}` === end)
     .mac;
 
 const ADDRESSES = {
   ...{ 'client-a:eth1': '10.0.0.9/24', 'fw-b:eth1': '10.0.0.2/24', 'fw-b:eth2': '10.0.1.1/24' },
-  ...{ 'r2:eth1': '10.0.1.2/24', 'r1:eth2': '10.0.2.1/24', 'r1:lo': `${TO}/32` },
+  ...{ 'r2:eth1': '10.0.1.2/24', 'r1:eth2': '10.0.2.1/24', 'r1:lo': `${DESTINATION}/32` },
   ...{ 'r1:eth3': 'fe80::1/64', 'fw-a:eth1': 'fe80::1/64' },
 };
 const ROUTES = {
-  'client-a': { '0.0.0.0/0': by([1, '10.0.0.2']) },
-  'fw-b': { [`${TO}/32`]: by([2, '10.0.1.2']) },
-  r2: { [`${TO}/32`]: by([2, '10.0.2.1']) },
+  'client-a': { '0.0.0.0/0': routeVia([1, '10.0.0.2']) },
+  'fw-b': { [`${DESTINATION}/32`]: routeVia([2, '10.0.1.2']) },
+  r2: { [`${DESTINATION}/32`]: routeVia([2, '10.0.2.1']) },
 };
 
-function newDevice(name, more) {
+function createDevice(name, overrides) {
   return {
     name,
     mac: '02:00:00:00:00:01',
@@ -54,33 +54,33 @@ function newDevice(name, more) {
     addresses: [],
     vlans: [],
     ip: IP,
-    ...more,
+    ...overrides,
   };
 }
 
 /** The index of ethN is N. */
-function networkOfNode(node) {
+function createNodeNetwork(node) {
   const isSwitch = node.startsWith('sw-');
   const ports = lab.links
     .flatMap(({ a, b }) => [a, b])
     .filter((end) => end.node === node)
     .map(({ interface: name, mac }) =>
-      newDevice(name, {
+      createDevice(name, {
         index: Number(name.at(-1)),
         mac,
         type: { kind: 'veth' },
         ...(isSwitch && { master: BRIDGE, bridgePort: PORT }),
       }),
     );
-  const own = isSwitch
-    ? newDevice('br0', { index: BRIDGE, type: { kind: 'bridge', filtersVlans: false } })
-    : newDevice('lo', { index: 10, type: { kind: 'loopback' } });
-  const devices = [...ports, own].map((each) => ({
+  const virtualDevice = isSwitch
+    ? createDevice('br0', { index: BRIDGE, type: { kind: 'bridge', filtersVlans: false } })
+    : createDevice('lo', { index: 10, type: { kind: 'loopback' } });
+  const devices = [...ports, virtualDevice].map((each) => ({
     ...each,
     addresses: [ADDRESSES[`${node}:${each.name}`] ?? []].flat(),
   }));
   const rules = ['ipv4', 'ipv6'].flatMap((family) =>
-    [TABLE.LOCAL, TABLE.MAIN, TABLE.DEFAULT].map((table) =>
+    [ROUTE_TABLE.LOCAL, ROUTE_TABLE.MAIN, ROUTE_TABLE.DEFAULT].map((table) =>
       rule(table, { family, prefix: family === 'ipv4' ? '0.0.0.0/0' : '::/0' }),
     ),
   );
@@ -89,20 +89,20 @@ function networkOfNode(node) {
 
 function localRoutes({ devices }, route) {
   const hosts = devices
-    .flatMap(({ addresses }) => addresses.map(hostOf))
-    .filter((host) => familyOf(host) === 'ipv4');
-  return hosts.map((host) => [TABLE.LOCAL, networkOf(host), route]);
+    .flatMap(({ addresses }) => addresses.map(toHostAddress))
+    .filter((host) => getIpFamily(host) === 'ipv4');
+  return hosts.map((host) => [ROUTE_TABLE.LOCAL, toNetworkPrefix(host), route]);
 }
 
 /** client-a sends over both switches to fw-b, r2 and r1, which has the address. */
-export function routed(params = { prefixes: [TO], nodes: ['client-a', 'r2'] }) {
-  const board = new Board(routes.signals('fib', params, lab));
+export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['client-a', 'r2'] }) {
+  const board = new SignalRecorder(routes.signals('fib', params, lab));
   const reducer = new RoutesReducer('fib', params, lab, board.set);
-  const networks = new Map(lab.nodes.map(({ name }) => [name, networkOfNode(name)]));
-  const report = (node, more) =>
-    reducer.onRoutes({ tNs: 0, node, state: 'read', changes: [], ...more });
+  const networks = new Map(lab.nodes.map(({ name }) => [name, createNodeNetwork(name)]));
+  const report = (node, overrides) =>
+    reducer.onRoutes({ tNs: 0, node, state: 'read', changes: [], ...overrides });
   const inTable = (number, changes) => Object.entries(changes).map((change) => [number, ...change]);
-  const table = (node, changes, number = TABLE.MAIN) =>
+  const table = (node, changes, number = ROUTE_TABLE.MAIN) =>
     report(node, { changes: inTable(number, changes) });
   const configure = (node, change) => {
     const before = networks.get(node);
@@ -118,7 +118,7 @@ export function routed(params = { prefixes: [TO], nodes: ['client-a', 'r2'] }) {
     const [node, name] = end.split(':');
     const { devices } = networks.get(node);
     const changed = {
-      ...(devices.find((each) => each.name === name) ?? newDevice(name)),
+      ...(devices.find((each) => each.name === name) ?? createDevice(name)),
       ...change,
     };
     configure(node, { devices: [...devices.filter((each) => each.name !== name), changed] });
@@ -134,7 +134,7 @@ export function routed(params = { prefixes: [TO], nodes: ['client-a', 'r2'] }) {
     reducer.onKnown(node, 0);
     report(node, {
       network,
-      changes: [...localRoutes(network, LOCAL), ...inTable(TABLE.MAIN, ROUTES[node] ?? {})],
+      changes: [...localRoutes(network, LOCAL), ...inTable(ROUTE_TABLE.MAIN, ROUTES[node] ?? {})],
     });
   }
   const notices = [];
@@ -151,7 +151,8 @@ export function routed(params = { prefixes: [TO], nodes: ['client-a', 'r2'] }) {
       0,
     );
   const whole = () => ['complete', 'black-holes', 'loops'].map((name) => board.get(`fib.${name}`));
-  const at = (node) => ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${TO}"]`));
+  const at = (node) =>
+    ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${DESTINATION}"]`));
   const fate = () => at('client-a')[1];
   return {
     board,

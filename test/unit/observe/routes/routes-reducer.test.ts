@@ -1,43 +1,43 @@
 import assert from 'node:assert/strict';
 import { routes } from '../../../../src/observe/routes/routes.ts';
-import { TABLE } from '../../../../src/route.ts';
+import { ROUTE_TABLE } from '../../../../src/route.ts';
 import { lab } from '../two-site-lab.ts';
-import { by, IP, LOCAL, routed, rule, SETTINGS, TO } from './routed-lab.ts';
+import { routeVia, IP, LOCAL, createRoutedLab, rule, SETTINGS, DESTINATION } from './routed-lab.ts';
 
 const RED = { index: 30, type: { kind: 'vrf', table: 1001 } };
 
 describe('RoutesReducer', () => {
   it('follows the longest match from node to node', () => {
-    const { table, whole, at } = routed();
-    table('r2', { '10.0.0.0/8': by([1, '10.0.1.1']) });
+    const { table, whole, at } = createRoutedLab();
+    table('r2', { '10.0.0.0/8': routeVia([1, '10.0.1.1']) });
     assert.deepEqual([at('client-a'), whole()], [['fw-b', 'delivered'], [true, 0, 0]]);
-    table('r2', { [`${TO}/32`]: null });
+    table('r2', { [`${DESTINATION}/32`]: null });
     assert.deepEqual([at('client-a'), whole()], [['fw-b', 'loop'], [false, 0, 1]]);
     table('r2', { '10.0.0.0/8': null });
     assert.deepEqual([at('r2'), at('client-a')], [['none', 'no-route'], ['fw-b', 'black-hole']]);
   }); // prettier-ignore
 
   it('finds a black hole at a cut link between switches', () => {
-    const { reducer, lose, whole } = routed();
+    const { reducer, lose, whole } = createRoutedLab();
     lose(['dci', 'a>b']);
     assert.deepEqual(whole(), [false, 1, 0]);
     assert.deepEqual(reducer.explain(), [
-      `packets from client-a to ${TO}/32 are dropped along the path`,
+      `packets from client-a to ${DESTINATION}/32 are dropped along the path`,
     ]);
     lose();
     assert.deepEqual(whole(), [true, 0, 0]);
   });
 
   it('reports the worst of equal-cost paths, and resolves a link-local gateway on its link', () => {
-    const { device, table, at } = routed();
-    table('r2', { [`${TO}/32`]: by([2, '10.0.2.1'], [3, 'fe80::1']) });
+    const { device, table, at } = createRoutedLab();
+    table('r2', { [`${DESTINATION}/32`]: routeVia([2, '10.0.2.1'], [3, 'fe80::1']) });
     assert.deepEqual(at('r2'), ['r1', 'delivered']);
     device('r2:eth3', { isUp: false });
     assert.deepEqual(at('r2'), ['r1', 'black-hole']);
   });
 
   it('follows a gateway address that is removed and then moves', () => {
-    const { device, at } = routed();
+    const { device, at } = createRoutedLab();
     device('fw-b:eth1', { addresses: [] });
     assert.deepEqual(at('client-a'), ['none', 'black-hole']);
     device('fw-a:eth1', { addresses: ['10.0.0.2/24'] });
@@ -49,7 +49,9 @@ describe('RoutesReducer', () => {
       addRule('fw-b', rule(7, { unsupported: 'a rule with "from"' })),
     'a node that cannot be read (fw-b)': ({ report }) => report('fw-b', { state: 'unreadable' }),
     'a label (fw-b)': ({ table }) =>
-      table('fw-b', { [`${TO}/32`]: { action: 'other', hops: [], unsupported: 'a label' } }),
+      table('fw-b', {
+        [`${DESTINATION}/32`]: { action: 'other', hops: [], unsupported: 'a label' },
+      }),
     'a tunnel (fw-b:eth2)': ({ device }) =>
       device('fw-b:eth2', { type: { kind: 'other' }, unsupported: 'a tunnel' }),
     'a firewall (fw-b)': ({ configure }) =>
@@ -57,48 +59,48 @@ describe('RoutesReducer', () => {
     'rp_filter (fw-b:eth1)': ({ device }) => device('fw-b:eth1', { ip: { ...IP, rpFilter: true } }),
   })) {
     it(`reports unknown and one notice for ${construct}`, () => {
-      const seen = routed();
-      change(seen);
-      assert.deepEqual(seen.whole(), [null, null, null]);
-      assert.deepEqual(seen.at('r2'), ['r1', 'delivered']);
-      seen.table('r2', { '10.0.0.0/8': by([1, '10.0.1.1']) });
-      assert.equal(seen.notices.length, 1);
-      assert.ok(seen.notices[0].includes(construct), seen.notices[0]);
-      assert.ok(seen.reducer.explain()[0].endsWith(construct));
+      const routedLab = createRoutedLab();
+      change(routedLab);
+      assert.deepEqual(routedLab.whole(), [null, null, null]);
+      assert.deepEqual(routedLab.at('r2'), ['r1', 'delivered']);
+      routedLab.table('r2', { '10.0.0.0/8': routeVia([1, '10.0.1.1']) });
+      assert.equal(routedLab.notices.length, 1);
+      assert.ok(routedLab.notices[0].includes(construct), routedLab.notices[0]);
+      assert.ok(routedLab.reducer.explain()[0].endsWith(construct));
     });
   }
 
   it('ignores a filter for the other family, and a rule for other destinations', () => {
-    const { configure, addRule, fate } = routed();
+    const { configure, addRule, fate } = createRoutedLab();
     configure('fw-b', { settings: { ...SETTINGS, filters: { ipv6: 'a firewall' } } });
     addRule('fw-b', rule(7, { prefix: '10.8.0.0/16', unsupported: 'a rule with "from"' }));
     assert.equal(fate(), 'delivered');
   });
 
   it('finds a black hole when the gateway is on another link', () => {
-    const { table, at } = routed();
-    table('fw-b', { [`${TO}/32`]: by([2, '10.0.2.1']) });
+    const { table, at } = createRoutedLab();
+    table('fw-b', { [`${DESTINATION}/32`]: routeVia([2, '10.0.2.1']) });
     assert.deepEqual(at('client-a'), ['fw-b', 'black-hole']);
   });
 
   it('drops transit packets, but not local packets, at a node that does not forward', () => {
-    const { device, at, fate } = routed();
+    const { device, at, fate } = createRoutedLab();
     device('r2:eth1', { ip: { ...IP, forwards: { ipv4: false, ipv6: false } } });
     assert.deepEqual([fate(), at('r2')[1]], ['black-hole', 'delivered']);
   });
 
   it('delivers to an address inside a local route', () => {
-    const { device, table, fate } = routed();
+    const { device, table, fate } = createRoutedLab();
     device('r1:lo', { addresses: [] });
     assert.equal(fate(), 'black-hole');
-    table('r1', { '10.9.0.0/24': LOCAL }, TABLE.LOCAL);
+    table('r1', { '10.9.0.0/24': LOCAL }, ROUTE_TABLE.LOCAL);
     assert.equal(fate(), 'delivered');
     table('r1', { '10.9.0.0/25': { action: 'discard', hops: [] } });
     assert.equal(fate(), null);
   });
 
   it('uses the table of the VRF that a packet arrives in, and the main table after it', () => {
-    const { device, addRule, table, fate } = routed();
+    const { device, addRule, table, fate } = createRoutedLab();
     device('fw-b:red', RED);
     device('fw-b:eth1', { master: RED.index });
     addRule('fw-b', rule('vrf'));
@@ -106,24 +108,24 @@ describe('RoutesReducer', () => {
     const event = table('fw-b', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(event.routes, [{ via: 'discard', prefixes: ['0.0.0.0/0'], table: 1001 }]);
     assert.equal(fate(), 'black-hole');
-    table('fw-b', { '10.9.0.0/16': by([2, '10.0.1.2']) }, 1001);
+    table('fw-b', { '10.9.0.0/16': routeVia([2, '10.0.1.2']) }, 1001);
     assert.equal(fate(), 'delivered');
   });
 
   it('follows a route into a VRF interface', () => {
-    const { device, addRule, table, at } = routed();
+    const { device, addRule, table, at } = createRoutedLab();
     device('r2:red', RED);
     addRule('r2', rule('vrf'));
-    table('r2', { [`${TO}/32`]: by([RED.index, null]) });
+    table('r2', { [`${DESTINATION}/32`]: routeVia([RED.index, null]) });
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(at('r2'), ['none', 'black-hole']);
-    table('r2', { '10.9.0.0/16': by([2, '10.0.2.1']) }, 1001);
+    table('r2', { '10.9.0.0/16': routeVia([2, '10.0.2.1']) }, 1001);
     assert.deepEqual(at('r2'), ['r1', 'delivered']);
   });
 
   it('starts in the named VRF, and reports unknown while no node has it', () => {
-    const { device, addRule, table, at, notices } = routed({
-      prefixes: [TO],
+    const { device, addRule, table, at, notices } = createRoutedLab({
+      prefixes: [DESTINATION],
       nodes: ['client-a', 'r2'],
       vrf: 'red',
     });
@@ -136,23 +138,23 @@ describe('RoutesReducer', () => {
   });
 
   it('discovers prefixes, and stays incomplete when all routers withdraw one', () => {
-    const { table, whole } = routed({});
+    const { table, whole } = createRoutedLab({});
     assert.deepEqual(whole(), [true, 0, 0]);
-    table('r2', { [`${TO}/32`]: null });
+    table('r2', { [`${DESTINATION}/32`]: null });
     assert.deepEqual(whole(), [false, 1, 0]);
-    table('fw-b', { [`${TO}/32`]: null });
+    table('fw-b', { [`${DESTINATION}/32`]: null });
     assert.deepEqual(whole(), [false, 0, 0]);
   });
 
   for (const prefixes of [['10.0.2.0/24'], undefined]) {
     it(`detects a more specific route within a prefix that is ${prefixes ? 'named' : 'found'}`, () => {
-      const { table, whole } = routed({ prefixes, nodes: ['client-a'] });
+      const { table, whole } = createRoutedLab({ prefixes, nodes: ['client-a'] });
       table('r2', { '10.0.2.0/25': { action: 'discard', hops: [] } });
-      table('r1', { '10.0.2.0/24': by([2, null]) });
-      table('r2', { '10.0.2.0/24': by([2, '10.0.2.1']) });
-      table('fw-b', { '10.0.2.0/24': by([2, '10.0.1.2']) });
+      table('r1', { '10.0.2.0/24': routeVia([2, null]) });
+      table('r2', { '10.0.2.0/24': routeVia([2, '10.0.2.1']) });
+      table('fw-b', { '10.0.2.0/24': routeVia([2, '10.0.1.2']) });
       assert.deepEqual(whole(), [false, 1, 0]);
-      table('r2', { '10.0.2.0/25': null, '10.0.2.77/32': by([1, '10.0.1.1']) });
+      table('r2', { '10.0.2.0/25': null, '10.0.2.77/32': routeVia([1, '10.0.1.1']) });
       assert.equal(whole()[2], prefixes ? 1 : 2);
       table('r2', { '10.0.2.77/32': null });
       assert.deepEqual(whole().slice(1), [0, 0]);
@@ -160,27 +162,27 @@ describe('RoutesReducer', () => {
   }
 
   it('applies a discard rule before the longest match', () => {
-    const { addRule, at } = routed();
+    const { addRule, at } = createRoutedLab();
     addRule('r2', rule('discard', { prefix: '10.0.0.0/8' }));
     assert.deepEqual(at('r2'), ['none', 'black-hole']);
   });
 
   it('counts nodes without a route as unreachable, unless they are unplugged', () => {
-    const { board, table, device } = routed();
-    table('r2', { [`${TO}/32`]: null });
+    const { board, table, device } = createRoutedLab();
+    table('r2', { [`${DESTINATION}/32`]: null });
     assert.equal(board.get('fib.unreachable'), 2);
     for (const port of [1, 2, 3]) device(`r2:eth${port}`, { isUp: false });
     assert.equal(board.get('fib.unreachable'), 1);
   });
 
   it('is not complete for a prefix of an address family that no node has', () => {
-    assert.deepEqual(routed({ prefixes: ['2001:DB8::/32'] }).whole(), [false, 0, 0]);
+    assert.deepEqual(createRoutedLab({ prefixes: ['2001:DB8::/32'] }).whole(), [false, 0, 0]);
   });
 
   it('rejects a prefix with host bits, and a duplicate prefix', () => {
-    const refused = (...prefixes) => routes.refuse({ prefixes }, lab);
-    assert.equal(refused('10.0.0.129/25').expected, '10.0.0.128/25 or 10.0.0.129');
-    assert.deepEqual(refused('fd00::1', 'FD00:0::1/128').path, ['prefixes', 1]);
-    assert.equal(refused('0.0.0.0/0', '::/0', 'fd00:8000::/17'), undefined);
+    const validate = (...prefixes) => routes.refuse({ prefixes }, lab);
+    assert.equal(validate('10.0.0.129/25').expected, '10.0.0.128/25 or 10.0.0.129');
+    assert.deepEqual(validate('fd00::1', 'FD00:0::1/128').path, ['prefixes', 1]);
+    assert.equal(validate('0.0.0.0/0', '::/0', 'fd00:8000::/17'), undefined);
   });
 });

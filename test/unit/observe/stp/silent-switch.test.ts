@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { StpReducer } from '../../../../src/observe/stp/stp-reducer.ts';
 import { stp } from '../../../../src/observe/stp/stp.ts';
-import { Board, lab, node, S } from '../two-site-lab.ts';
+import { SignalRecorder, lab, node, S } from '../two-site-lab.ts';
 
 describe('an Open vSwitch that stops responding', () => {
   it('makes the tree unknown from that time on, despite later updates from another switch', () => {
     const switches = ['sw-a', 'sw-b'].map((name) => node(name, 'openvswitch'));
     const topology = { ...lab, nodes: [...switches, ...lab.nodes.slice(2)] };
     const params = stp.schema.parse({});
-    const board = new Board(stp.signals('tree', params, topology));
+    const board = new SignalRecorder(stp.signals('tree', params, topology));
     const reducer = new StpReducer('tree', params, topology, board.set);
     const port = { state: 'forwarding', role: 'designated' };
     const forwarding = (...names) => ({

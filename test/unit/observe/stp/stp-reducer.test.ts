@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import type { Frame, FrameBody } from '../../../../src/observe/decode/frame.ts';
+import type { ControlFrame, FrameBody } from '../../../../src/observe/decode/frame.ts';
 import type { TopologyLink } from '../../../../src/lab/topology.ts';
 import { stp } from '../../../../src/observe/stp/stp.ts';
 import { StpReducer } from '../../../../src/observe/stp/stp-reducer.ts';
-import { Board, frame, lab, linkSeen, S } from '../two-site-lab.ts';
+import { SignalRecorder, frame, lab, linkObservation, S } from '../two-site-lab.ts';
 
 const A = '1000.aac1ab0000a0';
 const B = '8000.aac1ab0000b0';
 const ROGUE = '0000.aac1abffffff';
 
-interface Claim {
+interface BpduFields {
   readonly root: string;
   readonly bridge: string;
   readonly cost?: number;
@@ -17,7 +17,7 @@ interface Claim {
   readonly change?: boolean;
 }
 
-function bpdu({ root, bridge, cost = 0, ageMs = 0, change = false }: Claim): FrameBody {
+function bpdu({ root, bridge, cost = 0, ageMs = 0, change = false }: BpduFields): FrameBody {
   return {
     protocol: 'bpdu',
     bpduType: 'config',
@@ -35,10 +35,10 @@ function bpdu({ root, bridge, cost = 0, ageMs = 0, change = false }: Claim): Fra
 }
 
 /** A BPDU of sw-a on the inter-site link, sent and (by default) delivered. */
-function overDci(tS: number, claim: Claim, delivered = true): readonly Frame[] {
-  const direction = claim.bridge === A ? 'a>b' : 'b>a';
-  const sent = frame(tS, ['dci', direction, 'in'], bpdu(claim));
-  const out = frame(tS, ['dci', direction, 'out'], bpdu(claim));
+function overDci(tS: number, fields: BpduFields, delivered = true): readonly ControlFrame[] {
+  const direction = fields.bridge === A ? 'a>b' : 'b>a';
+  const sent = frame(tS, ['dci', direction, 'in'], bpdu(fields));
+  const out = frame(tS, ['dci', direction, 'out'], bpdu(fields));
   return delivered ? [sent, out] : [sent];
 }
 
@@ -49,8 +49,12 @@ const ringLink: TopologyLink = {
   b: { node: 'client-a', interface: 'eth9', mac: 'aa:c1:ab:00:09:01' },
 };
 
-function start(): { board: Board; tree: StpReducer; see: (frames: readonly Frame[]) => void } {
-  const board = new Board(stp.signals('tree', {}, lab));
+function start(): {
+  board: SignalRecorder;
+  tree: StpReducer;
+  see: (frames: readonly ControlFrame[]) => void;
+} {
+  const board = new SignalRecorder(stp.signals('tree', {}, lab));
   const tree = new StpReducer('tree', {}, lab, board.set);
   return {
     board,
@@ -61,16 +65,16 @@ function start(): { board: Board; tree: StpReducer; see: (frames: readonly Frame
   };
 }
 
-const toHost = (tS: number, claim: Claim): Frame =>
-  frame(tS, [claim.bridge === A ? 'fw-a~sw-a' : 'fw-b~sw-b', 'b>a', 'in'], bpdu(claim));
+const toHost = (tS: number, fields: BpduFields): ControlFrame =>
+  frame(tS, [fields.bridge === A ? 'fw-a~sw-a' : 'fw-b~sw-b', 'b>a', 'in'], bpdu(fields));
 
 describe('StpReducer', () => {
   it("tracks and counts the port states from the kernel's state numbers", () => {
     const { board, tree } = start();
     for (const [t, portState] of [[1, 4], [2, 1], [17, 2], [32, 3]] as const) {
-      tree.onLink(linkSeen(t, 'sw-b:eth1', { portState }));
+      tree.onLink(linkObservation(t, 'sw-b:eth1', { portState }));
     } // prettier-ignore
-    tree.onLink(linkSeen(33, 'sw-a:eth1', { portState: 3 }));
+    tree.onLink(linkObservation(33, 'sw-a:eth1', { portState: 3 }));
     assert.deepEqual(board.history('tree.state["sw-b","eth1"]'), [
       ['blocking', 1], ['listening', 2], ['learning', 17], ['forwarding', 32],
     ]); // prettier-ignore
@@ -80,40 +84,40 @@ describe('StpReducer', () => {
 
   it('reports a port as disabled when it leaves its bridge or disappears, and unknown before it joins', () => {
     const { board, tree } = start();
-    tree.onLink(linkSeen(1, 'sw-a:eth2'));
+    tree.onLink(linkObservation(1, 'sw-a:eth2'));
     assert.equal(board.get('tree.state["sw-a","eth2"]'), undefined);
-    tree.onLink(linkSeen(2, 'sw-a:eth2', { portState: 3 }));
-    tree.onLink(linkSeen(3, 'sw-a:eth2', { portState: null }));
-    tree.onLink(linkSeen(4, 'sw-a:eth2', { portState: 3 }));
-    tree.onLink(linkSeen(5, 'sw-a:eth2', { gone: true }));
+    tree.onLink(linkObservation(2, 'sw-a:eth2', { portState: 3 }));
+    tree.onLink(linkObservation(3, 'sw-a:eth2', { portState: null }));
+    tree.onLink(linkObservation(4, 'sw-a:eth2', { portState: 3 }));
+    tree.onLink(linkObservation(5, 'sw-a:eth2', { gone: true }));
     const states = board.history('tree.state["sw-a","eth2"]').map(([state]) => state);
     assert.deepEqual(states, ['forwarding', 'disabled', 'forwarding', 'disabled']);
   });
 
   it('reports one root when both bridges agree on it', () => {
-    const { board, see } = start();
-    see(overDci(1, { root: A, bridge: A }));
-    see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
+    const { board, see: receive } = start();
+    receive(overDci(1, { root: A, bridge: A }));
+    receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.roots'), 1);
     assert.equal(board.get('tree.root'), 'sw-a');
     assert.equal(board.get('tree.sw-a.root-port'), 'none');
   });
 
   it('reports two roots after a cut, from when the second one advertises itself', () => {
-    const { board, see } = start();
-    see(overDci(1, { root: A, bridge: A }));
-    see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
+    const { board, see: receive } = start();
+    receive(overDci(1, { root: A, bridge: A }));
+    receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     for (const t of [3, 5, 7, 9, 11, 13, 15, 17, 19])
-      see(overDci(t, { root: A, bridge: A }, false));
-    see([toHost(21.5, { root: B, bridge: B })]);
+      receive(overDci(t, { root: A, bridge: A }, false));
+    receive([toHost(21.5, { root: B, bridge: B })]);
     assert.deepEqual(board.history('tree.roots'), [[1, 1], [2, 21.5]]); // prettier-ignore
     assert.equal(board.get('tree.root'), 'several');
     assert.equal(board.get('tree.sw-b.root-port'), 'none');
   });
 
   it('expires a BPDU after max age minus message age plus one hello, and backdates the change', () => {
-    const { board, see, tree } = start();
-    see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
+    const { board, see: receive, tree } = start();
+    receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     tree.tick(22.4 * S);
     assert.equal(board.get('tree.roots'), 1);
     tree.tick(30 * S);
@@ -122,36 +126,36 @@ describe('StpReducer', () => {
   });
 
   it("reports an unobserved root bridge as 'other'", () => {
-    const { board, see } = start();
-    see([toHost(1, { root: ROGUE, bridge: A, cost: 4, ageMs: 1000 })]);
+    const { board, see: receive } = start();
+    receive([toHost(1, { root: ROGUE, bridge: A, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'other');
     assert.equal(board.get('tree.roots'), 1);
   });
 
   it('also identifies a bridge by the addresses of its interfaces', () => {
-    const { board, see, tree } = start();
-    tree.onLink(linkSeen(0, 'sw-a:br0', { mac: 'aa:c1:ab:00:00:a0' }));
-    see([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
+    const { board, see: receive, tree } = start();
+    tree.onLink(linkObservation(0, 'sw-a:br0', { mac: 'aa:c1:ab:00:00:a0' }));
+    receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'sw-a');
   });
 
   it('infers the root port as the non-blocking port that receives superior BPDUs', () => {
-    const { board, see, tree } = start();
-    tree.onLink(linkSeen(0, 'sw-b:eth1', { portState: 4 }));
-    see(overDci(1, { root: A, bridge: A }));
+    const { board, see: receive, tree } = start();
+    tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 4 }));
+    receive(overDci(1, { root: A, bridge: A }));
     assert.equal(board.get('tree.sw-b.root-port'), 'none');
-    tree.onLink(linkSeen(2, 'sw-b:eth1', { portState: 1 }));
-    see([toHost(2.5, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
+    tree.onLink(linkObservation(2, 'sw-b:eth1', { portState: 1 }));
+    receive([toHost(2.5, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.deepEqual(board.history('tree.sw-b.root-port').slice(1), [['eth1', 2]]);
     // it becomes designated there: what it hears is worse than what it says
-    see(overDci(3, { root: B, bridge: B }));
+    receive(overDci(3, { root: B, bridge: B }));
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['none', 3]);
   });
 
   it('loses the root port when it has received no BPDU for max age', () => {
-    const { board, see, tree } = start();
-    tree.onLink(linkSeen(0, 'sw-b:eth1', { portState: 3 }));
-    see(overDci(1, { root: A, bridge: A }));
+    const { board, see: receive, tree } = start();
+    tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 3 }));
+    receive(overDci(1, { root: A, bridge: A }));
     assert.equal(board.get('tree.sw-b.root-port'), 'eth1');
     tree.tick(40 * S);
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['none', 1 + 20 + 2]);
@@ -159,31 +163,31 @@ describe('StpReducer', () => {
 
   it('follows a root port that moves because the old one stopped receiving BPDUs', () => {
     const ring = { ...lab, links: [...lab.links, ringLink] };
-    const board = new Board(stp.signals('tree', {}, ring));
+    const board = new SignalRecorder(stp.signals('tree', {}, ring));
     const tree = new StpReducer('tree', {}, ring, board.set);
     const C = '9000.aac1ab0000c0';
-    tree.onLink(linkSeen(0, 'sw-b:eth1', { portState: 3 }));
-    tree.onLink(linkSeen(0, 'sw-b:eth9', { portState: 4 }));
-    const overRing = (t: number): Frame =>
+    tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 3 }));
+    tree.onLink(linkObservation(0, 'sw-b:eth9', { portState: 4 }));
+    const overRing = (t: number): ControlFrame =>
       frame(t, ['ring', 'b>a', 'out'], bpdu({ root: A, bridge: C, cost: 2, ageMs: 1000 }));
     for (const f of overDci(1, { root: A, bridge: A })) tree.onFrame(f);
     for (let t = 1.1; t < 22; t += 2) tree.onFrame(overRing(t));
     assert.equal(board.get('tree.sw-b.root-port'), 'eth1');
     // the kernel's max_age is over, ours not yet: eth9 takes over, and hears, while eth1 does not
-    tree.onLink(linkSeen(21.3, 'sw-b:eth9', { portState: 1 }));
+    tree.onLink(linkObservation(21.3, 'sw-b:eth9', { portState: 1 }));
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['eth9', 21.3]);
   });
 
   it('counts the topology changes that a root flags, and the notifications', () => {
-    const { board, see } = start();
+    const { board, see: receive } = start();
     const tcn: FrameBody = { ...bpdu({ root: '', bridge: '' }), bpduType: 'tcn' } as FrameBody;
-    see(overDci(1, { root: A, bridge: A }));
-    see([frame(2, ['dci', 'b>a', 'in'], tcn), frame(2, ['dci', 'b>a', 'out'], tcn)]);
-    see(overDci(2.1, { root: A, bridge: A, change: true }));
-    see([toHost(2.2, { root: A, bridge: B, cost: 4, ageMs: 1000, change: true })]);
-    see(overDci(4, { root: A, bridge: A, change: true }));
-    see(overDci(40, { root: A, bridge: A }));
-    see(overDci(50, { root: A, bridge: A, change: true }));
+    receive(overDci(1, { root: A, bridge: A }));
+    receive([frame(2, ['dci', 'b>a', 'in'], tcn), frame(2, ['dci', 'b>a', 'out'], tcn)]);
+    receive(overDci(2.1, { root: A, bridge: A, change: true }));
+    receive([toHost(2.2, { root: A, bridge: B, cost: 4, ageMs: 1000, change: true })]);
+    receive(overDci(4, { root: A, bridge: A, change: true }));
+    receive(overDci(40, { root: A, bridge: A }));
+    receive(overDci(50, { root: A, bridge: A, change: true }));
     assert.deepEqual(board.history('tree.topology-changes'), [[0, 1], [1, 2.1], [2, 50]]); // prettier-ignore
     assert.deepEqual(board.history('tree.tcns'), [[0, 1], [1, 2]]); // prettier-ignore
     const flagged = board.history('tree.topology-change').map(([value]) => value);
@@ -194,16 +198,16 @@ describe('StpReducer', () => {
 describe('StpReducer with several trees', () => {
   /** sw-a and sw-b with nothing between them */
   const apart = { ...lab, links: lab.links.filter(({ id }) => id !== 'dci') };
-  const ofA = ['fw-a~sw-a', 'b>a', 'in'] as const;
-  const ofB = ['fw-b~sw-b', 'b>a', 'in'] as const;
+  const fromSwitchA = ['fw-a~sw-a', 'b>a', 'in'] as const;
+  const fromSwitchB = ['fw-b~sw-b', 'b>a', 'in'] as const;
   const claimA = bpdu({ root: A, bridge: A });
   const claimB = bpdu({ root: B, bridge: B });
 
   it('counts the roots of each tree separately', () => {
-    const board = new Board(stp.signals('tree', {}, apart));
+    const board = new SignalRecorder(stp.signals('tree', {}, apart));
     const tree = new StpReducer('tree', {}, apart, board.set);
-    tree.onFrame(frame(1, ofA, claimA));
-    tree.onFrame(frame(1, ofB, claimB));
+    tree.onFrame(frame(1, fromSwitchA, claimA));
+    tree.onFrame(frame(1, fromSwitchB, claimB));
     assert.equal(board.get('tree.roots'), 1);
     assert.equal(board.get('tree.root'), null, 'the trees have different roots');
     assert.equal(board.get('tree.sw-a.root-port'), 'none');
@@ -217,12 +221,12 @@ describe('StpReducer with several trees', () => {
       ['0', undefined],
     ] as const) {
       // prettier-ignore
-      const board = new Board(stp.signals('tree', { vlan }, lab));
+      const board = new SignalRecorder(stp.signals('tree', { vlan }, lab));
       const tree = new StpReducer('tree', { vlan }, lab, board.set);
-      tree.onFrame(frame(1, ofA, claimA, [10]));
-      tree.onFrame(frame(1, ofB, bpdu({ root: A, bridge: B, cost: 100 }), [10]));
-      tree.onFrame(frame(1, ofA, claimA, [20]));
-      tree.onFrame(frame(1, ofB, claimB, [20]));
+      tree.onFrame(frame(1, fromSwitchA, claimA, [10]));
+      tree.onFrame(frame(1, fromSwitchB, bpdu({ root: A, bridge: B, cost: 100 }), [10]));
+      tree.onFrame(frame(1, fromSwitchA, claimA, [20]));
+      tree.onFrame(frame(1, fromSwitchB, claimB, [20]));
       assert.equal(board.get('tree.roots'), roots, String(vlan));
     }
   });
@@ -230,15 +234,15 @@ describe('StpReducer with several trees', () => {
 
 describe('StpReducer with bridges and ports that the lab file does not show', () => {
   function started() {
-    const board = new Board(stp.signals('tree', {}, lab));
+    const board = new SignalRecorder(stp.signals('tree', {}, lab));
     return { board, tree: new StpReducer('tree', {}, lab, board.set) };
   }
 
   it('counts a bond as a port, and does not treat its bridge as a root', () => {
     const { board, tree } = started();
-    tree.onLink(linkSeen(0, 'sw-b:eth1', { bridge: 'bond0' }));
-    tree.onLink(linkSeen(0, 'sw-b:eth2', { portState: 3 }));
-    tree.onLink(linkSeen(1, 'sw-b:bond0', { bridge: 'br0', portState: 2 }));
+    tree.onLink(linkObservation(0, 'sw-b:eth1', { bridge: 'bond0' }));
+    tree.onLink(linkObservation(0, 'sw-b:eth2', { portState: 3 }));
+    tree.onLink(linkObservation(1, 'sw-b:bond0', { bridge: 'br0', portState: 2 }));
     for (const each of overDci(2, { root: A, bridge: A })) tree.onFrame(each);
     assert.equal(board.get('tree.changing'), 1);
     assert.equal(board.get('tree.sw-b.root-port'), null);
@@ -247,7 +251,7 @@ describe('StpReducer with bridges and ports that the lab file does not show', ()
   it('does not count roots while a node that is not observed sends its own BPDUs', () => {
     const { board, tree } = started();
     const fromClient = ['client-a~sw-a', 'a>b', 'in'] as const;
-    tree.onLink(linkSeen(0, 'client-a:br0', { mac: 'aa:c1:ab:00:00:b0' }));
+    tree.onLink(linkObservation(0, 'client-a:br0', { mac: 'aa:c1:ab:00:00:b0' }));
     for (const each of overDci(1, { root: A, bridge: A })) tree.onFrame(each);
     tree.onFrame(frame(2, fromClient, bpdu({ root: ROGUE, bridge: ROGUE })));
     tree.onFrame(frame(3, fromClient, bpdu({ root: B, bridge: B })));

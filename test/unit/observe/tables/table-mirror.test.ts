@@ -3,7 +3,7 @@ import { TableMirror } from '../../../../src/observe/tables/table-mirror.ts';
 
 const entry = (key, value = 0, present = true) => ({ key, value, present });
 
-function dumping(...keys) {
+function startDump(...keys) {
   const mirror = new TableMirror((before, after) => before.value !== after.value);
   for (const key of keys) mirror.apply(entry(key));
   mirror.beginDump();
@@ -12,7 +12,7 @@ function dumping(...keys) {
 
 describe('TableMirror', () => {
   it('does not let a dump overwrite concurrent events', () => {
-    const mirror = dumping('goes', 'changes', 'stays');
+    const mirror = startDump('goes', 'changes', 'stays');
     for (const each of [entry('goes', 0, false), entry('changes', 1), entry('comes')])
       mirror.apply(each);
     const dump = [entry('goes'), entry('changes'), entry('stays')];
@@ -20,7 +20,7 @@ describe('TableMirror', () => {
   });
 
   it('reports entries that were added, deleted or changed without an event, once', () => {
-    const mirror = dumping('goes', 'changes');
+    const mirror = startDump('goes', 'changes');
     const dump = [entry('changes', 1), entry('comes')];
     assert.deepEqual(mirror.endDump(dump), {
       entries: [entry('goes', 0, false), ...dump],

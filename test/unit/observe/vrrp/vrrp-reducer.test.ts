@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import type { FrameBody } from '../../../../src/observe/decode/frame.ts';
 import { vrrp, type VrrpParams } from '../../../../src/observe/vrrp/vrrp.ts';
 import { VrrpReducer } from '../../../../src/observe/vrrp/vrrp-reducer.ts';
-import { addressSeen, Board, frame, lab, linkSeen, S } from '../two-site-lab.ts';
+import {
+  addressObservation,
+  SignalRecorder,
+  frame,
+  lab,
+  linkObservation,
+  S,
+} from '../two-site-lab.ts';
 
 const VIP = '10.0.0.1/24';
 
@@ -19,8 +26,8 @@ function advert(vrid = 51, priority = 150): FrameBody {
   };
 }
 
-function start(params: VrrpParams): { board: Board; gw: VrrpReducer } {
-  const board = new Board(vrrp.signals('gw', params, lab));
+function start(params: VrrpParams): { board: SignalRecorder; gw: VrrpReducer } {
+  const board = new SignalRecorder(vrrp.signals('gw', params, lab));
   return { board, gw: new VrrpReducer('gw', params, lab, board.set) };
 }
 
@@ -30,12 +37,12 @@ const fromB = ['fw-b~sw-b', 'a>b', 'in'] as const;
 describe('VrrpReducer', () => {
   it('counts the routers that hold a given address, at the exact event times', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
-    gw.onAddress(addressSeen(1, 'fw-a:eth1', '10.0.0.2/24'));
+    gw.onAddress(addressObservation(1, 'fw-a:eth1', '10.0.0.2/24'));
     assert.equal(board.get('gw.masters'), 0);
     assert.equal(board.get('gw.master'), 'none');
-    gw.onAddress(addressSeen(2, 'fw-a:eth1', VIP));
-    gw.onAddress(addressSeen(5.5, 'fw-b:eth1', VIP));
-    gw.onAddress(addressSeen(7.25, 'fw-a:eth1', VIP, false));
+    gw.onAddress(addressObservation(2, 'fw-a:eth1', VIP));
+    gw.onAddress(addressObservation(5.5, 'fw-b:eth1', VIP));
+    gw.onAddress(addressObservation(7.25, 'fw-a:eth1', VIP, false));
     assert.deepEqual(board.history('gw.masters'), [[0, 1], [1, 2], [2, 5.5], [1, 7.25]]); // prettier-ignore
     assert.deepEqual(board.history('gw.master'), [['none', 1], ['fw-a', 2], ['several', 5.5], ['fw-b', 7.25]]); // prettier-ignore
     assert.deepEqual(board.history('gw.holds["fw-a"]'), [[false, 1], [true, 2], [false, 7.25]]); // prettier-ignore
@@ -44,7 +51,7 @@ describe('VrrpReducer', () => {
 
   it('leaves the masters unset until it learns the address from an advertisement', () => {
     const { board, gw } = start({ group: 51 });
-    gw.onAddress(addressSeen(1, 'fw-a:eth1', VIP));
+    gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
     gw.onFrame(frame(1.5, fromA, advert(52)));
     assert.equal(board.get('gw.masters'), undefined);
     gw.onFrame(frame(2, fromA, advert()));
@@ -54,21 +61,21 @@ describe('VrrpReducer', () => {
 
   it('does not count an address on an interface that is down or has no carrier', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
-    gw.onAddress(addressSeen(1, 'fw-a:eth1', VIP));
-    gw.onLink(linkSeen(2, 'fw-a:eth1', { carrier: false }));
-    gw.onLink(linkSeen(3, 'fw-a:eth1'));
-    gw.onLink(linkSeen(4, 'fw-a:eth1', { adminUp: false, carrier: false }));
-    gw.onLink(linkSeen(5, 'fw-a:eth1'));
-    gw.onLink(linkSeen(6, 'fw-a:eth1', { gone: true }));
-    gw.onLink(linkSeen(7, 'fw-a:eth1'));
+    gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
+    gw.onLink(linkObservation(2, 'fw-a:eth1', { carrier: false }));
+    gw.onLink(linkObservation(3, 'fw-a:eth1'));
+    gw.onLink(linkObservation(4, 'fw-a:eth1', { adminUp: false, carrier: false }));
+    gw.onLink(linkObservation(5, 'fw-a:eth1'));
+    gw.onLink(linkObservation(6, 'fw-a:eth1', { gone: true }));
+    gw.onLink(linkObservation(7, 'fw-a:eth1'));
     const expected = [[1, 1], [0, 2], [1, 3], [0, 4], [1, 5], [0, 6]]; // prettier-ignore
     assert.deepEqual(board.history('gw.masters'), expected);
   });
 
   it('ignores unobserved nodes', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
-    gw.onAddress(addressSeen(1, 'client-a:eth1', VIP));
-    gw.onAddress(addressSeen(1, 'fw-a:lo', '127.0.0.1/8'));
+    gw.onAddress(addressObservation(1, 'client-a:eth1', VIP));
+    gw.onAddress(addressObservation(1, 'fw-a:lo', '127.0.0.1/8'));
     assert.equal(board.get('gw.masters'), 0);
   });
 
@@ -121,7 +128,7 @@ describe('VrrpReducer', () => {
 describe('VrrpReducer with several groups that share a VRID', () => {
   const inside = advert();
   const outside = { ...advert(), source: '192.0.2.2', addresses: ['192.0.2.1'] } as FrameBody;
-  const six = {
+  const ipv6Advert = {
     ...advert(),
     version: 3,
     family: 'ipv6',
@@ -132,24 +139,24 @@ describe('VrrpReducer with several groups that share a VRID', () => {
   const fromBOutside = ['fw-b~r2', 'a>b', 'in'] as const;
 
   /** fw-a is master inside, fw-b outside: each is alone in its group */
-  function healthy(params: VrrpParams): { board: Board; gw: VrrpReducer } {
+  function startHealthy(params: VrrpParams): { board: SignalRecorder; gw: VrrpReducer } {
     const { board, gw } = start(params);
-    gw.onAddress(addressSeen(1, 'fw-a:eth1', VIP));
-    gw.onAddress(addressSeen(1, 'fw-b:eth2', '192.0.2.1/24'));
+    gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
+    gw.onAddress(addressObservation(1, 'fw-b:eth2', '192.0.2.1/24'));
     gw.onFrame(frame(1, fromA, inside));
     gw.onFrame(frame(1, fromBOutside, outside));
     return { board, gw };
   }
 
   it('counts the masters of each group separately', () => {
-    const { board, gw } = healthy({ group: 51 });
+    const { board, gw } = startHealthy({ group: 51 });
     assert.equal(board.get('gw.masters'), 1);
     assert.equal(board.get('gw.claimants'), 1);
     assert.equal(board.get('gw.master'), null, 'the groups have different masters');
-    gw.onAddress(addressSeen(2, 'fw-b:eth1', VIP));
+    gw.onAddress(addressObservation(2, 'fw-b:eth1', VIP));
     assert.equal(board.get('gw.masters'), 2, 'shows the group in the worst state');
-    gw.onAddress(addressSeen(3, 'fw-b:eth1', VIP, false));
-    gw.onAddress(addressSeen(4, 'fw-a:eth1', VIP, false));
+    gw.onAddress(addressObservation(3, 'fw-b:eth1', VIP, false));
+    gw.onAddress(addressObservation(4, 'fw-a:eth1', VIP, false));
     assert.equal(board.get('gw.masters'), 0);
   });
 
@@ -161,7 +168,7 @@ describe('VrrpReducer with several groups that share a VRID', () => {
       [{ on: 'fw-b:eth2' }, 'fw-b'],
     ];
     for (const [params, master] of named) {
-      const { board } = healthy({ group: 51, ...params });
+      const { board } = startHealthy({ group: 51, ...params });
       assert.equal(board.get('gw.master'), master);
       assert.equal(board.get(`gw.advertising["${master}"]`), true);
       assert.equal(board.get('gw.claimants'), 1);
@@ -173,9 +180,9 @@ describe('VrrpReducer with several groups that share a VRID', () => {
       // prettier-ignore
       const { board, gw } = start({ group: 51, family });
       gw.onFrame(frame(1, fromA, inside));
-      gw.onFrame(frame(1, fromB, six));
-      gw.onAddress(addressSeen(1, 'fw-a:eth1', VIP));
-      gw.onAddress(addressSeen(1, 'fw-b:eth1', 'fe80::51/64'));
+      gw.onFrame(frame(1, fromB, ipv6Advert));
+      gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
+      gw.onAddress(addressObservation(1, 'fw-b:eth1', 'fe80::51/64'));
       assert.equal(board.get('gw.master'), master, family);
     }
   });
@@ -190,17 +197,17 @@ describe('VrrpReducer with several groups that share a VRID', () => {
       const { board, gw } = start({ group: 51, vlan });
       for (const node of ['fw-a', 'fw-b']) {
         const on = (name: string, ifindex: number, lower: number, tag: number): void => {
-          gw.onLink(linkSeen(0, `${node}:${name}`, { ifindex, lower, vlan: tag }));
+          gw.onLink(linkObservation(0, `${node}:${name}`, { ifindex, lower, vlan: tag }));
         };
-        gw.onLink(linkSeen(0, `${node}:eth1`, { ifindex: 2 }));
+        gw.onLink(linkObservation(0, `${node}:eth1`, { ifindex: 2 }));
         on('eth1.10', 3, 2, 10);
         on('twenty', 4, 2, 20);
         on('outer', 5, 2, 100);
         on('inner', 6, 5, 10);
       }
-      gw.onAddress(addressSeen(1, 'fw-a:eth1.10', VIP));
-      gw.onAddress(addressSeen(1, 'fw-b:twenty', VIP));
-      gw.onAddress(addressSeen(1, 'fw-b:inner', VIP));
+      gw.onAddress(addressObservation(1, 'fw-a:eth1.10', VIP));
+      gw.onAddress(addressObservation(1, 'fw-b:twenty', VIP));
+      gw.onAddress(addressObservation(1, 'fw-b:inner', VIP));
       gw.onFrame(frame(1, fromA, inside, [10]));
       gw.onFrame(frame(1, fromB, inside, [20]));
       gw.onFrame(frame(1, fromB, inside, [100, 10]));
@@ -211,8 +218,8 @@ describe('VrrpReducer with several groups that share a VRID', () => {
 
   it("merges groups whose routers receive each other's advertisements through changed tags or a tunnel", () => {
     const { board, gw } = start({ group: 51 });
-    gw.onAddress(addressSeen(1, 'fw-a:eth2', VIP));
-    gw.onAddress(addressSeen(1, 'fw-b:eth2', VIP));
+    gw.onAddress(addressObservation(1, 'fw-a:eth2', VIP));
+    gw.onAddress(addressObservation(1, 'fw-b:eth2', VIP));
     const other = { ...advert(), source: '10.0.0.3' } as FrameBody;
     gw.onFrame(frame(1, fromAOutside, inside));
     gw.onFrame(frame(1, fromBOutside, other, [7]));
@@ -223,20 +230,20 @@ describe('VrrpReducer with several groups that share a VRID', () => {
   });
 
   it('warns once about several groups, and explains how to select one', () => {
-    const { gw } = healthy({ group: 51 });
+    const { gw } = startHealthy({ group: 51 });
     assert.equal(gw.tick(2 * S), undefined, 'the groups may still be merged');
-    const said = gw.tick(7 * S) ?? '';
+    const notice = gw.tick(7 * S) ?? '';
     assert.match(
-      said,
+      notice,
       /2 VRRP groups use VRID 51: 10\.0\.0\.1 \(ipv4, on fw-a~sw-a\); 192\.0\.2\.1 /,
     );
-    assert.match(said, /set address, family, vlan or on/);
+    assert.match(notice, /set address, family, vlan or on/);
     assert.equal(gw.tick(8 * S), undefined);
   });
 
   it('accepts an address in any notation, and an address that advertisements do not list', () => {
     const { board, gw } = start({ group: 51, address: 'FE80:0::51' });
-    gw.onAddress(addressSeen(1, 'fw-a:eth1', 'fe80::51/64'));
+    gw.onAddress(addressObservation(1, 'fw-a:eth1', 'fe80::51/64'));
     assert.equal(board.get('gw.master'), 'fw-a');
     const excluded = start({ group: 51, address: '10.0.0.9' });
     excluded.gw.onFrame(frame(1, fromA, inside));
@@ -247,13 +254,13 @@ describe('VrrpReducer with several groups that share a VRID', () => {
 describe('VrrpReducer with a router that does not run keepalived', () => {
   function mastersAfterAdvert(params: VrrpParams, source: string) {
     const { board, gw } = start(params);
-    gw.onAddress(addressSeen(0, 'client-a:eth1', '10.0.0.9/24'));
-    gw.onAddress(addressSeen(0, 'client-a:eth1', VIP));
-    gw.onAddress(addressSeen(0, 'fw-a:eth1', VIP));
+    gw.onAddress(addressObservation(0, 'client-a:eth1', '10.0.0.9/24'));
+    gw.onAddress(addressObservation(0, 'client-a:eth1', VIP));
+    gw.onAddress(addressObservation(0, 'fw-a:eth1', VIP));
     gw.onFrame(frame(1, fromA, advert()));
     gw.onFrame(frame(2, ['client-a~sw-a', 'a>b', 'in'], { ...advert(), source }));
     gw.onFrame(frame(2.1, fromA, advert()));
-    gw.onLink(linkSeen(3, 'fw-a:eth1'));
+    gw.onLink(linkObservation(3, 'fw-a:eth1'));
     return board.get('gw.masters');
   }
 
@@ -268,7 +275,7 @@ describe('VrrpReducer with a router that does not run keepalived', () => {
 
   it('does not count transitions for a group that was never advertised', () => {
     const { board, gw } = start({ group: 15 });
-    gw.onAddress(addressSeen(0, 'fw-a:eth1', VIP));
+    gw.onAddress(addressObservation(0, 'fw-a:eth1', VIP));
     gw.onFrame(frame(1, fromA, advert()));
     assert.equal(board.get('gw.transitions'), undefined);
   });

@@ -1,33 +1,40 @@
 import assert from 'node:assert/strict';
 import type { FaultTarget, PlannedFault } from '../../../../src/fault/planned-fault.ts';
 import type { Topology } from '../../../../src/lab/topology.ts';
-import { blastRadius } from '../../../../src/plan/describe/blast-radius.ts';
-import { radiusLines } from '../../../../src/plan/describe/describe-radius.ts';
+import { computeBlastRadius } from '../../../../src/plan/describe/blast-radius.ts';
+import { describeBlastRadius } from '../../../../src/plan/describe/describe-radius.ts';
 import { allKinds } from '../../../../src/plan/kinds.ts';
 import type { PlannedStep } from '../../../../src/plan/plan.ts';
-import { labOf } from '../../fault/fault-lab.ts';
+import { createFaultTopology } from '../../fault/fault-lab.ts';
 
 /** a - sw1 - sw2 - b, and c on sw2 */
-const line = labOf(['a', 'sw1', 'sw2', 'b', 'c'], ['a sw1', 'sw1 sw2', 'sw2 b', 'sw2 c']);
+const line = createFaultTopology(
+  ['a', 'sw1', 'sw2', 'b', 'c'],
+  ['a sw1', 'sw1 sw2', 'sw2 b', 'sw2 c'],
+);
 /** three switches in a ring, a host each */
-const ring = labOf(
+const ring = createFaultTopology(
   ['h1', 'h2', 'h3', 'sw1', 'sw2', 'sw3'],
   ['sw1 sw2', 'sw2 sw3', 'sw3 sw1', 'h1 sw1', 'h2 sw2', 'h3 sw3'],
 );
 
-const nowhere: FaultTarget = { directions: [], endpoints: [] };
+const emptyTarget: FaultTarget = { directions: [], endpoints: [] };
 const oneWay = (link: string, direction: 'a>b' | 'b>a'): FaultTarget => ({
   directions: [{ link, direction }],
   endpoints: [],
 });
-const both = (...links: readonly string[]): FaultTarget => ({
+const bothDirections = (...links: readonly string[]): FaultTarget => ({
   directions: links.flatMap((link) => [
     { link, direction: 'a>b' } as const,
     { link, direction: 'b>a' } as const,
   ]),
   endpoints: [],
 });
-const hole = (target: FaultTarget): PlannedFault => ({ kind: 'black-hole', params: {}, target });
+const blackHole = (target: FaultTarget): PlannedFault => ({
+  kind: 'black-hole',
+  params: {},
+  target,
+});
 const loss = (target: FaultTarget): PlannedFault => {
   const params = { match: {}, loss: { type: 'random', ratio: 0.3 }, impairment: {} };
   return { kind: 'impair', params, target };
@@ -41,8 +48,11 @@ function step(id: string, fromS: number, toS: number, ...faults: readonly Planne
 } // prettier-ignore
 
 /** 'a b | c d' for those cut off from each other, 'a > b' one way */
-function worst(topology: Topology, ...steps: readonly PlannedStep[]): readonly string[] {
-  const found = blastRadius(steps, topology, allKinds).worst;
+function describeWorstCase(
+  topology: Topology,
+  ...steps: readonly PlannedStep[]
+): readonly string[] {
+  const found = computeBlastRadius(steps, topology, allKinds).worst;
   if (found === null) return [];
   return [
     found.steps.join(' '),
@@ -54,23 +64,29 @@ function worst(topology: Topology, ...steps: readonly PlannedStep[]): readonly s
 
 describe('the blast radius of a plan', () => {
   it('reports which nodes are disconnected', () => {
-    assert.deepEqual(worst(line, step('s', 1, 2, hole(both('sw1~sw2')))), ['s', 'a sw1 | sw2 b c']);
-    assert.deepEqual(worst(line, step('s', 1, 2, hole(oneWay('sw1~sw2', 'a>b')))), [
-      's',
-      'a sw1 > sw2 b c',
-    ]);
+    assert.deepEqual(
+      describeWorstCase(line, step('s', 1, 2, blackHole(bothDirections('sw1~sw2')))),
+      ['s', 'a sw1 | sw2 b c'],
+    );
+    assert.deepEqual(
+      describeWorstCase(line, step('s', 1, 2, blackHole(oneWay('sw1~sw2', 'a>b')))),
+      ['s', 'a sw1 > sw2 b c'],
+    );
   });
 
   it('reports no disconnection when another path exists', () => {
-    assert.deepEqual(worst(ring, step('s', 1, 2, hole(both('sw1~sw2')))), []);
-    assert.deepEqual(worst(ring, step('s', 1, 2, loss(both('h1~sw1')))), []);
+    assert.deepEqual(
+      describeWorstCase(ring, step('s', 1, 2, blackHole(bothDirections('sw1~sw2')))),
+      [],
+    );
+    assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, loss(bothDirections('h1~sw1')))), []);
   });
 
   it('combines only steps that may be active together', () => {
-    const first = step('first', 1, 5, hole(both('sw1~sw2')));
-    const second = hole(both('sw3~sw1'));
-    assert.deepEqual(worst(ring, first, step('after', 6, 9, second)), []);
-    assert.deepEqual(worst(ring, first, step('beside', 3, 9, second)), [
+    const first = step('first', 1, 5, blackHole(bothDirections('sw1~sw2')));
+    const second = blackHole(bothDirections('sw3~sw1'));
+    assert.deepEqual(describeWorstCase(ring, first, step('after', 6, 9, second)), []);
+    assert.deepEqual(describeWorstCase(ring, first, step('beside', 3, 9, second)), [
       'first beside',
       'h1 sw1 | h2 h3 sw2 sw3',
     ]);
@@ -79,27 +95,30 @@ describe('the blast radius of a plan', () => {
       ...step('triggered', 0, 1, second),
       starts: { type: 'edge', of: 'ready', edge: 'start', offsetNs: 0 },
     };
-    assert.equal(worst(ring, first, triggered)[0], 'first triggered');
+    assert.equal(describeWorstCase(ring, first, triggered)[0], 'first triggered');
   });
 
   it('assumes the worst target that a signal may select', () => {
-    const choices = { sw1: both('sw2~sw3'), sw2: both('h2~sw2') };
+    const choices = { sw1: bothDirections('sw2~sw3'), sw2: bothDirections('h2~sw2') };
     const live: PlannedFault = {
-      ...hole(nowhere),
+      ...blackHole(emptyTarget),
       live: { key: 'link', signal: 'x', choices },
     };
-    assert.deepEqual(worst(ring, step('s', 1, 2, live)), ['s', 'h1 h3 sw1 sw2 sw3 | h2']);
+    assert.deepEqual(describeWorstCase(ring, step('s', 1, 2, live)), [
+      's',
+      'h1 h3 sw1 sw2 sw3 | h2',
+    ]);
   });
 
   it("treats carrier loss, a stopped node, a disabled interface and total loss as cuts", () => {
     const cut = ['s', 'a | sw1 sw2 b c'];
     const carrier: PlannedFault = { kind: 'carrier-loss', params: {}, target: oneWay('a~sw1', 'a>b') };
-    const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...nowhere, nodes: ['a'] } };
-    const shut: PlannedFault = { kind: 'admin-down', params: {}, target: { ...nowhere, endpoints: ['a:eth1'] } };
+    const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...emptyTarget, nodes: ['a'] } };
+    const shut: PlannedFault = { kind: 'admin-down', params: {}, target: { ...emptyTarget, endpoints: ['a:eth1'] } };
     const params = { match: {}, loss: { type: 'random', ratio: 1 }, impairment: {} };
-    const total: PlannedFault = { kind: 'impair', params, target: both('a~sw1') };
+    const total: PlannedFault = { kind: 'impair', params, target: bothDirections('a~sw1') };
     for (const fault of [carrier, stop, shut, total]) {
-      assert.deepEqual(worst(line, step('s', 1, 2, fault)), cut, fault.kind);
+      assert.deepEqual(describeWorstCase(line, step('s', 1, 2, fault)), cut, fault.kind);
     }
   }); // prettier-ignore
 
@@ -122,19 +141,19 @@ describe('the blast radius of a plan', () => {
         },
       },
     } as unknown as typeof allKinds;
-    const found = blastRadius([step('s', 1, 2, silenced)], line, kinds).worst;
+    const found = computeBlastRadius([step('s', 1, 2, silenced)], line, kinds).worst;
     assert.deepEqual(found?.severed, [{ from: ['a'], to: ['sw2', 'b', 'c'], bothWays: false }]);
   });
 
   it("summarizes links, directions, nodes and concurrent steps", () => {
-    const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...nowhere, nodes: ['c'] } };
+    const stop: PlannedFault = { kind: 'node-stop', params: {}, target: { ...emptyTarget, nodes: ['c'] } };
     const steps = [
-      step('bursts', 1, 9, loss(both('sw1~sw2'))),
-      step('cut[1]', 2, 3, hole(oneWay('sw1~sw2', 'a>b'))),
-      step('cut[2]', 4, 5, hole(oneWay('sw1~sw2', 'a>b'))),
+      step('bursts', 1, 9, loss(bothDirections('sw1~sw2'))),
+      step('cut[1]', 2, 3, blackHole(oneWay('sw1~sw2', 'a>b'))),
+      step('cut[2]', 4, 5, blackHole(oneWay('sw1~sw2', 'a>b'))),
       step('dead', 20, 30, stop),
     ];
-    assert.deepEqual(radiusLines(blastRadius(steps, line, allKinds), line), [
+    assert.deepEqual(describeBlastRadius(computeBlastRadius(steps, line, allKinds), line), [
       'faults affect 2 of 4 links (4 of 8 directions) and 1 of 5 nodes: c',
       "sw1~sw2: sw1 → sw2 cut or impaired by steps 'bursts', 'cut'; sw2 → sw1 impaired by step 'bursts'",
       "sw2~c (sw2 ↔ c): cut by step 'dead'",
@@ -143,14 +162,14 @@ describe('the blast radius of a plan', () => {
       '  [a, sw1, sw2, b] and c cannot reach each other',
       'chaos keeps control of the lab during faults, because it does not use the links of the lab',
     ]);
-    assert.deepEqual(radiusLines(blastRadius([], line, allKinds), line), []);
+    assert.deepEqual(describeBlastRadius(computeBlastRadius([], line, allKinds), line), []);
   }); // prettier-ignore
 
   it('stays short in a large lab', () => {
     const hosts = Array.from({ length: 200 }, (_, i) => `h${String(i)}`);
-    const star = labOf(['sw', ...hosts], hosts.map((name) => `${name} sw`));
-    const all = step('s', 1, 2, hole(both(...star.links.map(({ id }) => id))));
-    const lines = radiusLines(blastRadius([all], star, allKinds), star);
+    const star = createFaultTopology(['sw', ...hosts], hosts.map((name) => `${name} sw`));
+    const all = step('s', 1, 2, blackHole(bothDirections(...star.links.map(({ id }) => id))));
+    const lines = describeBlastRadius(computeBlastRadius([all], star, allKinds), star);
     assert.ok(lines.length < 20 && lines.every((text) => text.length < 120), lines.join('\n'));
     assert.ok(lines.includes('and 194 more links'));
   }); // prettier-ignore

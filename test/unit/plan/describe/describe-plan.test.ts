@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describePlan } from '../../../../src/plan/describe/describe-plan.ts';
-import { base, changed, kinds, plan } from '../fixture.ts';
+import { base, replaceInBase, kinds, plan } from '../fixture.ts';
 
 describe('describePlan', () => {
   it('describes each step with its time and direction', () => {
@@ -35,12 +35,15 @@ time      at most 1m of lab time until ready, then at most 9m25s
   });
 
   it('names the endpoints of carrier faults and node faults', () => {
-    const carrier = changed(
+    const carrier = replaceInBase(
       'black-hole: { link: dci, toward: west }',
       'carrier-loss: { end: "sw-b:eth1" }',
     );
     assert.match(describePlan(plan(carrier), kinds), /carrier-loss dci at sw-b:eth1: /);
-    const down = changed('black-hole: { link: dci, toward: west }', 'admin-down: { end: fw-a }');
+    const down = replaceInBase(
+      'black-hole: { link: dci, toward: west }',
+      'admin-down: { end: fw-a }',
+    );
     assert.match(describePlan(plan(down), kinds), /admin-down fw-a:eth1: shut down/);
   });
 
@@ -53,7 +56,7 @@ time      at most 1m of lab time until ready, then at most 9m25s
       'max: users-a.loss': 'maximum of users-a.loss',
     };
     for (const [written, described] of Object.entries(measures)) {
-      const text = describePlan(plan(changed('time: gw.masters > 1', written)), kinds);
+      const text = describePlan(plan(replaceInBase('time: gw.masters > 1', written)), kinds);
       assert.ok(text.includes(`dual-master: ${described}, during bursts`), text);
     }
   });

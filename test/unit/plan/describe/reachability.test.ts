@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { Topology } from '../../../../src/lab/topology.ts';
-import { Reachability, type Blocked } from '../../../../src/plan/describe/reachability.ts';
+import { Reachability, type BlockedDirection } from '../../../../src/plan/describe/reachability.ts';
 
 interface Case {
   readonly size: number;
   readonly links: readonly (readonly [number, number])[];
-  readonly blocked: readonly Blocked[];
+  readonly blocked: readonly BlockedDirection[];
 }
 
-const macOf = (link: number, end: 'a' | 'b'): string => `${String(link)}${end}`;
+const makeMac = (link: number, end: 'a' | 'b'): string => `${String(link)}${end}`;
 
 const cases: fc.Arbitrary<Case> = fc.integer({ min: 1, max: 9 }).chain((size) =>
   fc
@@ -18,7 +18,7 @@ const cases: fc.Arbitrary<Case> = fc.integer({ min: 1, max: 9 }).chain((size) =>
       const link = fc.nat(links.length - 1);
       const end = fc.constantFrom('a' as const, 'b' as const);
       const sources = fc.array(
-        fc.tuple(link, end).map(([at, side]) => macOf(at, side)),
+        fc.tuple(link, end).map(([at, side]) => makeMac(at, side)),
         { minLength: 1, maxLength: 3 },
       );
       const blocked = fc.record(
@@ -38,11 +38,11 @@ const cases: fc.Arbitrary<Case> = fc.integer({ min: 1, max: 9 }).chain((size) =>
 );
 
 /** Whom what a node sends gets to, by asking the links again and again. */
-function reachedBy(from: number, { links, blocked }: Case): ReadonlySet<number> {
-  const own = new Set(
+function findReachable(from: number, { links, blocked }: Case): ReadonlySet<number> {
+  const ownMacs = new Set(
     links.flatMap(([a, b], i) => [
-      ...(a === from ? [macOf(i, 'a')] : []),
-      ...(b === from ? [macOf(i, 'b')] : []),
+      ...(a === from ? [makeMac(i, 'a')] : []),
+      ...(b === from ? [makeMac(i, 'b')] : []),
     ]),
   );
   const passes = (link: number, direction: string): boolean =>
@@ -50,7 +50,7 @@ function reachedBy(from: number, { links, blocked }: Case): ReadonlySet<number> 
       (one) =>
         one.link === `l${String(link)}` &&
         one.direction === direction &&
-        (one.sources === undefined || one.sources.some((mac) => own.has(mac))),
+        (one.sources === undefined || one.sources.some((mac) => ownMacs.has(mac))),
     );
   const reached = new Set([from]);
   for (let before = 0; before < reached.size;) {
@@ -70,22 +70,22 @@ describe('Reachability', () => {
         const nodes = Array.from({ length: lab.size }, (_, i) => ({ name: String(i) }));
         const links = lab.links.map(([a, b], i) => ({
           id: `l${String(i)}`,
-          a: { node: String(a), mac: macOf(i, 'a') },
-          b: { node: String(b), mac: macOf(i, 'b') },
+          a: { node: String(a), mac: makeMac(i, 'a') },
+          b: { node: String(b), mac: makeMac(i, 'b') },
         }));
         const topology = { nodes, links } as unknown as Topology;
         const { pairs, severed } = new Reachability(topology).without(lab.blocked);
         const expected = nodes.flatMap((_, from) => {
-          const now = reachedBy(from, lab);
-          const before = [...reachedBy(from, { ...lab, blocked: [] })];
+          const now = findReachable(from, lab);
+          const before = [...findReachable(from, { ...lab, blocked: [] })];
           return before.filter((to) => !now.has(to)).map((to) => `${String(from)} ${String(to)}`);
         });
-        const told = severed.flatMap(({ from, to, bothWays }) =>
+        const actual = severed.flatMap(({ from, to, bothWays }) =>
           from.flatMap((one) =>
             to.flatMap((other) => [`${one} ${other}`, ...(bothWays ? [`${other} ${one}`] : [])]),
           ),
         );
-        assert.deepEqual(told.sort(), expected.sort());
+        assert.deepEqual(actual.sort(), expected.sort());
         assert.equal(pairs, expected.length);
       }),
       { seed: 1, numRuns: 500 },

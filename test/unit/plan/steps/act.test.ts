@@ -10,7 +10,7 @@ const lab = readTopology(
   { environment: {}, directory: '/' },
 );
 
-function planned(argv: string): { fault: unknown; act: unknown } {
+function planCommands(argv: string): { fault: unknown; act: unknown } {
   const text = `name: s
 lab: l.clab.yml
 params: { n: 3, t: 1500ms, who: a }
@@ -33,22 +33,22 @@ describe('the command line of an action', () => {
     ['[sleep, 2 * $t]', ['sleep', '3s']],
   ] as const) {
     it(`is parsed like that of a fault: ${written}`, () => {
-      const { fault, act } = planned(written);
+      const { fault, act } = planCommands(written);
       assert.deepEqual(act, argv);
       assert.deepEqual(fault, argv);
     });
   }
 
-  for (const [written, says] of [
+  for (const [written, pattern] of [
     ['[sh, -c, \'test "$HOME" = x\']', /unknown parameter '\$HOME'/],
     ["['']", /the program name must not be empty/],
   ] as const) {
     it(`is rejected like that of a fault: ${written}`, () => {
       assert.throws(
-        () => planned(written),
+        () => planCommands(written),
         ({ problems }: ChaosError) => {
           assert.deepEqual(
-            problems.map(({ message, position }) => [says.test(message), position.line]),
+            problems.map(({ message, position }) => [pattern.test(message), position.line]),
             [
               [true, 5],
               [true, 6],

@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
-import { changed, errorOf, plan } from '../fixture.ts';
+import { replaceInBase, getPlanError, plan } from '../fixture.ts';
 
 const fault = 'for: 5m, impair: { link: dci, delay: 20ms, loss: $loss }';
-const acting = changed(
+const withAction = replaceInBase(
   fault,
   'act: { argv: [systemctl, stop, vrrp], as: fw-a, rc: 3, within: 10s }',
 );
-const guarded = changed('for: 5m', 'for: 5m, guard: { when: gw.masters > 1, for: 2s, then: stop }');
+const withGuard = replaceInBase(
+  'for: 5m',
+  'for: 5m, guard: { when: gw.masters > 1, for: 2s, then: stop }',
+);
 
 describe('planned actions', () => {
   it('run a command in a node, and end when it exits', () => {
-    const step = plan(acting).steps.find(({ id }) => id === 'bursts');
+    const step = plan(withAction).steps.find(({ id }) => id === 'bursts');
     assert.deepEqual(step?.act, {
       node: 'fw-a', argv: ['systemctl', 'stop', 'vrrp'], rc: 3, withinNs: 10e9,
     }); // prettier-ignore
@@ -20,19 +23,19 @@ describe('planned actions', () => {
   });
 
   it('make dependent steps wait for their actual end', () => {
-    const step = plan(acting).steps.find(({ id }) => id === 'flapping');
+    const step = plan(withAction).steps.find(({ id }) => id === 'flapping');
     assert.deepEqual(step?.starts, { type: 'edge', of: 'bursts', edge: 'end', offsetNs: 20e9 });
   });
 
   it('are not part of fault windows', () => {
-    const windows = plan(acting).measures.map(({ name }) => name);
+    const windows = plan(withAction).measures.map(({ name }) => name);
     assert.deepEqual(windows, ['dual-master[flapping]', 'dual-master[deaf]']);
   });
 });
 
 describe('planned guards', () => {
   it("let a step end early", () => {
-    const { steps } = plan(guarded);
+    const { steps } = plan(withGuard);
     const step = steps.find(({ id }) => id === 'bursts');
     assert.deepEqual(step?.ends, { type: 'guard' });
     const { name, holdNs, then, conditions = [] } = step.guard ?? {};
@@ -43,14 +46,14 @@ describe('planned guards', () => {
   }); // prettier-ignore
 
   it("publish signals that checks can read", () => {
-    const text = guarded.replace('always: gw.masters <= 1', 'never: guard.bursts').replace(/, budget:.*$/m, ' }');
+    const text = withGuard.replace('always: gw.masters <= 1', 'never: guard.bursts').replace(/, budget:.*$/m, ' }');
     assert.equal(plan(text).checks[0]?.text, 'guard.bursts');
     const unknown = text.replace('guard.bursts', 'guard.flapping');
-    assert.match(errorOf(unknown).problems[0]?.message ?? '', /unknown signal 'guard\.flapping'/);
+    assert.match(getPlanError(unknown).problems[0]?.message ?? '', /unknown signal 'guard\.flapping'/);
   }); // prettier-ignore
 
   it("need unique names", () => {
-    const twice = guarded.replace('for: 45s', 'for: 45s, guard: { name: bursts, when: gw.masters > 1, then: heal }');
-    assert.match(errorOf(twice).problems[0]?.message ?? '', /duplicate guard name 'bursts'/);
+    const twice = withGuard.replace('for: 45s', 'for: 45s, guard: { name: bursts, when: gw.masters > 1, then: heal }');
+    assert.match(getPlanError(twice).problems[0]?.message ?? '', /duplicate guard name 'bursts'/);
   }); // prettier-ignore
 });

@@ -39,7 +39,7 @@ function attached(): Topology {
   };
 }
 
-function planOf(fault: string): Plan {
+function planFault(fault: string): Plan {
   const text = `name: running
 lab: { attach: pair }
 probes: { p: { icmp: { from: a, to: b, address: 10.0.0.2 } } }
@@ -51,9 +51,9 @@ recovery: 1s
   return makePlan(readScenario(text, 'running.yml'), attached(), { seed: 1 });
 }
 
-function refusalOf(fault: string): string {
+function getErrors(fault: string): string {
   try {
-    planOf(fault);
+    planFault(fault);
   } catch (error) {
     assert.ok(error instanceof ChaosError && error.code === 'invalid', String(error));
     return error.problems.map(({ message }) => message).join('\\n');
@@ -71,11 +71,11 @@ describe('a plan for an existing lab', () => {
       'kill: { node: a, service: bgpd }',
       'pause: { node: b, service: bgpd }',
     ])
-      assert.equal(refusalOf(fault), '', fault);
+      assert.equal(getErrors(fault), '', fault);
   });
 
   it('rejects faults that need control from outside a node, and names them', () => {
-    for (const [fault, why] of [
+    for (const [fault, reason] of [
       [
         'carrier-loss: { link: a~b }',
         /carrier-loss is not supported: .*remove the carrier from outside a node.*admin-down/,
@@ -102,26 +102,26 @@ describe('a plan for an existing lab', () => {
       ],
     ] as const)
       // prettier-ignore
-      assert.match(refusalOf(fault), why, fault);
+      assert.match(getErrors(fault), reason, fault);
   });
 
   it('keeps an existing root qdisc, and rejects only faults that need to replace it', () => {
     assert.equal(
-      refusalOf('impair: { link: a~b, toward: a, delay: 20ms }'),
+      getErrors('impair: { link: a~b, toward: a, delay: 20ms }'),
       "step 'one': in lab 'pair', impair needs a qdisc on b:eth1 (link a~b): b:eth1 has a root qdisc of its own (htb 1:), which is kept",
     );
-    assert.equal(refusalOf('impair: { link: a~b, toward: a, loss: 20% }'), '');
+    assert.equal(getErrors('impair: { link: a~b, toward: a, loss: 20% }'), '');
   });
 
   it('rejects faults on a link to a node that is not a container', () => {
     assert.match(
-      refusalOf('black-hole: { link: a~sw }'),
+      getErrors('black-hole: { link: a~sw }'),
       /cannot be applied to link a~sw: sw is no container/,
     );
   });
 
   it('describes its limitations', () => {
-    const text = describePlan(planOf('black-hole: { link: a~b }'));
+    const text = describePlan(planFault('black-hole: { link: a~b }'));
     assert.match(
       text,
       /^attached {2}lab pair is already running: chaos does not deploy or destroy it/mu,

@@ -5,7 +5,7 @@ import { readScenario } from '../../../../src/scenario/read-scenario.ts';
 import { topology } from '../fixture.ts';
 
 /** Steps, one a line from line 5 on; each delays frames of the classes named. */
-function problemsOf(...steps: readonly string[]): readonly Problem[] {
+function getProblems(...steps: readonly string[]): readonly Problem[] {
   const lines = ['name: s', 'lab: lab.clab.yml', 'recovery: 1s', 'timeline:'];
   const text = [...lines, ...steps.map((step) => `  - { ${step} }`), ''].join('\n');
   try {
@@ -18,7 +18,7 @@ function problemsOf(...steps: readonly string[]): readonly Problem[] {
   }
 }
 
-function late(...classes: readonly string[]): string {
+function delayFaults(...classes: readonly string[]): string {
   const faults = classes.map((name) => `{ impair: { link: dci, delay: 5ms, match: ${name} } }`);
   return `faults: [${faults.join(', ')}]`;
 }
@@ -27,17 +27,17 @@ describe('concurrent faults', () => {
   it('allows four traffic classes in any number of steps', () => {
     const steps = ['arp', 'icmp', 'tcp', 'udp', 'udp', 'arp'];
     const timeline = steps.map(
-      (name, k) => `id: s${String(k)}, at: ${String(k)}s, for: 1m, ${late(name)}`,
+      (name, k) => `id: s${String(k)}, at: ${String(k)}s, for: 1m, ${delayFaults(name)}`,
     );
-    assert.deepEqual(problemsOf(...timeline), []);
+    assert.deepEqual(getProblems(...timeline), []);
   });
 
   it('rejects five classes even if each pair of steps is compatible, and names each step', () => {
-    const [problem, ...more] = problemsOf(
-      `id: one, at: 1s, for: 10s, ${late('arp', 'icmp')}`,
-      `id: two, at: 2s, for: 10s, ${late('tcp', 'udp')}`,
-      `id: idle, at: 2s, for: 10s, ${late('arp')}`,
-      `id: three, at: 3s, for: 10s, ${late('vrrp')}`,
+    const [problem, ...more] = getProblems(
+      `id: one, at: 1s, for: 10s, ${delayFaults('arp', 'icmp')}`,
+      `id: two, at: 2s, for: 10s, ${delayFaults('tcp', 'udp')}`,
+      `id: idle, at: 2s, for: 10s, ${delayFaults('arp')}`,
+      `id: three, at: 3s, for: 10s, ${delayFaults('vrrp')}`,
     );
     assert.equal(
       problem?.message,
@@ -48,10 +48,10 @@ describe('concurrent faults', () => {
   });
 
   it('allows five classes at different times', () => {
-    const problems = problemsOf(
-      `id: one, at: 1s, for: 10s, ${late('arp', 'icmp')}`,
-      `id: two, at: 2s, for: 10s, ${late('tcp', 'udp')}`,
-      `id: three, at: 11s, for: 10s, ${late('vrrp')}`,
+    const problems = getProblems(
+      `id: one, at: 1s, for: 10s, ${delayFaults('arp', 'icmp')}`,
+      `id: two, at: 2s, for: 10s, ${delayFaults('tcp', 'udp')}`,
+      `id: three, at: 11s, for: 10s, ${delayFaults('vrrp')}`,
     );
     assert.deepEqual(problems, []);
   });
@@ -60,12 +60,12 @@ describe('concurrent faults', () => {
     const flap = 'for: 10s, flap: { on: 1s, off: 3s }';
     const steps = ['arp, icmp', 'tcp, udp', 'vrrp, ospf'].map(
       (classes, k) =>
-        `id: s${String(k)}, at: ${String(k + 1)}s, ${flap}, ${late(...classes.split(', '))}`,
+        `id: s${String(k)}, at: ${String(k + 1)}s, ${flap}, ${delayFaults(...classes.split(', '))}`,
     );
-    assert.deepEqual(problemsOf(...steps), []);
-    const [problem] = problemsOf(
+    assert.deepEqual(getProblems(...steps), []);
+    const [problem] = getProblems(
       ...steps,
-      `id: last, at: 1500ms, for: 5s, ${late('bfd', 'bgp', 'tcp')}`,
+      `id: last, at: 1500ms, for: 5s, ${delayFaults('bfd', 'bgp', 'tcp')}`,
     );
     assert.match(
       problem?.message ?? '',
@@ -75,7 +75,7 @@ describe('concurrent faults', () => {
 
   it('reports each of several conflicts', () => {
     const model = 'impair: { link: dci, loss: { gemodel: { p: 5%, r: 20% } } }';
-    const problems = problemsOf(
+    const problems = getProblems(
       `id: one, at: 1s, for: 10s, ${model}`,
       `id: two, at: 2s, for: 10s, ${model}`,
       `id: three, at: 3s, for: 10s, ${model}`,
@@ -88,12 +88,12 @@ describe('concurrent faults', () => {
 
   it('includes steps that are timed at run time', () => {
     const live = (id: string, after: string, ...classes: string[]): string =>
-      `id: ${id}, after: ${after}, for: 10s, ${late(...classes)}`;
-    const first = `id: first, at: 1s, until: { that: a.ok, at-most: 20s }, ${late('arp', 'icmp')}`;
+      `id: ${id}, after: ${after}, for: 10s, ${delayFaults(...classes)}`;
+    const first = `id: first, at: 1s, until: { that: a.ok, at-most: 20s }, ${delayFaults('arp', 'icmp')}`;
     const probes = 'probes: { a: { icmp: { from: client-a, to: server } } }';
     const problems = (last: string): readonly Problem[] => {
       const steps = [first, live('then', 'first.start + 1s', 'tcp', 'udp'), last];
-      return problemsOf(...steps.map((step, k) => (k === 2 ? `${step} }\n${probes} #` : step)));
+      return getProblems(...steps.map((step, k) => (k === 2 ? `${step} }\n${probes} #` : step)));
     };
     assert.match(
       problems(live('both', 'first.start + 2s', 'vrrp'))[0]?.message ?? '',
@@ -105,7 +105,7 @@ describe('concurrent faults', () => {
   it('does not treat repetitions of a triggered step as concurrent', () => {
     const probes = 'probes: { a: { icmp: { from: client-a, to: server } } }';
     const problems = (every: string): readonly Problem[] =>
-      problemsOf(
+      getProblems(
         `id: cut, when: { that: not a.ok }, for: 2s, times: 3, every: ${every}, impair: { link: dci, reorder: 10%, delay: 1ms } }\n${probes} #`,
       );
     assert.deepEqual(problems('30s'), []);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { changed, plan } from '../fixture.ts';
+import { replaceInBase, plan } from '../fixture.ts';
 
 interface Lengths {
   readonly on: readonly number[];
@@ -8,7 +8,7 @@ interface Lengths {
 
 /** Lengths in s of the spans of a flap over a day, without the last, which the end of the step cuts. */
 function lengths(on: string, off: string, seed = 1): Lengths {
-  const text = changed('flap: { on: 2s, off: 4s }', `flap: { on: '${on}', off: '${off}' }`);
+  const text = replaceInBase('flap: { on: 2s, off: 4s }', `flap: { on: '${on}', off: '${off}' }`);
   const step = plan(text.replace('for: 1m', 'for: 1440m'), { seed }).steps.find(
     ({ id }) => id === 'flapping',
   );
@@ -25,27 +25,27 @@ function mean(values: readonly number[]): number {
 }
 
 /** The largest distance between what is seen and a distribution function (Kolmogorov and Smirnov), times sqrt(n). */
-function distance(values: readonly number[], below: (x: number) => number): number {
+function ksStatistic(values: readonly number[], cdf: (x: number) => number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const n = sorted.length;
-  const each = sorted.map((x, i) => Math.max(below(x) - i / n, (i + 1) / n - below(x)));
+  const each = sorted.map((x, i) => Math.max(cdf(x) - i / n, (i + 1) / n - cdf(x)));
   return Math.max(...each) * Math.sqrt(n);
 }
 
 /** of 1000 that are right, one is beyond it */
-const KOLMOGOROV = 1.95;
+const KS_CRITICAL_VALUE = 1.95;
 
 describe('random flaps', () => {
   it('follow an exponential distribution', () => {
     const { on, off } = lengths('exp(2s)', 'exp(4s)');
     assert.ok(on.length > 10_000);
-    assert.ok(distance(on, (x) => 1 - Math.exp(-x / 2)) < KOLMOGOROV);
-    assert.ok(distance(off, (x) => 1 - Math.exp(-x / 4)) < KOLMOGOROV);
+    assert.ok(ksStatistic(on, (x) => 1 - Math.exp(-x / 2)) < KS_CRITICAL_VALUE);
+    assert.ok(ksStatistic(off, (x) => 1 - Math.exp(-x / 4)) < KS_CRITICAL_VALUE);
   });
 
   it('follow a uniform distribution', () => {
     const { on } = lengths('uniform(1s, 3s)', '1s');
-    assert.ok(distance(on, (x) => (x - 1) / 2) < KOLMOGOROV);
+    assert.ok(ksStatistic(on, (x) => (x - 1) / 2) < KS_CRITICAL_VALUE);
   });
 
   it('follow a normal distribution', () => {
@@ -59,7 +59,7 @@ describe('random flaps', () => {
 
   it('follow a Pareto distribution', () => {
     const { on } = lengths('pareto(1s, 3)', '1s');
-    assert.ok(distance(on, (x) => 1 - x ** -3) < KOLMOGOROV);
+    assert.ok(ksStatistic(on, (x) => 1 - x ** -3) < KS_CRITICAL_VALUE);
   });
 
   it('accept one fixed period, and parameters', () => {
@@ -75,7 +75,7 @@ describe('random flaps', () => {
 
   it('stay within the window and end cleared', () => {
     for (let seed = 0; seed < 50; seed++) {
-      const text = changed('on: 2s, off: 4s', 'on: exp(20s), off: exp(1s)');
+      const text = replaceInBase('on: 2s, off: 4s', 'on: exp(20s), off: exp(1s)');
       const step = plan(text, { seed }).steps.find(({ id }) => id === 'flapping');
       const last = step?.active.at(-1);
       assert.ok(step && last && last.toNs <= step.endNs && last.fromNs < last.toNs);
@@ -83,7 +83,7 @@ describe('random flaps', () => {
   });
 
   it('differ between repetitions', () => {
-    const text = changed('for: 1m, flap: { on: 2s, off: 4s }', 'for: 20s, times: 2, every: 30s, flap: { on: exp(1s), off: 1s }');
+    const text = replaceInBase('for: 1m, flap: { on: 2s, off: 4s }', 'for: 20s, times: 2, every: 30s, flap: { on: exp(1s), off: 1s }');
     const [first, second] = plan(text).steps.filter(({ id }) => id.startsWith('flapping['));
     const spans = [first, second].map((step) => step?.active.map(({ fromNs }) => fromNs - step.startNs));
     assert.notDeepEqual(spans[0], spans[1]);
@@ -92,17 +92,17 @@ describe('random flaps', () => {
 
 describe('repeated steps and steps with several faults', () => {
   it("gives each repetition a separate window", () => {
-    const text = changed('for: 45s', 'for: 5s, times: 5, every: 20s').replace('measure:', 'measure:\n  each: { time: gw.masters > 1, during: "deaf[3] + 2s" }').replace('during: "deaf[3] + 2s"', "during: 'deaf[3] + 2s'");
-    const made = plan(text);
-    const ids = made.steps.map(({ id }) => id).filter((id) => id.startsWith('deaf'));
+    const text = replaceInBase('for: 45s', 'for: 5s, times: 5, every: 20s').replace('measure:', 'measure:\n  each: { time: gw.masters > 1, during: "deaf[3] + 2s" }').replace('during: "deaf[3] + 2s"', "during: 'deaf[3] + 2s'");
+    const result = plan(text);
+    const ids = result.steps.map(({ id }) => id).filter((id) => id.startsWith('deaf'));
     assert.deepEqual(ids, ['deaf[1]', 'deaf[2]', 'deaf[3]', 'deaf[4]', 'deaf[5]']);
-    assert.equal(made.measures.find(({ name }) => name === 'each')?.window.from.of, 'deaf[3]');
-    const starts = made.steps.filter(({ id }) => id.startsWith('deaf')).map(({ startNs }) => startNs / 1e9);
+    assert.equal(result.measures.find(({ name }) => name === 'each')?.window.from.of, 'deaf[3]');
+    const starts = result.steps.filter(({ id }) => id.startsWith('deaf')).map(({ startNs }) => startNs / 1e9);
     assert.deepEqual(starts.map((s) => s - (starts[0] ?? 0)), [0, 20, 40, 60, 80]);
   }); // prettier-ignore
 
   it("gives all faults of a step one window", () => {
-    const text = changed('black-hole: { link: dci, toward: west }', 'faults: [{ impair: { link: dci, delay: 5ms } }, { black-hole: { end: "fw-a:eth1" } }]');
+    const text = replaceInBase('black-hole: { link: dci, toward: west }', 'faults: [{ impair: { link: dci, delay: 5ms } }, { black-hole: { end: "fw-a:eth1" } }]');
     const step = plan(text).steps.find(({ id }) => id === 'deaf');
     assert.deepEqual(step?.faults.map(({ kind }) => kind), ['impair', 'black-hole']);
     assert.equal(step.active.length, 1);

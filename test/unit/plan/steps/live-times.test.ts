@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PlannedStep } from '../../../../src/plan/plan.ts';
-import { changed, errorOf, plan } from '../fixture.ts';
+import { replaceInBase, getPlanError, plan } from '../fixture.ts';
 
 const S = 1e9;
 
@@ -8,7 +8,7 @@ function steps(text: string): ReadonlyMap<string, PlannedStep> {
   return new Map(plan(text).steps.map((step) => [step.id, step]));
 }
 
-const triggered = changed(
+const triggered = replaceInBase(
   'at: 20s, for: 5m',
   'when: { that: gw.masters == 2, hold: 1s, after: 10s, at-most: 30s }, for: 5m',
 );
@@ -50,7 +50,7 @@ describe('steps that are timed at run time', () => {
   }); // prettier-ignore
 
   it("end when a condition is true, or at their timeout", () => {
-    const text = changed('for: 5m', 'until: { that: users-a.ok, hold: 2s, at-most: 5m }');
+    const text = replaceInBase('for: 5m', 'until: { that: users-a.ok, hold: 2s, at-most: 5m }');
     const bursts = steps(text).get('bursts');
     assert.ok(bursts?.ends?.type === 'condition');
     assert.deepEqual([bursts.startNs, bursts.endNs, bursts.ends.holdNs], [20 * S, 320 * S, 2 * S]);
@@ -59,7 +59,7 @@ describe('steps that are timed at run time', () => {
   }); // prettier-ignore
 
   it('keep a fixed start if only their end is unknown', () => {
-    const text = changed('for: 5m', 'until: { that: users-a.ok, at-most: 5m }');
+    const text = replaceInBase('for: 5m', 'until: { that: users-a.ok, at-most: 5m }');
     const flapping = steps(text.replace('after: bursts + 20s', 'at: bursts.start + 20s'));
     assert.deepEqual(flapping.get('flapping')?.starts, undefined);
     assert.equal(flapping.get('flapping')?.startNs, 40 * S);
@@ -98,6 +98,9 @@ describe('steps that are timed at run time', () => {
         );
     assert.doesNotThrow(() => plan(model(triggered)));
     const beside = model(triggered).replace('after: bursts + 20s', 'at: 20s');
-    assert.match(errorOf(beside).problems[0]?.message ?? '', /cannot be active at the same time/);
+    assert.match(
+      getPlanError(beside).problems[0]?.message ?? '',
+      /cannot be active at the same time/,
+    );
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { PlannedFault } from '../../../../src/fault/planned-fault.ts';
-import { base, changed, plan } from '../fixture.ts';
+import { base, replaceInBase, plan } from '../fixture.ts';
 
 const target = 'link: dci, toward: west';
 
 function faultWith(text: string, seed = 1): PlannedFault {
-  const found = plan(changed(target, text), { seed }).steps.find(({ id }) => id === 'deaf');
+  const found = plan(replaceInBase(target, text), { seed }).steps.find(({ id }) => id === 'deaf');
   const [fault] = found?.faults ?? [];
   assert.ok(fault);
   return fault;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { changed, errorOf, plan } from '../fixture.ts';
+import { replaceInBase, getPlanError, plan } from '../fixture.ts';
 
 /** What a black hole (or another kind) with this target acts on: `link a>b` or endpoints. */
 function target(written: string, kind = 'black-hole'): readonly string[] {
-  const text = changed('black-hole: { link: dci, toward: west }', `${kind}: { ${written} }`);
+  const text = replaceInBase('black-hole: { link: dci, toward: west }', `${kind}: { ${written} }`);
   const fault = plan(text).steps[2]?.faults[0];
   assert.ok(fault);
   const { directions, endpoints } = fault.target;
@@ -41,8 +41,8 @@ describe('resolveTarget', () => {
     ['node: [fw-a, fw-b], direction: in', ['fw-a~sw-a b>a', 'fw-b~sw-b b>a']],
     ['end: [fw-a, fw-b], direction: in', ['fw-a~sw-a b>a', 'fw-b~sw-b b>a']],
   ];
-  for (const [written, want] of cases) {
-    it(written, () => assert.deepEqual([...target(written)].sort(), [...want].sort()));
+  for (const [written, expected] of cases) {
+    it(written, () => assert.deepEqual([...target(written)].sort(), [...expected].sort()));
   }
 
   it('maps a carrier fault on an end to the direction that enters there', () => {
@@ -57,7 +57,7 @@ describe('resolveTarget', () => {
   });
 
   it('resolves a node fault to nodes in lab order, with all their links', () => {
-    const text = changed(
+    const text = replaceInBase(
       'black-hole: { link: dci, toward: west }',
       'node-pause: { node: [client-a, fw-a, fw-a] }',
     );
@@ -78,7 +78,9 @@ describe('resolveTarget', () => {
   ] as const) {
     it(`rejects ${kind} { ${written} }`, () => {
       const line = `${kind}: ${written === '{}' ? '{}' : `{ ${written} }`}`;
-      const { problems } = errorOf(changed('black-hole: { link: dci, toward: west }', line));
+      const { problems } = getPlanError(
+        replaceInBase('black-hole: { link: dci, toward: west }', line),
+      );
       assert.match(problems.map((problem) => problem.message).join('; '), message);
     });
   }

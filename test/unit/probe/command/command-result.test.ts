@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { collect } from '../../../../src/host/commands.ts';
+import { collectCommandResult } from '../../../../src/host/commands.ts';
 import { evaluateCommand } from '../../../../src/probe/command/command-result.ts';
 
 async function evaluate(
@@ -8,7 +8,7 @@ async function evaluate(
   params: { exit?: number; expect?: string } = {},
   shell = 'sh',
 ) {
-  const result = await collect(
+  const result = await collectCommandResult(
     spawn(shell, ['-c', script], { env: { PATH: '/usr/bin:/bin' } }),
     [],
   );

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import {
-  addressAnswer,
-  addressQuery,
-  errorAnswer,
+  buildAddressAnswer,
+  buildAddressQuery,
+  buildErrorAnswer,
   readQuestion,
 } from '../../../../src/observe/decode/dns-message.ts';
 import { ClientCaches } from '../../../../src/probe/dns/client-caches.ts';
 import { evaluateDnsResponse } from '../../../../src/probe/dns/dns-response.ts';
 
-const query = addressQuery(7, 'www.test', 'A');
+const query = buildAddressQuery(7, 'www.test', 'A');
 const question = readQuestion(query)!;
-const answer = addressAnswer(query, question, '192.0.2.1', 30)!;
+const answer = buildAddressAnswer(query, question, '192.0.2.1', 30)!;
 
 function patched(message: Buffer, at: number, value: number): Buffer {
   const copy = Buffer.from(message);
@@ -27,13 +27,13 @@ describe('evaluateDnsResponse', () => {
   });
 
   for (const [name, message, problem] of [
-    ['NXDOMAIN', errorAnswer(query, question, 3), 'answer'],
+    ['NXDOMAIN', buildErrorAnswer(query, question, 3), 'answer'],
     [
       'REFUSED without the question',
-      patched(errorAnswer(query, question, 5), 4, 0).subarray(0, 12),
+      patched(buildErrorAnswer(query, question, 5), 4, 0).subarray(0, 12),
       'answer',
     ],
-    ['an empty answer', errorAnswer(query, question, 0), 'answer'],
+    ['an empty answer', buildErrorAnswer(query, question, 0), 'answer'],
     ['the TC flag', patched(answer, 2, 0x8380), 'truncated'],
     ['a record that is cut short', answer.subarray(0, -2), 'not-understood'],
     ['an echo of the query', query, 'not-understood'],
@@ -46,7 +46,7 @@ describe('evaluateDnsResponse', () => {
 
   it('reports an unknown client ratio while a lookup has no result', () => {
     const caches = new ClientCaches({ clients: 1, cache: 'none' });
-    const moved = () => caches.shareOf(({ address, firstAddress }) => address !== firstAddress);
+    const moved = () => caches.ratioWhere(({ address, firstAddress }) => address !== firstAddress);
     caches.store(0, 0, { address: '192.0.2.1', ttlS: 0 });
     caches.storeUnknown(0, 1e9);
     assert.equal(moved(), null);

@@ -4,7 +4,7 @@ import { request } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import { sendRequest } from '../../../../src/probe/http/http-response-run.ts';
-import { failureOfError } from '../../../../src/probe/requests/error-failure-run.ts';
+import { classifyRequestError } from '../../../../src/probe/requests/error-failure-run.ts';
 
 /** Serves these bytes on the loopback interface and evaluates them with `expect: leader`. */
 async function evaluate(head: string, body: string | Buffer) {
@@ -21,7 +21,7 @@ async function evaluate(head: string, body: string | Buffer) {
       expect: 'leader',
     });
   } catch (error) {
-    return failureOfError(error, true);
+    return classifyRequestError(error, true);
   } finally {
     server.close();
   }
@@ -29,19 +29,19 @@ async function evaluate(head: string, body: string | Buffer) {
 
 const OK = 'HTTP/1.1 200 OK';
 const encoded = (coding: string): string => `${OK}\r\nContent-Encoding: ${coding}`;
-const after = (megabytes: number): string => `${' '.repeat(megabytes * 2 ** 20)}leader`;
+const matchAfter = (megabytes: number): string => `${' '.repeat(megabytes * 2 ** 20)}leader`;
 
 describe('HTTP response evaluation', () => {
   const cases: readonly [string, string, () => string | Buffer, string | undefined][] = [
-    ['a match after 2 MiB', OK, () => after(2), undefined],
-    ['a match after the limit', OK, () => after(9), 'truncated'],
-    ['a match before the limit', OK, () => `leader${after(9)}`, undefined],
+    ['a match after 2 MiB', OK, () => matchAfter(2), undefined],
+    ['a match after the limit', OK, () => matchAfter(9), 'truncated'],
+    ['a match before the limit', OK, () => `leader${matchAfter(9)}`, undefined],
     ['no match', OK, () => 'follower', 'answer'],
     ['a match across chunks', `${OK}\r\nTransfer-Encoding: chunked`, () => '3\r\nlea\r\n3\r\nder\r\n0\r\n\r\n', undefined],
     ['malformed chunks', `${OK}\r\nTransfer-Encoding: chunked`, () => 'zz\r\n', 'not-understood'],
-    ['gzip', encoded('gzip'), () => gzipSync(after(1)), undefined],
+    ['gzip', encoded('gzip'), () => gzipSync(matchAfter(1)), undefined],
     ['two codings', encoded('deflate, br'), () => brotliCompressSync(deflateSync('leader')), undefined],
-    ['gzip that expands beyond the limit', encoded('gzip'), () => gzipSync(after(9)), 'truncated'],
+    ['gzip that expands beyond the limit', encoded('gzip'), () => gzipSync(matchAfter(9)), 'truncated'],
     ['incomplete gzip', encoded('gzip'), () => gzipSync('leader').subarray(0, 12), 'not-understood'],
     ['an unknown coding', encoded('compress'), () => 'xyz', 'not-understood'],
     ['an unknown charset', `${OK}\r\nContent-Type: text/plain; charset=cp037`, () => 'xyz', 'not-understood'],

@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import type { WatchContext } from '../../../../src/observe/watch.ts';
-import { ledgerOf, startLedger } from '../../../../src/probe/ledger/ledger-run.ts';
+import { createLedgerKey, startLedger } from '../../../../src/probe/ledger/ledger-run.ts';
 
 describe('ledger probe runtime', () => {
   it('uses a unique key in containers, which may hold records of an earlier run', () => {
     const container = { docker: 'unix:///run/docker.sock', id: 'abc' };
-    const [first, second] = [1, 2].map(() => ledgerOf('orders', [{}, { container }]));
+    const [first, second] = [1, 2].map(() => createLedgerKey('orders', [{}, { container }]));
     assert.notEqual(first, second);
     assert.match(first, /^orders-[\w-]+$/);
   });
 
   it('uses the probe ID as the key in fresh labs, so that runs are identical', () => {
-    assert.equal(ledgerOf('orders', [{}, {}]), 'orders');
+    assert.equal(createLedgerKey('orders', [{}, {}]), 'orders');
   });
 
   it('sets ok to false while the client is powered off', async () => {
     const S = 1e9;
     let now = 0;
-    const bodies: (() => void)[] = [];
+    const callbacks: (() => void)[] = [];
     const signals: Record<string, unknown> = { 'orders.ok': true };
     const params = { store: 'etcd', from: ['c'], to: ['10.0.0.1'], members: ['m'], rate: 1, timeout: S }; // prettier-ignore
     await startLedger(
@@ -26,13 +26,13 @@ describe('ledger probe runtime', () => {
       {
         id: 'orders',
         lab: { topology: {}, node: () => ({ power: { isOn: false } }) },
-        room: { now: () => now },
+        linkNamespace: { now: () => now },
         set: (path: string, value: unknown) => (signals[path] = value),
         emit: () => undefined,
-        every: (_: number, body: () => void) => bodies.push(body),
+        every: (_: number, callback: () => void) => callbacks.push(callback),
       } as never,
     );
-    for (now = S; now < 4 * S; now += S) for (const body of bodies) body();
+    for (now = S; now < 4 * S; now += S) for (const callback of callbacks) callback();
     assert.equal(signals['orders.ok'], false);
     assert.equal(signals['orders.told["c"]'], null);
   });
@@ -51,9 +51,9 @@ describe('ledger probe runtime', () => {
           id: 'orders',
           lab: {
             topology: { attached: {}, nodes: [], links: [] },
-            node: (name: string) => ({ name, container, initPid: process.pid, inNet: <T>(body: () => T) => body() }), // prettier-ignore
+            node: (name: string) => ({ name, container, initPid: process.pid, inNet: <T>(callback: () => T) => callback() }), // prettier-ignore
           },
-          room: { now: () => 0 },
+          linkNamespace: { now: () => 0 },
           every: () => undefined,
           journal: (step: Step) => Promise.resolve(void steps.push(step)),
         } as never,
@@ -72,7 +72,7 @@ describe('ledger probe runtime', () => {
         undo.members.map(({ node }) => [node.name, node.container?.id]),
         [['m', 'abc']],
       );
-      await step?.letGo?.();
+      await step?.release?.();
       assert.deepEqual(await journaled(true), []);
     });
   });

@@ -4,10 +4,10 @@ import { decodeDelays, encodeDelays } from '../../../../src/probe/packets/delay-
 
 const NO_RANGE = { delayMinNs: null, delayMaxNs: null };
 
-function atRate(rate: number, delayOf: (i: number) => number | null) {
+function packetsAtRate(rate: number, getDelay: (i: number) => number | null) {
   return Array.from({ length: rate }, (_, i) => ({
     offsetNs: (i * 1e9) / rate,
-    delayNs: delayOf(i),
+    delayNs: getDelay(i),
   }));
 }
 
@@ -32,12 +32,12 @@ describe('delay encoding', () => {
   });
 
   it('needs a few bytes for a steady second', () => {
-    assert.equal(encodeDelays(atRate(100, () => 20e6)).delays, '0:995 10000:995*99');
-    assert.equal(encodeDelays(atRate(100, (i) => (i % 4) * 128)).delays, '0:0 10000:0*99');
+    assert.equal(encodeDelays(packetsAtRate(100, () => 20e6)).delays, '0:995 10000:995*99');
+    assert.equal(encodeDelays(packetsAtRate(100, (i) => (i % 4) * 128)).delays, '0:0 10000:0*99');
   });
 
   it('needs less than a byte per packet at 10,000 packets a second with delays from 10 to 50 ms', () => {
-    const encoded = encodeDelays(atRate(10_000, (i) => 10e6 + ((i * 7919) % 4000) * 1e4));
+    const encoded = encodeDelays(packetsAtRate(10_000, (i) => 10e6 + ((i * 7919) % 4000) * 1e4));
     assert.equal(encoded.delaySlotNs, 100e6);
     assert.ok(encoded.delays.length < 10_000, String(encoded.delays.length));
     const total = decodeDelays(encoded.delays, NO_RANGE).reduce((sum, { count }) => sum + count, 0);

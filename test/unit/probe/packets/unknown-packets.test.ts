@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict';
-import { sinkOf } from '../../../../src/probe/packets/account-run.ts';
-import { PacketAccount } from '../../../../src/probe/packets/packet-account.ts';
+import { createTrackerSink } from '../../../../src/probe/packets/account-run.ts';
+import { PacketTracker } from '../../../../src/probe/packets/packet-account.ts';
 
 const MS = 1e6;
 
 /** One packet per 100 ms: `.` arrives, `x` is lost, `?` has no result. Returns the changes of each signal. */
-function signalsOf(fates: string, ok = { lossBelow: 1, windowNs: 0 }) {
+function trackPattern(outcomes: string, ok = { lossBelow: 1, windowNs: 0 }) {
   const signals = {};
   const set = (path, value, _knownNs, sinceNs) =>
     (signals[path] ??= []).push([sinceNs / MS, value]);
-  const account = new PacketAccount(
+  const tracker = new PacketTracker(
     { timeoutNs: 50 * MS, ...ok },
-    sinkOf({ id: 'p', set, emit: () => undefined }, 'latency'),
+    createTrackerSink({ id: 'p', set, emit: () => undefined }, 'latency'),
   );
-  const all = Array.from(fates, (_, i) => i);
-  const having = (fate: string) => all.filter((i) => fates[i] === fate);
-  account.add({
+  const all = Array.from(outcomes, (_, i) => i);
+  const withOutcome = (outcome: string) => all.filter((i) => outcomes[i] === outcome);
+  tracker.add({
     firstSequence: 0,
     sentNs: Float64Array.from(all, (i) => i * 100 * MS),
     sendErrors: [],
-    unknown: having('?'),
-    receivedSequence: Uint32Array.from(having('.')),
-    receivedNs: Float64Array.from(having('.'), (i) => (i * 100 + 5) * MS),
+    unknown: withOutcome('?'),
+    receivedSequence: Uint32Array.from(withOutcome('.')),
+    receivedNs: Float64Array.from(withOutcome('.'), (i) => (i * 100 + 5) * MS),
     completeToNs: 10_000 * MS,
   });
   return signals;
@@ -29,7 +29,7 @@ function signalsOf(fates: string, ok = { lossBelow: 1, windowNs: 0 }) {
 
 describe('packets without a result', () => {
   it('are neither answered nor lost', () => {
-    const signals = signalsOf('..??x.....' + '.........x');
+    const signals = trackPattern('..??x.....' + '.........x');
     const changes = [[0, true], [200, null], [400, false], [500, true], [1900, false]]; // prettier-ignore
     assert.deepEqual(signals['p.answered'], changes);
     assert.deepEqual(signals['p.ok'], changes);
@@ -38,7 +38,7 @@ describe('packets without a result', () => {
   });
 
   it('make a windowed ok unknown only when they can change it', () => {
-    const signals = signalsOf('.....?xx....', { lossBelow: 0.5, windowNs: 400 * MS });
+    const signals = trackPattern('.....?xx....', { lossBelow: 0.5, windowNs: 400 * MS });
     assert.deepEqual(signals['p.ok'], [[400, true], [600, null], [700, false], [1000, true]]); // prettier-ignore
   });
 });

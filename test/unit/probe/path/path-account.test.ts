@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { PathAccount } from '../../../../src/probe/path/path-account.ts';
+import { PathTracker } from '../../../../src/probe/path/path-account.ts';
 
 /** a -first- s =upper,lower= t -last- b; interfaces are called as their links */
 const links = [
@@ -10,8 +10,8 @@ const links = [
 ].map(([id, a, b]) => ({ id, a: { node: a, interface: id }, b: { node: b, interface: id } }));
 
 /** Sightings of a packet on these links. A link with '<' in front is passed from b to a. */
-function sightingsOn(passed: string[], tNs: number, stages = ['in', 'out']) {
-  return passed.flatMap((name) => {
+function sightingsOn(crossed: string[], tNs: number, stages = ['in', 'out']) {
+  return crossed.flatMap((name) => {
     const [link, direction] = name.startsWith('<') ? [name.slice(1), 'b>a'] : [name, 'a>b'];
     return stages.map((stage) => ({ tNs, link, direction, stage, sequence: 0, ttl: 64 }));
   });
@@ -19,18 +19,18 @@ function sightingsOn(passed: string[], tNs: number, stages = ['in', 'out']) {
 
 /** The signals after one packet that passed these links and arrived. `next` overrides parts of the following report. */
 function signalsAfter(
-  passed: string[],
+  crossed: string[],
   { blindToNs = -Infinity, blocked = '', later = [], next = {}, isLost = false } = {},
 ) {
   const signals = {};
   const params = { from: 'a', to: 'b', rate: 1, timeout: 1e9 };
-  const account = new PathAccount(
+  const tracker = new PathTracker(
     'flow',
     params,
     { links },
     (path, value) => (signals[path] = value),
   );
-  account.link({ tNs: 0, node: 't', interface: blocked, portState: 4 });
+  tracker.link({ tNs: 0, node: 't', interface: blocked, portState: 4 });
   const empty = {
     firstSequence: 1,
     sentNs: [],
@@ -39,15 +39,15 @@ function signalsAfter(
     receivedNs: [],
     receivedBy: [],
   };
-  account.add({
+  tracker.add({
     ...empty,
     firstSequence: 0,
     sentNs: [1],
     ...(!isLost && { receivedSequence: [0], receivedNs: [3], receivedBy: [0] }),
     completeToNs: 4,
-    trace: { sightings: sightingsOn(passed, 2), blindToNs },
+    trace: { sightings: sightingsOn(crossed, 2), blindToNs },
   });
-  account.add({ ...empty, completeToNs: 2e9, trace: { sightings: later, blindToNs }, ...next });
+  tracker.add({ ...empty, completeToNs: 2e9, trace: { sightings: later, blindToNs }, ...next });
   return [signals['flow.way'], signals['flow.looping']];
 }
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { failureOfError } from '../../../../src/probe/requests/error-failure-run.ts';
+import { classifyRequestError } from '../../../../src/probe/requests/error-failure-run.ts';
 import { FailureLog } from '../../../../src/probe/requests/failure-log.ts';
 
 describe('failed requests', () => {
   it('count as failures only for errors of the network or the peer', () => {
-    const problemOf = (code?: string) =>
-      failureOfError(Object.assign(new Error('x'), { code }), true).problem;
-    assert.deepEqual(['ECONNREFUSED', 'EHOSTDOWN', 'EMFILE', 'ENOMEM', undefined].map(problemOf), [
+    const classify = (code?: string) =>
+      classifyRequestError(Object.assign(new Error('x'), { code }), true).problem;
+    assert.deepEqual(['ECONNREFUSED', 'EHOSTDOWN', 'EMFILE', 'ENOMEM', undefined].map(classify), [
       'refused',
       'unreachable',
       'local-error',

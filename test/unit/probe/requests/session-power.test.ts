@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import type { LabEvent, StartedNode } from '../../../../src/lab/lab.ts';
 import type { WatchContext } from '../../../../src/observe/watch.ts';
-import { Session } from '../../../../src/probe/requests/session-run.ts';
+import { ProbeSession } from '../../../../src/probe/requests/session-run.ts';
 
 /** An open session from the node `client`, which is powered on whenever a request is made. */
 function openSession() {
@@ -11,19 +11,19 @@ function openSession() {
   const listeners: ((event: LabEvent) => void)[] = [];
   const context = {
     id: 'ssh',
-    room: { now: () => 0 },
+    linkNamespace: { now: () => 0 },
     set: (path: string, value: unknown) => values.set(path, value),
     onLabEvent: (listener: (event: LabEvent) => void) => listeners.push(listener),
   } as unknown as WatchContext;
   const client = { name: 'client', power: { isOn: true } } as unknown as StartedNode;
-  const session = new Session(context, client, () => new Socket());
+  const session = new ProbeSession(context, client, () => new Socket());
   const { socket } = session;
   socket.emit('connect');
-  const ask = session.inTurn(() => Promise.resolve('timeout'));
+  const send = session.serialize(() => Promise.resolve('timeout'));
   return {
     values,
     socket,
-    request: () => ask(new AbortController().signal),
+    request: () => send(new AbortController().signal),
     powerCycle(node: string) {
       for (const listener of listeners) listener({ type: 'node-down', node });
     },

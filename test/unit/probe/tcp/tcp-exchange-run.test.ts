@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
-import { exchangeOn } from '../../../../src/probe/tcp/tcp-exchange-run.ts';
+import { runTcpExchange } from '../../../../src/probe/tcp/tcp-exchange-run.ts';
 
 /** Delivers a response in the given segments. */
-async function problemOf(expect: string, segments: readonly string[], end: string) {
+async function runExchange(expect: string, segments: readonly string[], end: string) {
   const socket = new PassThrough();
-  const result = exchangeOn(socket as unknown as Socket, { expect }, end === 'open' ? 0 : 60_000);
+  const result = runTcpExchange(
+    socket as unknown as Socket,
+    { expect },
+    end === 'open' ? 0 : 60_000,
+  );
   for (const segment of segments) socket.emit('data', Buffer.from(segment));
   if (end === 'closed') socket.emit('close');
   if (end === 'reset') socket.emit('error', new Error('ECONNRESET'));
@@ -27,7 +31,7 @@ describe('runTcpExchange', () => {
     ['^\\+PONG\\r\\n$', ['+PONG\r\n'], 'open', undefined],
   ] as const) {
     it(`returns ${problem ?? 'success'} for /${expect}/ and ${JSON.stringify(segments)}, connection ${end}`, async () => {
-      assert.equal(await problemOf(expect, segments, end), problem);
+      assert.equal(await runExchange(expect, segments, end), problem);
     });
   }
 });

@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
-import { sourcePortsOf } from '../../../../src/probe/udp/udp-run.ts';
+import { listSourcePorts } from '../../../../src/probe/udp/udp-run.ts';
 
 describe('udp probe', () => {
   it('spreads source ports evenly, so that probes hash to different paths', () => {
-    const ports = Array.from({ length: 64 }, (_, i) => sourcePortsOf(`u${String(i + 1)}`)[0] ?? 0);
+    const ports = Array.from(
+      { length: 64 },
+      (_, i) => listSourcePorts(`u${String(i + 1)}`)[0] ?? 0,
+    );
     assert.ok(ports.every((port) => port >= 32768 && port < 61000));
     // the lowest three bits, which choose among up to eight ways
     for (const bit of [1, 2, 4]) {
       const set = ports.filter((port) => (port & bit) !== 0).length;
       assert.ok(set >= 20 && set <= 44, `${String(bit)}: ${String(set)}`);
     }
-    assert.deepEqual(sourcePortsOf('u1'), sourcePortsOf('u1'));
+    assert.deepEqual(listSourcePorts('u1'), listSourcePorts('u1'));
   });
 });

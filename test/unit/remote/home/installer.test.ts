@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listTrees } from '../../../../src/image/manage.ts';
-import { Installer } from '../../../../src/remote/home/installer.ts';
+import { listStoredImages } from '../../../../src/image/manage.ts';
+import { LabHostInstaller } from '../../../../src/remote/home/installer.ts';
 import { Interrupts } from '../../../../src/runner/interrupts.ts';
-import { scratch } from '../../../scratch.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('LabHostInstaller', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
   it('continues with the next lab after a failed transfer', async () => {
     const environment = { XDG_CACHE_HOME: path() };
-    const host = listTrees(environment).map(({ tree }) => tree);
+    const host = listStoredImages(environment).map(({ manifest: tree }) => tree);
     const images = join(path(), 'chaos/trees/images');
     const tree = { name: 'example/own:1', release: '', layers: [], packages: {}, config: {} };
     mkdirSync(images, { recursive: true });
     writeFileSync(join(images, 'own.json'), JSON.stringify(tree));
 
-    const installer = new Installer({ name: 'labhost' }, { kernels: [], trees: { host } });
-    const bring = (nodes, interrupts) =>
-      installer.bringImages({ nodes }, 'host', { environment, interrupts, say: () => undefined });
+    const installer = new LabHostInstaller({ name: 'labhost' }, { kernels: [], trees: { host } });
+    const install = (nodes, interrupts) =>
+      installer.installImages({ nodes }, 'host', { environment, interrupts, log: () => undefined });
     const interrupted = new Interrupts();
     interrupted.interrupt('SIGINT');
-    await assert.rejects(bring([{ kind: 'linux', image: tree.name, foreign: {} }], interrupted), {
+    await assert.rejects(install([{ kind: 'linux', image: tree.name, foreign: {} }], interrupted), {
       code: 'interrupted',
     });
-    await bring([], new Interrupts());
+    await install([], new Interrupts());
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { membersOfBuild } from '../../../../src/remote/home/this-build.ts';
-import { scratch } from '../../../scratch.ts';
+import { listBuildMembers } from '../../../../src/remote/home/this-build.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('listBuildMembers', () => {
-  const { path } = scratch();
+  const { path } = useTempDirectory();
 
   it("includes only the runtime dependencies from a project's packages, including two versions of one package", () => {
     const packages = {
@@ -24,7 +24,7 @@ describe('listBuildMembers', () => {
       mkdirSync(join(modules, name), { recursive: true });
       writeFileSync(join(modules, name, 'package.json'), JSON.stringify(manifest));
     }
-    const files = [...membersOfBuild('id', join(modules, 'chaos'))].filter(({ status }) =>
+    const files = [...listBuildMembers('id', join(modules, 'chaos'))].filter(({ status }) =>
       status.isFile(),
     );
     assert.deepEqual(

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { probeKind } from '../../../../src/probe/registry.ts';
-import { chainLines } from '../../../../src/report/chain/chain-lines.ts';
-import { judgeLogs } from '../../../../src/report/render-reports.ts';
+import { findProbeKind } from '../../../../src/probe/registry.ts';
+import { formatChainLines } from '../../../../src/report/chain/chain-lines.ts';
+import { evaluateLogs } from '../../../../src/report/render-reports.ts';
 import { always, back, during, edge, makeRun, S } from '../../check/make-run.ts';
 
-const way = { link: 'dci', direction: 'a>b' };
-const target = { directions: [way], endpoints: [] };
+const linkDirection = { link: 'dci', direction: 'a>b' };
+const target = { directions: [linkDirection], endpoints: [] };
 const step = {
   id: 'cut',
   describe: 'black-hole dci',
@@ -14,12 +14,12 @@ const step = {
 };
 
 /** A signal from its values by the second. */
-function values(bySecond) {
+function toSignalValues(bySecond) {
   return Object.entries(bySecond).map(([at, value]) => [Number(at), value]);
 }
 
 /** The chain of a run in which `cut` is in force from 10 s to 30 s, and `x.n` is 2 from 14 s to 31 s. */
-function chain({
+function chainFor({
   kind = 'vrrp',
   params = { group: 51 },
   signals = {},
@@ -31,35 +31,42 @@ function chain({
   const { run, events } = makeRun({
     steps: { cut: [10, 30] },
     checks: [always('x.n == 1')],
-    signals: Object.fromEntries(all.map(([path, each]) => [`x.${path}`, values(each)])),
+    signals: Object.fromEntries(all.map(([path, each]) => [`x.${path}`, toSignalValues(each)])),
     plan: { steps: [step], observers: isProbe ? [] : watched, probes: isProbe ? watched : [] },
     ...spec,
   });
-  return judgeLogs({ run, events, digest: '', host: undefined }).report.checks[0].chain;
+  return evaluateLogs({ run, events, digest: '', host: undefined }).report.checks[0].chain;
 }
 
-function seen(spec) {
-  return chain(spec)
+function observedTexts(spec) {
+  return chainFor(spec)
     .events.filter(({ by }) => by === 'x')
     .map(({ text }) => text);
 }
 
-function frames(
+function frameEvents(
   stage,
   seconds,
   summary = 'VRRPv2 vrid 51 prio 150 from 10.0.0.2',
   protocol = 'vrrp',
 ) {
-  return seconds.map((at) => ({ t: at * S, type: 'frame', protocol, ...way, stage, summary }));
+  return seconds.map((at) => ({
+    t: at * S,
+    type: 'frame',
+    protocol,
+    ...linkDirection,
+    stage,
+    summary,
+  }));
 }
 
-function dose(quantity) {
+function doseEvent(quantity) {
   return {
     t: 30 * S,
     type: 'dose',
     step: 'cut',
     fault: 0,
-    ...way,
+    ...linkDirection,
     quantity,
     asked: 1,
     measured: 1,
@@ -69,11 +76,11 @@ function dose(quantity) {
 }
 
 describe('the chain of events for a check', () => {
-  const lost = frames('in', [11, 12, 13]);
+  const lost = frameEvents('in', [11, 12, 13]);
 
   it('runs from the fault to the end of the violation', () => {
     const signals = { 'holds["fw-b"]': { 0: false, 14: true, 31: false, 50: true } };
-    assert.deepEqual(chainLines(chain({ signals, more: lost })), [
+    assert.deepEqual(formatChainLines(chainFor({ signals, more: lost })), [
       '10.000 s  step cut: black-hole dci',
       '11.000 s  x: 3 consecutive VRRP advertisements from 10.0.0.2 for VRID 51 lost on dci toward sw-b, until 13 s',
       '14.000 s  x: fw-b became master for VRID 51',
@@ -85,8 +92,8 @@ describe('the chain of events for a check', () => {
   });
 
   it('exists for an expected failure, but not for a check within its budget', () => {
-    assert.ok(chain({ checks: [always('x.n == 1', {}, during('run'), 'known')] }));
-    assert.equal(chain({ checks: [always('x.n == 1', { total: 60 })] }), undefined);
+    assert.ok(chainFor({ checks: [always('x.n == 1', {}, during('run'), 'known')] }));
+    assert.equal(chainFor({ checks: [always('x.n == 1', { total: 60 })] }), undefined);
   });
 
   it('covers the longest violation of a budget, without the events of the previous one', () => {
@@ -96,14 +103,14 @@ describe('the chain of events for a check', () => {
       more: lost,
     };
     assert.deepEqual(
-      chain(spec).events.map(({ atMs }) => atMs),
+      chainFor(spec).events.map(({ atMs }) => atMs),
       [10_000, 20_000, 25_000],
     );
   });
 
   it('includes events before the window, and marks the deadline', () => {
-    const text = chainLines(
-      chain({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
+    const text = formatChainLines(
+      chainFor({ checks: [back('x.n == 1', edge('cut', 'end'), 0.5)], more: lost }),
     ).join('\n');
     assert.match(
       text,
@@ -116,17 +123,17 @@ describe('the chain of events for a check', () => {
       { checks: [always('x.n == 1', {}, during('cut'))] },
       { signals: { n: { 0: 1, 14: 2, 20: null } } },
     ]) {
-      assert.doesNotMatch(chainLines(chain(spec)).join('\n'), /violation ends/);
+      assert.doesNotMatch(formatChainLines(chainFor(spec)).join('\n'), /violation ends/);
     }
   });
 
   it('lists no step in a control run', () => {
     const { run, events } = makeRun({
       checks: [always('x.n == 1')],
-      signals: { 'x.n': values({ 0: 1, 14: 2 }) },
+      signals: { 'x.n': toSignalValues({ 0: 1, 14: 2 }) },
       plan: { steps: [{ ...step, startNs: 10 * S, endNs: 30 * S }] },
     });
-    const { report } = judgeLogs({ run: { ...run, noFaults: true }, events, digest: '' });
+    const { report } = evaluateLogs({ run: { ...run, noFaults: true }, events, digest: '' });
     assert.deepEqual(
       report.checks[0].chain.events.map(({ type }) => type),
       ['check'],
@@ -134,21 +141,21 @@ describe('the chain of events for a check', () => {
   });
 
   it('does not count losses across a delivered frame, or from another group or VLAN', () => {
-    assert.deepEqual(seen({ more: [...lost, ...frames('out', [12.001])] }), []);
-    assert.deepEqual(seen({ more: lost, params: { group: 5 } }), []);
-    const tagged = frames('in', [12], `VLAN 7: ${lost[0].summary}`);
-    assert.deepEqual(seen({ more: [lost[0], ...tagged] }), []);
+    assert.deepEqual(observedTexts({ more: [...lost, ...frameEvents('out', [12.001])] }), []);
+    assert.deepEqual(observedTexts({ more: lost, params: { group: 5 } }), []);
+    const tagged = frameEvents('in', [12], `VLAN 7: ${lost[0].summary}`);
+    assert.deepEqual(observedTexts({ more: [lost[0], ...tagged] }), []);
   });
 
   for (const hole of [
     { type: 'gap', source: 'capture', lost: 9 },
-    { type: 'frames-left-out', ...way, stage: 'out', count: 9 },
+    { type: 'frames-left-out', ...linkDirection, stage: 'out', count: 9 },
   ]) {
     it(`does not infer a loss from a ${hole.type}, or count a streak across it`, () => {
       const more = [...lost, { ...hole, since: 12.4 * S, t: 12.6 * S }];
-      assert.deepEqual(seen({ more }), []);
+      assert.deepEqual(observedTexts({ more }), []);
       assert.match(
-        seen({ more: [...more, dose('cut')] }).join(),
+        observedTexts({ more: [...more, doseEvent('cut')] }).join(),
         /^2 consecutive VRRP advertisements .* until 12 s$/,
       );
     });
@@ -157,18 +164,18 @@ describe('the chain of events for a check', () => {
   it('counts the hellos of one OSPF version as a streak, regardless of the neighbors that they list', () => {
     const hello = 'OSPFv3 hello of 1.1.1.1 area 0.0.0.0 from fe80::1, hears';
     const more = [
-      ...frames('in', [11], `${hello} 2.2.2.2`, 'ospf'),
-      ...frames('in', [12], `${hello} nobody`, 'ospf'),
+      ...frameEvents('in', [11], `${hello} 2.2.2.2`, 'ospf'),
+      ...frameEvents('in', [12], `${hello} nobody`, 'ospf'),
     ];
     assert.match(
-      seen({ kind: 'ospf', params: { version: 3 }, more })[0],
+      observedTexts({ kind: 'ospf', params: { version: 3 }, more })[0],
       /^2 consecutive OSPFv3 hellos from router ID 1/,
     );
-    assert.deepEqual(seen({ kind: 'ospf', params: { version: 2 }, more }), []);
+    assert.deepEqual(observedTexts({ kind: 'ospf', params: { version: 2 }, more }), []);
   });
 
   it('reports frames as lost or delayed if a fault may have delayed them', () => {
-    assert.match(seen({ more: [...lost, dose('delay')] })[0], /lost or delayed/);
+    assert.match(observedTexts({ more: [...lost, doseEvent('delay')] })[0], /lost or delayed/);
   });
 
   it('does not invent a change or its time while a signal was unknown', () => {
@@ -177,7 +184,7 @@ describe('the chain of events for a check', () => {
       'holds["b"]': { 0: false, 11: null, 13: true },
       'holds["c"]': { 13: true },
     };
-    assert.deepEqual(seen({ signals }), [
+    assert.deepEqual(observedTexts({ signals }), [
       'b became master for VRID 51 (or earlier: no data since 11 s)',
     ]);
   });
@@ -189,13 +196,13 @@ describe('the chain of events for a check', () => {
         { 0: false, [i === 49 ? 14 : 20]: true },
       ]),
     );
-    assert.equal(chain({ signals }).omitted, 43);
-    assert.match(seen({ signals })[0], /^r49 became master/);
+    assert.equal(chainFor({ signals }).omitted, 43);
+    assert.match(observedTexts({ signals })[0], /^r49 became master/);
   });
 
   it('is built even if this version does not understand the observers', () => {
-    assert.deepEqual(seen({ kind: 'of-the-future' }), []);
-    assert.deepEqual(seen({ params: null }), []);
+    assert.deepEqual(observedTexts({ kind: 'of-the-future' }), []);
+    assert.deepEqual(observedTexts({ params: null }), []);
   });
 
   const rules = [
@@ -242,10 +249,11 @@ describe('the chain of events for a check', () => {
   for (const [kind, path, from, to, text] of rules) {
     it(`describes a ${kind} change as: ${text}`, () => {
       const signals = { [path]: { 0: from, 12: to } };
-      const isProbe = probeKind(kind) !== undefined;
-      assert.deepEqual(seen({ kind, isProbe, params: { address: '2001:db8::1' }, signals }), [
-        text,
-      ]);
+      const isProbe = findProbeKind(kind) !== undefined;
+      assert.deepEqual(
+        observedTexts({ kind, isProbe, params: { address: '2001:db8::1' }, signals }),
+        [text],
+      );
     });
   }
 });

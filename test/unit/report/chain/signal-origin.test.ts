@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { chainLines } from '../../../../src/report/chain/chain-lines.ts';
-import { judgeLogs } from '../../../../src/report/render-reports.ts';
+import { formatChainLines } from '../../../../src/report/chain/chain-lines.ts';
+import { evaluateLogs } from '../../../../src/report/render-reports.ts';
 import { edge, makeRun, S, that } from '../../check/make-run.ts';
 import { append, read, timedOut, write } from '../../ledger/requests.ts';
 
@@ -44,8 +44,11 @@ function failedCheck(condition, value, requests, { records = '', electedS = 12 }
       ],
     },
   });
-  const [check] = judgeLogs({ run, events, digest: '', host: undefined }).report.checks;
-  return { chain: chainLines(check.chain).map((line) => line.trim()), excerpt: check.excerpt };
+  const [check] = evaluateLogs({ run, events, digest: '', host: undefined }).report.checks;
+  return {
+    chain: formatChainLines(check.chain).map((line) => line.trim()),
+    excerpt: check.excerpt,
+  };
 }
 
 describe('the chain of events for a signal that is only known at the end of the run', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { dashboardHref, withDashboardPath } from '../../../../src/report/html/dashboard-link.ts';
-import { htmlPage } from '../../../../src/report/html/html-page.ts';
+import { renderHtmlPage } from '../../../../src/report/html/html-page.ts';
 
 describe('the link from a report to the dashboard', () => {
   const href = (url: string, recorded = 'reports/batch/run'): string | undefined =>
@@ -26,7 +26,7 @@ describe('the link from a report to the dashboard', () => {
   });
 
   it('records one escaped path in the page', () => {
-    const html = htmlPage({ title: '', data: {}, plain: '' }, { script: '', style: '' });
+    const html = renderHtmlPage({ title: '', data: {}, plain: '' }, { script: '', style: '' });
     const linked = withDashboardPath(withDashboardPath(html, ['old', 'run']), ['"><$&', 'run']);
     assert.deepEqual(linked.match(/<meta name="chaos-dashboard".*/gu), [
       '<meta name="chaos-dashboard" content="%22%3E%3C%24%26/run">',

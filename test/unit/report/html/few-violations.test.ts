@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fewViolations } from '../../../../src/report/html/few-violations.ts';
+import { limitViolations } from '../../../../src/report/html/few-violations.ts';
 import { renderReports } from '../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
 
@@ -9,8 +9,8 @@ const run = { fromMs: 0, toMs: 300_000 };
 
 describe('limitViolations', () => {
   it('keeps all violations if there are few', () => {
-    const few = fewViolations(check, run);
-    assert.deepEqual(few, { check, further: { count: 0, spans: [] } });
+    const limited = limitViolations(check, run);
+    assert.deepEqual(limited, { check, further: { count: 0, spans: [] } });
   });
 
   it('counts the violations beyond the limit, and merges those that are too close to draw', () => {
@@ -19,7 +19,7 @@ describe('limitViolations', () => {
       const fromMs = 20 * i + (i >= 1000 ? 1000 : 0);
       return { fromMs, toMs: fromMs + 10 };
     });
-    const { check: shown, further } = fewViolations({ ...check, violations }, run);
+    const { check: shown, further } = limitViolations({ ...check, violations }, run);
     assert.equal(shown.violations.length + further.count, 5000);
     assert.deepEqual(shown.violations.at(-1), { fromMs: 9980, toMs: 9990 });
     assert.deepEqual(further.spans, [

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import type { RunEvent } from '../../../../src/record/events.ts';
-import { pageDataOf } from '../../../../src/report/html/page-data-of.ts';
+import { buildPageData } from '../../../../src/report/html/page-data-of.ts';
 import type { PageLine } from '../../../../src/report/html/page-data.ts';
-import { judgeLogs } from '../../../../src/report/render-reports.ts';
-import { always, makeRun, S, type Spec } from '../../check/make-run.ts';
+import { evaluateLogs } from '../../../../src/report/render-reports.ts';
+import { always, makeRun, S, type RunSpec } from '../../check/make-run.ts';
 
-function linesOf(spec: Spec, kind: PageLine['kind']): readonly string[] {
-  const { source, report } = judgeLogs({ ...makeRun(spec), digest: '', host: undefined });
-  return pageDataOf(source, report)
+function eventLines(spec: RunSpec, kind: PageLine['kind']): readonly string[] {
+  const { source, report } = evaluateLogs({ ...makeRun(spec), digest: '', host: undefined });
+  return buildPageData(source, report)
     .log.filter((line) => line.kind === kind && line.t >= 0)
     .map(({ t, text }) => `${String(t / 1000)} ${text}`);
 }
 
 /** A probe that has no answer in each of these intervals (seconds). */
-function outages(...intervals: (readonly [number, number])[]): Spec {
+function outages(...intervals: (readonly [number, number])[]): RunSpec {
   const changes = intervals.flatMap(([from, to]) => [[from, false] as const, [to, true] as const]);
   return {
     signals: { 'users-a.answered': [[-1, true], ...changes] },
@@ -26,14 +26,14 @@ describe('the event list of a report', () => {
   it('lists an outage as a signal change, and a lost packet as a probe detail', () => {
     const spec = outages([1, 1.25], [10, 20]);
     const outage = ['10 users-a.answered = false', '20 users-a.answered = true'];
-    assert.deepEqual(linesOf(spec, 'signal'), outage);
-    assert.equal(linesOf(spec, 'probe').length, 2);
+    assert.deepEqual(eventLines(spec, 'signal'), outage);
+    assert.equal(eventLines(spec, 'probe').length, 2);
   });
 
   it('lists only the long outages of a probe that has many', () => {
     const short = Array.from({ length: 15 }, (_, i) => [2 * i + 1, 2 * i + 2] as const);
     const outage = ['50 users-a.answered = false', '70 users-a.answered = true'];
-    assert.deepEqual(linesOf(outages(...short, [50, 70]), 'signal'), outage);
+    assert.deepEqual(eventLines(outages(...short, [50, 70]), 'signal'), outage);
   });
 
   it('lists a fault separately only if it changes during its step', () => {
@@ -41,7 +41,7 @@ describe('the event list of a report', () => {
     const more: RunEvent[] = [
       { t, type: 'edge', step: 'cut', edge: 'off', scheduled: t, from: t, to: t },
     ];
-    assert.deepEqual(linesOf({ steps: { cut: [10, 20] }, more }, 'fault'), [
+    assert.deepEqual(eventLines({ steps: { cut: [10, 20] }, more }, 'fault'), [
       '10 step "cut" started',
       '15 step "cut": fault cleared',
       '20 step "cut" ended',
@@ -54,7 +54,7 @@ describe('the event list of a report', () => {
       { t: S, type: 'in-force', step: 'lossy', link: 'dci', direction: 'a>b', readBack },
     ];
     const spec = { more: more as RunEvent[] };
-    assert.deepEqual(linesOf(spec, 'fault'), []);
-    assert.match(linesOf(spec, 'detail').join(), /numgen random/);
+    assert.deepEqual(eventLines(spec, 'fault'), []);
+    assert.match(eventLines(spec, 'detail').join(), /numgen random/);
   });
 });

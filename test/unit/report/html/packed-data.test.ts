@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
-import { packed, unpacked } from '../../../../src/report/html/packed-data.ts';
-import { pageDataOf } from '../../../../src/report/html/page-data-of.ts';
-import { judgeLogs } from '../../../../src/report/render-reports.ts';
+import { packPageData, unpackPageData } from '../../../../src/report/html/packed-data.ts';
+import { buildPageData } from '../../../../src/report/html/page-data-of.ts';
+import { evaluateLogs } from '../../../../src/report/render-reports.ts';
 import { readEvents } from '../../../../src/check/read-log.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
 
 const { run, events, host } = flakyWanRun(1);
-const judged = judgeLogs({ run, events: readEvents(events).records, digest: '', host });
-const data = pageDataOf(judged.source, judged.report);
+const evaluated = evaluateLogs({ run, events: readEvents(events).records, digest: '', host });
+const data = buildPageData(evaluated.source, evaluated.report);
 
 describe('packed page data', () => {
   it('survives a round trip through JSON', () => {
     assert.ok(data.log.length > 50 && data.lanes.length > 2 && data.plots.length > 1);
-    const json = JSON.stringify(packed(data));
-    assert.deepEqual(unpacked(JSON.parse(json)), JSON.parse(JSON.stringify(data)));
+    const json = JSON.stringify(packPageData(data));
+    assert.deepEqual(unpackPageData(JSON.parse(json)), JSON.parse(JSON.stringify(data)));
   });
 
   it('stores repeated values once', () => {
     const line = { t: 1, kind: 'frame', text: 'STP root 8000.aac1ab0a35c2 cost 0' } as const;
     const log = Array.from({ length: 1000 }, (_, i) => ({ ...line, t: 2000 * i }));
-    const json = JSON.stringify(packed({ ...data, log }).log);
+    const json = JSON.stringify(packPageData({ ...data, log }).log);
     assert.equal(json.split(line.text).length, 2);
     assert.ok(json.length < 11_000, String(json.length));
   });

@@ -1,25 +1,27 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rewriteTexts, boundNotices } from '../../../../src/runner/bound/bound-texts.ts';
-import { scratch } from '../../../scratch.ts';
+import { normalizeBoundFiles, boundFileNotices } from '../../../../src/runner/bound/bound-texts.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 const TEXT = 'vrrp_instance gateway {\n\tpriority 150 # für alle\n}\n';
 const WINDOWS = TEXT.replaceAll('\n', '\r\n');
 
 describe('bound configuration files', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const position = { file: 'a.clab.yml', line: 3, column: 5 };
-  const labOf = (bytes, target) => {
+  const createLab = (bytes, target) => {
     const source = join(directory.path(), 'r1.conf');
     writeFileSync(source, bytes);
     return { nodes: [{ name: 'r1', position, binds: [{ source, target, readOnly: false }] }] };
   };
-  const inNode = (bytes, target) => {
-    const lab = labOf(bytes, target);
-    const said = boundNotices(lab).map(({ message }) => message.replace(/^.* is saved /, ''));
-    rewriteTexts(lab, directory.path());
-    return { said: said.join(), bytes: readFileSync(lab.nodes[0].binds[0].source) };
+  const normalize = (bytes, target) => {
+    const lab = createLab(bytes, target);
+    const notices = boundFileNotices(lab).map(({ message }) =>
+      message.replace(/^.* is saved /, ''),
+    );
+    normalizeBoundFiles(lab, directory.path());
+    return { said: notices.join(), bytes: readFileSync(lab.nodes[0].binds[0].source) };
   };
 
   for (const [how, bytes] of [
@@ -30,20 +32,20 @@ describe('bound configuration files', () => {
     ['as UTF-16', Buffer.from(TEXT, 'utf16le')],
   ]) {
     it(`normalizes a file that is saved ${how}`, () => {
-      const found = inNode(bytes, '/etc/keepalived/keepalived.conf');
-      assert.equal(found.said, `${how}; the node receives it as UTF-8 with Unix line endings`);
-      assert.equal(found.bytes.toString(), TEXT);
+      const result = normalize(bytes, '/etc/keepalived/keepalived.conf');
+      assert.equal(result.said, `${how}; the node receives it as UTF-8 with Unix line endings`);
+      assert.equal(result.bytes.toString(), TEXT);
     });
   }
 
   it('leaves a file in another encoding unchanged, with a warning', () => {
     const latin1 = Buffer.from(TEXT, 'latin1');
-    const found = inNode(latin1, '/etc/frr/frr.conf');
+    const result = normalize(latin1, '/etc/frr/frr.conf');
     assert.match(
-      found.said,
+      result.said,
       /^in an encoding other than UTF-8 .*; the node receives it unchanged$/,
     );
-    assert.deepEqual(found.bytes, latin1);
+    assert.deepEqual(result.bytes, latin1);
   });
 
   it('normalizes scripts but not data files', () => {
@@ -52,11 +54,11 @@ describe('bound configuration files', () => {
       [Buffer.from(WINDOWS), '/srv/www/page.txt'],
       [Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le'), '/etc/corosync/authkey'],
     ]) {
-      const found = inNode(bytes, target);
-      assert.deepEqual([found.said, found.bytes], ['', bytes]);
+      const result = normalize(bytes, target);
+      assert.deepEqual([result.said, result.bytes], ['', bytes]);
     }
     for (const first of ['#!/bin/sh\r\n', '']) {
-      const script = inNode(Buffer.from(`${first}echo up\r\n`), '/start.sh');
+      const script = normalize(Buffer.from(`${first}echo up\r\n`), '/start.sh');
       assert.equal(script.bytes.toString(), `${first.replace('\r', '')}echo up\n`);
       assert.match(script.said, /^with Windows line endings;/);
     }
@@ -68,7 +70,7 @@ describe('bound configuration files', () => {
     writeFileSync(join(source, 'daemons'), 'bgpd=yes\r\n');
     chmodSync(join(source, 'daemons'), 0o440);
     const binds = [{ source, target: '/etc/frr', readOnly: true }];
-    rewriteTexts({ nodes: [{ name: 'r1', position, binds }] }, '/');
+    normalizeBoundFiles({ nodes: [{ name: 'r1', position, binds }] }, '/');
     assert.equal(readFileSync(join(source, 'daemons'), 'utf8'), 'bgpd=yes\n');
     assert.equal(statSync(join(source, 'daemons')).mode & 0o777, 0o440);
   });

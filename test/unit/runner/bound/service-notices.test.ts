@@ -1,17 +1,21 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { machinePrograms, serviceNotices } from '../../../../src/runner/bound/service-notices.ts';
-import { scratch } from '../../../scratch.ts';
+import {
+  hostProgramNotices,
+  serviceNotices,
+} from '../../../../src/runner/bound/service-notices.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('serviceNotices', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const position = { file: 'lab.yml', line: 1, column: 1 };
-  const nodeOf = (more) => ({
+  const createNode = (more) => ({
     ...{ name: 'a', kind: 'linux', image: 'frr', mappedImage: 'frr', exec: [], binds: [] },
     ...{ env: {}, labels: {}, sysctls: {}, position, ...more },
   });
-  const said = (more) => serviceNotices({ nodes: [nodeOf(more)] }).map(({ message }) => message);
+  const notices = (more) =>
+    serviceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
   const bind = (source, target) => ({ source, target, readOnly: false });
 
   it('checks the configuration in a bound directory, and lets later binds override its files', () => {
@@ -19,41 +23,44 @@ describe('serviceNotices', () => {
     writeFileSync(join(etc, 'frr.conf'), 'router bgp 65001\r\n');
     writeFileSync(join(etc, 'daemons'), 'bgpd=no\n');
     const binds = [bind(etc, '/etc/frr')];
-    assert.match(said({ binds })[0] ?? '', /needs bgpd, which \/etc\/frr\/daemons does not enable/);
+    assert.match(
+      notices({ binds })[0] ?? '',
+      /needs bgpd, which \/etc\/frr\/daemons does not enable/,
+    );
     const on = join(directory.path(), 'on');
     writeFileSync(on, 'bgpd=yes\n');
-    assert.deepEqual(said({ binds: [...binds, bind(on, '/etc/frr/daemons')] }), []);
+    assert.deepEqual(notices({ binds: [...binds, bind(on, '/etc/frr/daemons')] }), []);
   });
 
   it('warns about scripts that are not executable, and programs that exist only on the host', () => {
-    const own = directory.path();
-    const script = join(own, 'begin.sh');
+    const root = directory.path();
+    const script = join(root, 'begin.sh');
     writeFileSync(script, '#!/bin/sh\n');
     chmodSync(script, 0o644);
     const binds = [bind(script, '/begin.sh')];
     const command = ['/begin.sh'];
     assert.match(
-      said({ binds, settings: { command } })[0] ?? '',
+      notices({ binds, settings: { command } })[0] ?? '',
       /begin\.sh is not executable; run chm/,
     );
-    assert.equal(said({ binds, exec: [command, command] }).length, 1);
+    assert.equal(notices({ binds, exec: [command, command] }).length, 1);
     chmodSync(script, 0o755);
-    assert.deepEqual(said({ binds, settings: { command } }), []);
+    assert.deepEqual(notices({ binds, settings: { command } }), []);
 
     const bound = `binds: [${script}:${script}]`;
-    assert.deepEqual(said({ exec: [[script]] }), [
+    assert.deepEqual(notices({ exec: [[script]] }), [
       `${script} exists on this machine but not in the node; add ${bound}`,
     ]);
     const plan = (binds) => ({
-      topology: { nodes: [nodeOf({ binds })] },
+      topology: { nodes: [createNode({ binds })] },
       steps: [
         { act: { node: 'a', argv: [script, '-x'] } },
         { act: { node: 'a', argv: ['/bin/sh'] } },
       ],
     });
-    assert.equal(machinePrograms(plan([])).length, 1);
-    mkdirSync(join(own, 'empty'));
-    assert.equal(machinePrograms(plan([bind(join(own, 'empty'), '/opt')])).length, 1);
-    assert.deepEqual(machinePrograms(plan([bind(own, own)])), []);
+    assert.equal(hostProgramNotices(plan([])).length, 1);
+    mkdirSync(join(root, 'empty'));
+    assert.equal(hostProgramNotices(plan([bind(join(root, 'empty'), '/opt')])).length, 1);
+    assert.deepEqual(hostProgramNotices(plan([bind(root, root)])), []);
   });
 });

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { chooseMoment } from '../../../../src/runner/debug/moment.ts';
-import { openSteps } from '../../../../src/runner/debug/open-steps.ts';
+import { findUnfinishedSteps } from '../../../../src/runner/debug/open-steps.ts';
 
 const edge = (seconds, step, edge) => ({ t: seconds * 1e9, type: 'edge', step, edge });
 const events = [
@@ -57,7 +57,7 @@ describe('the moment of chaos debug', () => {
   it('stops before the lab is torn down', () => {
     assert.deepEqual(chooseMoment(run, '21s'), {
       atNs: 19_900e6,
-      why: 'just before the end of the run',
+      description: 'just before the end of the run',
     });
   });
 
@@ -77,7 +77,7 @@ describe('the moment of chaos debug', () => {
     ];
     assert.deepEqual(chooseMoment({ ...run, checks }, undefined), {
       atNs: 3020e6,
-      why: 'in the first violation of "brief"',
+      description: 'in the first violation of "brief"',
     });
     assert.equal(msOf(undefined, { ...run, checks: checks.slice(0, 2) }), 2100);
   });
@@ -113,7 +113,7 @@ describe('the moment of chaos debug', () => {
   });
 
   it('finds the unfinished steps, and whether a flapping step is on', () => {
-    const at = (seconds) => openSteps(events.filter(({ t }) => t <= seconds * 1e9));
+    const at = (seconds) => findUnfinishedSteps(events.filter(({ t }) => t <= seconds * 1e9));
     assert.deepEqual(at(3), [{ id: 'hole', isActive: true }]);
     assert.deepEqual(at(5), []);
     assert.deepEqual(at(11.5), [{ id: 'flap', isActive: false }]);

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
-import { buildCommand, containerImagesOf } from '../../../../src/lab/containerlab/image-sets.ts';
-import { dockerImage } from '../../../../src/lab/containerlab/lab-document.ts';
+import {
+  imageSetBuildCommand,
+  listContainerImages,
+} from '../../../../src/lab/containerlab/image-sets.ts';
+import { dockerImageName } from '../../../../src/lab/containerlab/lab-document.ts';
 import type { TopologyNode } from '../../../../src/lab/topology.ts';
 import {
-  imagesNotHere,
+  findMissingImages,
   requireContainerImages,
 } from '../../../../src/runner/docker/container-images.ts';
 
@@ -11,13 +14,13 @@ describe('the container images of a lab', () => {
   const build = 'chaos lab images build';
 
   it('uses the default set if it is sufficient', () => {
-    assert.equal(buildCommand([]).join(' '), build);
-    assert.equal(buildCommand(['frr', 'linux', 'frr']).join(' '), build);
+    assert.equal(imageSetBuildCommand([]).join(' '), build);
+    assert.equal(imageSetBuildCommand(['frr', 'linux', 'frr']).join(' '), build);
   });
 
   it('uses a separate set for a lab with a database, regardless of the order', () => {
-    assert.equal(buildCommand(['linux', 'etcd', 'etcd']).join(' '), `${build} etcd linux`);
-    assert.equal(buildCommand(['etcd', 'linux']).join(' '), `${build} etcd linux`);
+    assert.equal(imageSetBuildCommand(['linux', 'etcd', 'etcd']).join(' '), `${build} etcd linux`);
+    assert.equal(imageSetBuildCommand(['etcd', 'linux']).join(' '), `${build} etcd linux`);
   });
 
   it('includes images of other releases and third-party images', () => {
@@ -27,16 +30,19 @@ describe('the container images of a lab', () => {
       { image: 'linux@bookworm', mappedImage: 'linux' },
       { image: 'acme/web:1', mappedImage: '', foreign: {} },
     ] as unknown as readonly TopologyNode[];
-    const needed = containerImagesOf({ nodes });
+    const needed = listContainerImages({ nodes });
     assert.deepEqual(needed, ['frr', 'frr@trixie', 'linux', 'acme/web:1']);
-    assert.equal(buildCommand(needed).join(' '), `${build} acme/web:1 frr frr@trixie linux`);
-    assert.deepEqual(nodes.map(dockerImage), [
+    assert.equal(
+      imageSetBuildCommand(needed).join(' '),
+      `${build} acme/web:1 frr frr@trixie linux`,
+    );
+    assert.deepEqual(nodes.map(dockerImageName), [
       'chaos/frr:latest',
       'chaos/frr:trixie',
       'chaos/linux:latest',
       'acme/web:1',
     ]);
-    assert.deepEqual(imagesNotHere({}, [...needed, 'acme/nobody-has-it:7']).slice(-1), [
+    assert.deepEqual(findMissingImages({}, [...needed, 'acme/nobody-has-it:7']).slice(-1), [
       'acme/nobody-has-it:7',
     ]);
   });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { outOfMemory } from '../../../../src/runner/engine/out-of-memory.ts';
+import { detectOutOfMemory } from '../../../../src/runner/engine/out-of-memory.ts';
 
 const killedBy = (signal, killed = null) => ({ exit: { code: null, signal, stall: null }, killed });
-const said = [
+const kernelOutput = [
   'Out of memory: Killed process 50 (node) total-vm:1389916kB, anon-rss:34328kB',
   'Out of memory: Killed process 71 (ospfd) total-vm:1kB',
   'Out of memory: Killed process 72 (ospfd) total-vm:1kB',
@@ -11,16 +11,19 @@ const said = [
 describe('detectOutOfMemory', () => {
   it('detects any OOM kill in the output of the embedded kernel', () => {
     const end = { exit: { code: 0, signal: null, stall: null }, killed: null };
-    assert.deepEqual(outOfMemory(said, end, { guestMemoryMb: 2048, killedMeanwhile: 0 }), {
-      type: 'out-of-memory',
-      guestMemoryMb: 2048,
-      killed: ['node', 'ospfd'],
-    });
+    assert.deepEqual(
+      detectOutOfMemory(kernelOutput, end, { guestMemoryMb: 2048, killedMeanwhile: 0 }),
+      {
+        type: 'out-of-memory',
+        guestMemoryMb: 2048,
+        killed: ['node', 'ospfd'],
+      },
+    );
   });
 
   const machine = { guestMemoryMb: null, killedMeanwhile: 1 };
   it("detects a killed engine if the host's OOM counter increased", () => {
-    assert.deepEqual(outOfMemory('', killedBy('SIGKILL'), machine), {
+    assert.deepEqual(detectOutOfMemory('', killedBy('SIGKILL'), machine), {
       type: 'out-of-memory',
       guestMemoryMb: null,
       killed: ['the engine'],
@@ -34,5 +37,5 @@ describe('detectOutOfMemory', () => {
   ];
   for (const [what, end, where] of others)
     it(`does not mistake ${what} for an OOM kill`, () =>
-      assert.equal(outOfMemory('', end, where), undefined));
+      assert.equal(detectOutOfMemory('', end, where), undefined));
 });

@@ -5,29 +5,37 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  comparable,
-  digestOf,
+  withoutUnrelatedChanges,
+  hashHostState,
   Footprint,
   readHostState,
   namespacesInUse,
-  stateAfter,
+  readStateAfterRun,
 } from '../../../../src/runner/machine/fingerprint.ts';
 import { descendants, listProcesses } from '../../../../src/host/processes.ts';
 
 describe('the leftovers of a run', () => {
   it('finds none if nothing changed', async () => {
     const before = await readHostState('/nowhere');
-    const { left, state } = await stateAfter(before, '/nowhere', undefined);
+    const { leftovers: left, state } = await readStateAfterRun(before, '/nowhere', undefined);
     assert.deepEqual(left, []);
-    assert.equal(digestOf(comparable(before, state)), digestOf(before));
+    assert.equal(hashHostState(withoutUnrelatedChanges(before, state)), hashHostState(before));
   });
 
   it('ignores names that another program removed during the run', async () => {
     const after = await readHostState('/nowhere');
     for (const kind of ['files', 'mounts', 'namespaces', 'interfaces'] as const) {
       const before = { ...after, [kind]: [...after[kind], 'chaos-theirs'] };
-      assert.equal(digestOf(comparable(before, after)), digestOf(before), kind);
-      assert.notEqual(digestOf(comparable(after, before)), digestOf(after), kind);
+      assert.equal(
+        hashHostState(withoutUnrelatedChanges(before, after)),
+        hashHostState(before),
+        kind,
+      );
+      assert.notEqual(
+        hashHostState(withoutUnrelatedChanges(after, before)),
+        hashHostState(after),
+        kind,
+      );
     }
   });
 
@@ -35,7 +43,7 @@ describe('the leftovers of a run', () => {
     const before = await readHostState('/nowhere');
     const path = mkdtempSync(join(tmpdir(), 'chaos-'));
     try {
-      const { left } = await stateAfter(before, '/nowhere', undefined);
+      const { leftovers: left } = await readStateAfterRun(before, '/nowhere', undefined);
       assert.deepEqual(left, [`file ${path}`]);
     } finally {
       rmSync(path, { recursive: true });
@@ -49,8 +57,8 @@ describe('the leftovers of a run', () => {
       stdio: ['pipe', 'ignore', 'ignore'],
     });
     const footprint = new Footprint(shell.pid ?? 0, others);
-    const sleeper = await untilSeen(shell.pid ?? 0, 'sleep');
-    footprint.look();
+    const sleeper = await waitForProcess(shell.pid ?? 0, 'sleep');
+    footprint.scan();
     shell.stdin.end('\n');
     await once(shell, 'exit');
     try {
@@ -61,12 +69,12 @@ describe('the leftovers of a run', () => {
     } finally {
       process.kill(sleeper, 'SIGKILL');
     }
-    await untilGone(sleeper);
+    await waitForExit(sleeper);
     assert.deepEqual(footprint.remaining(), []);
   });
 });
 
-async function untilSeen(root: number, command: string): Promise<number> {
+async function waitForProcess(root: number, command: string): Promise<number> {
   for (;;) {
     const found = descendants(root, listProcesses()).find((one) => one.command === command);
     if (found !== undefined) return found.pid;
@@ -74,7 +82,7 @@ async function untilSeen(root: number, command: string): Promise<number> {
   }
 }
 
-async function untilGone(pid: number): Promise<void> {
+async function waitForExit(pid: number): Promise<void> {
   while (listProcesses().some((one) => one.pid === pid && one.state !== 'Z')) {
     await new Promise((resolve) => setTimeout(resolve, 5));
   }

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { changesOfHost, readHostFacts } from '../../../../src/runner/machine/host-facts.ts';
+import { diffHostSettings, readHostSettings } from '../../../../src/runner/machine/host-facts.ts';
 
 /** Does things to the network namespace that it is started in, and prints what was seen of each. */
 const commands = [
@@ -14,17 +14,20 @@ const commands = [
 ];
 
 // not every kernel has them
-const maybe = ['tc qdisc add dev e0 clsact', 'tc filter add dev e0 ingress matchall action drop'];
+const optionalCommands = [
+  'tc qdisc add dev e0 clsact',
+  'tc filter add dev e0 ingress matchall action drop',
+];
 
-const seen: Record<string, readonly string[]> = {};
-let before = await readHostFacts();
-for (const command of [...commands, ...maybe, 'ip link delete e0']) {
+const changes: Record<string, readonly string[]> = {};
+let before = await readHostSettings();
+for (const command of [...commands, ...optionalCommands, 'ip link delete e0']) {
   const [program = '', ...args] = command.split(' ');
   const { status } = spawnSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
-  if (status !== 0 && maybe.includes(command)) continue;
-  const after = await readHostFacts();
+  if (status !== 0 && optionalCommands.includes(command)) continue;
+  const after = await readHostSettings();
   // what could not be done is not seen either
-  seen[command] = changesOfHost(before, after);
+  changes[command] = diffHostSettings(before, after);
   before = after;
 }
-process.stdout.write(JSON.stringify(seen));
+process.stdout.write(JSON.stringify(changes));

@@ -3,12 +3,12 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { withSystemPath } from '../../../../src/host/system-path.ts';
 import {
-  changesOfHost,
-  readHostFacts,
-  type HostFacts,
+  diffHostSettings,
+  readHostSettings,
+  type HostSettings,
 } from '../../../../src/runner/machine/host-facts.ts';
 
-const before: HostFacts = {
+const before: HostSettings = {
   link: ['eth0 UP mtu 1500', 'lo UP mtu 65536'],
   route: ['eth0 default 192.0.2.1'],
   qdisc: ['eth0 {"kind":"fq_codel"}'],
@@ -17,26 +17,26 @@ const before: HostFacts = {
 };
 
 /** What every user may read. */
-const PARTS = ['address', 'filter', 'link', 'mount', 'qdisc', 'route', 'rule', 'sysctl'];
+const CATEGORIES = ['address', 'filter', 'link', 'mount', 'qdisc', 'route', 'rule', 'sysctl'];
 
 describe('the host settings', () => {
   it('reports no differences if nothing changed', async () => {
-    const facts = await readHostFacts();
+    const facts = await readHostSettings();
     assert.ok(
-      PARTS.every((part) => facts[part] !== undefined),
+      CATEGORIES.every((part) => facts[part] !== undefined),
       Object.keys(facts).join(),
     );
-    assert.deepEqual(changesOfHost(facts, await readHostFacts()), []);
+    assert.deepEqual(diffHostSettings(facts, await readHostSettings()), []);
   });
 
   it('reports each changed line', () => {
-    const after: HostFacts = {
+    const after: HostSettings = {
       ...before,
       qdisc: ['eth0 {"kind":"netem"}'],
       sysctl: ['net/ipv4/ip_forward = 1'],
       route: [],
     };
-    assert.deepEqual(changesOfHost(before, after), [
+    assert.deepEqual(diffHostSettings(before, after), [
       '- route eth0 default 192.0.2.1',
       '- qdisc eth0 {"kind":"fq_codel"}',
       '+ qdisc eth0 {"kind":"netem"}',
@@ -46,13 +46,13 @@ describe('the host settings', () => {
   });
 
   it('ignores new objects of other programs, but not those with a chaos name', () => {
-    const after: HostFacts = {
+    const after: HostSettings = {
       ...before,
       link: [...(before['link'] ?? []), 'veth12 UP mtu 1500', 'w1a UP mtu 1500'],
       route: [...(before['route'] ?? []), 'veth12 172.17.0.0/16'],
       nft: [...(before['nft'] ?? []), '{"table":{"name":"docker"}}', '{"table":{"name":"chaos"}}'],
     };
-    assert.deepEqual(changesOfHost(before, after), [
+    assert.deepEqual(diffHostSettings(before, after), [
       '+ link w1a UP mtu 1500',
       '+ nft {"table":{"name":"chaos"}}',
     ]);
@@ -60,9 +60,9 @@ describe('the host settings', () => {
 
   it('ignores removed mounts, and reports a category that became unreadable', () => {
     const mounted = { ...before, mount: ['/mnt/backup ext4 /dev/sdb1 rw'] };
-    assert.deepEqual(changesOfHost(mounted, { ...mounted, mount: [] }), []);
+    assert.deepEqual(diffHostSettings(mounted, { ...mounted, mount: [] }), []);
     const { route: _, ...unread } = before;
-    assert.match(changesOfHost(before, unread).join(), /^\? route: .* not after it$/);
+    assert.match(diffHostSettings(before, unread).join(), /^\? route: .* not after it$/);
   });
 
   it('detects each kind of change that a run could make, in a private namespace', function () {
@@ -82,8 +82,8 @@ describe('the host settings', () => {
       program,
     ];
     const output = execFileSync('unshare', argv, { encoding: 'utf8', env: withSystemPath() });
-    const seen = JSON.parse(output) as Record<string, string[]>;
-    for (const [command, changes] of Object.entries(seen)) {
+    const detected = JSON.parse(output) as Record<string, string[]>;
+    for (const [command, changes] of Object.entries(detected)) {
       assert.ok(changes.length > 0, `${command} was not detected`);
     }
   });

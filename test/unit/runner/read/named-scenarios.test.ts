@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { bundledScenarios, scenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
+import { bundledScenarios, findScenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../../../src/runner/read/read-plan.ts';
-import { scratch } from '../../../scratch.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('a scenario argument', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
   const notices = [];
   beforeEach(() => notices.splice(0));
   const find = (given) =>
-    scenarioFile(given, { cwd: directory.path(), say: (line) => notices.push(line) });
+    findScenarioFile(given, { cwd: directory.path(), log: (line) => notices.push(line) });
   const write = (name, text = 'not: [valid') => {
     const path = join(directory.path(), name);
     mkdirSync(dirname(path), { recursive: true });

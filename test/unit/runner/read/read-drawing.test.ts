@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
-import { scratch } from '../../../scratch.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 /** As containerlab's extension for VS Code writes it, shortened: other things have a place too, and some nodes are gone. */
 const ANNOTATIONS = {
@@ -19,9 +19,9 @@ const ANNOTATIONS = {
 }; // prettier-ignore
 
 describe('node positions from a topology editor', () => {
-  const directory = scratch().path;
+  const directory = useTempDirectory().path;
 
-  function drawingOf(content: string | Uint8Array) {
+  function loadDrawing(content: string | Uint8Array) {
     const lab = join(directory(), 'two-nodes.clab.yml');
     copyFileSync('labs/two-nodes/two-nodes.clab.yml', lab);
     writeFileSync(`${lab}.annotations.json`, content);
@@ -31,22 +31,22 @@ describe('node positions from a topology editor', () => {
   it('reads the file next to the lab file, in any supported encoding', () => {
     const text = JSON.stringify(ANNOTATIONS, null, 2);
     const places = { left: { x: 290, y: 35.5 }, right: { x: -430, y: 35 } };
-    assert.deepEqual(drawingOf(text), { places });
-    assert.deepEqual(drawingOf(`\uFEFF${text.replaceAll('\n', '\r\n')}`), { places });
-    assert.deepEqual(drawingOf(Buffer.from(`\uFEFF${text}`, 'utf16le')), { places });
+    assert.deepEqual(loadDrawing(text), { places });
+    assert.deepEqual(loadDrawing(`\uFEFF${text.replaceAll('\n', '\r\n')}`), { places });
+    assert.deepEqual(loadDrawing(Buffer.from(`\uFEFF${text}`, 'utf16le')), { places });
   });
 
   it('reports an invalid file as a note, and still reads the lab', () => {
-    for (const [content, why] of [
+    for (const [content, message] of [
       ['', /is not valid JSON/],
       ['{"nodeAnnotations": [', /is not valid JSON/],
       ['[]', /is not a JSON object/],
       [Buffer.alloc(17 * 2 ** 20, ' '), /larger than 16 MiB/],
       [Buffer.from([0x7b, 0xff, 0xfe, 0x80]), /: cannot read \S+annotations\.json/],
     ] as const) {
-      const drawing = drawingOf(content);
+      const drawing = loadDrawing(content);
       assert.deepEqual(drawing?.places, {});
-      assert.match(drawing?.problem ?? '', why);
+      assert.match(drawing?.problem ?? '', message);
     }
   });
 
@@ -59,7 +59,7 @@ describe('node positions from a topology editor', () => {
         { id: 'right', position: { x: 1e300, y: 1 } },
       ],
     ]) {
-      assert.deepEqual(drawingOf(JSON.stringify({ nodeAnnotations })), { places: {} });
+      assert.deepEqual(loadDrawing(JSON.stringify({ nodeAnnotations })), { places: {} });
     }
   });
 });

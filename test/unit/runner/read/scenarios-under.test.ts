@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { scenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
-import { scenariosUnder } from '../../../../src/runner/read/scenarios-under.ts';
-import { scratch } from '../../../scratch.ts';
+import { findScenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
+import { findScenariosUnder } from '../../../../src/runner/read/scenarios-under.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('the scenarios in a directory', () => {
-  const directory = scratch();
+  const directory = useTempDirectory();
 
   it('distinguishes scenarios from other files', () => {
     const scenario = 'name: x\nlab: a.clab.yml\n';
@@ -30,7 +30,7 @@ describe('the scenarios in a directory', () => {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);
     }
-    const { scenarios, others } = scenariosUnder(directory.path());
+    const { scenarios, others } = findScenariosUnder(directory.path());
     const names = (paths) => paths.map((path) => relative(directory.path(), path));
     assert.deepEqual(names(scenarios), ['broken.yml', 'deep/misspelt.YAML', 'empty.yml', 'x.yml']);
     assert.deepEqual(names(others), ['compose.yml', 'etcd.yml']);
@@ -38,7 +38,7 @@ describe('the scenarios in a directory', () => {
 
   it('finds a scenario by name, and returns a file path even if it does not exist', () => {
     writeFileSync(join(directory.path(), 'x.yml'), 'name: x\n');
-    const found = (given) => scenarioFile(given, { cwd: directory.path() });
+    const found = (given) => findScenarioFile(given, { cwd: directory.path() });
     assert.equal(found('x.yml'), 'x.yml');
     assert.equal(found('./X.yml'), './X.yml');
     assert.match(found('two-nodes'), /scenarios\/two-nodes\.yml$/);

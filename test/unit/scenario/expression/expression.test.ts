@@ -6,12 +6,12 @@ import type {
   SignalValue,
 } from '../../../../src/scenario/expression/ast.ts';
 import { checkExpression, foldParams } from '../../../../src/scenario/expression/check.ts';
-import { evaluate, signalsOf } from '../../../../src/scenario/expression/evaluate.ts';
+import { evaluate, getSignalPaths } from '../../../../src/scenario/expression/evaluate.ts';
 import { ExpressionError } from '../../../../src/scenario/expression/expression-error.ts';
 import { parseExpression, parseWindow } from '../../../../src/scenario/expression/parse.ts';
 import { printExpression } from '../../../../src/scenario/expression/print.ts';
 import type { KnownSignal, ParamValue } from '../../../../src/scenario/expression/scope.ts';
-import { timeOf } from '../../../../src/scenario/expression/time.ts';
+import { evaluateTime } from '../../../../src/scenario/expression/time.ts';
 import type { TimeValue } from '../../../../src/scenario/expression/time.ts';
 import type { Dimension } from '../../../../src/scenario/quantity.ts';
 
@@ -36,7 +36,7 @@ const params = new Map<string, ParamValue>([
   ['strict', true],
 ]);
 
-function errorOf(body: () => unknown): ExpressionError {
+function catchError(body: () => unknown): ExpressionError {
   try {
     body();
   } catch (error) {
@@ -104,8 +104,8 @@ describe('expressions', () => {
       ['users-a.ok == $strict', true, values],
       ['-gw.masters < 0', true, values],
     ];
-    for (const [source, want, given] of cases) {
-      it(source, () => assert.equal(run(source, given), want));
+    for (const [source, expected, given] of cases) {
+      it(source, () => assert.equal(run(source, given), expected));
     }
   });
 
@@ -118,14 +118,14 @@ describe('expressions', () => {
       ['u == 1', null], ['u != 1', null], ['u < 1', null], ['u + 1', null], ['1 / 0', null],
       ['u in [1]', null], ['1 in [u, 1]', true], ['1 in [u, 2]', null], ['-u', null],
     ]; // prettier-ignore
-    for (const [source, want] of table) {
-      assert.equal(evaluate(parseExpression(source), lookup), want, source);
+    for (const [source, expected] of table) {
+      assert.equal(evaluate(parseExpression(source), lookup), expected, source);
     }
   });
 
   it('lists signals once, in order', () => {
     const expression = parseExpression('b.x and (a.y or not b.x) and c.z in [d.w]');
-    assert.deepEqual(signalsOf(expression), ['b.x', 'a.y', 'c.z', 'd.w']);
+    assert.deepEqual(getSignalPaths(expression), ['b.x', 'a.y', 'c.z', 'd.w']);
   });
 
   describe('mistakes', () => {
@@ -174,7 +174,7 @@ describe('expressions', () => {
     ];
     for (const [source, offset, message, more] of cases) {
       it(source.slice(0, 40) || '(nothing)', () => {
-        const error = errorOf(() => run(source));
+        const error = catchError(() => run(source));
         assert.match(error.message, message);
         assert.equal(error.offset, offset);
         if (more === undefined) return;
@@ -187,11 +187,14 @@ describe('expressions', () => {
     const quantity = foldParams(parseExpression('4 * $advert'), params);
     assert.deepEqual(quantity, { dimension: 'duration', value: 4e9, text: '4 * $advert' });
     assert.equal(foldParams(parseExpression('$loss > 10%'), params), true);
-    assert.match(errorOf(() => foldParams(parseExpression('1s / 0'), params)).message, /no value/);
+    assert.match(
+      catchError(() => foldParams(parseExpression('1s / 0'), params)).message,
+      /no value/,
+    );
   });
 
   describe('time', () => {
-    const scope = { params, spans: new Set(['bursts', 'cut[1]', 'run']) };
+    const scope = { params, spanNames: new Set(['bursts', 'cut[1]', 'run']) };
     const cases: readonly (readonly [string, TimeValue])[] = [
       ['20s', { type: 'duration', ns: 20e9 }],
       ['4 * $advert - 1s', { type: 'duration', ns: 3e9 }],
@@ -201,8 +204,8 @@ describe('expressions', () => {
       ['1s + cut[1].end + 2 * $advert', { type: 'edge', of: 'cut[1]', edge: 'end', offsetNs: 3e9 }],
       ['ready + 5s', { type: 'edge', of: 'ready', edge: 'start', offsetNs: 5e9 }],
     ];
-    for (const [source, want] of cases) {
-      it(source, () => assert.deepEqual(timeOf(parseExpression(source), scope), want));
+    for (const [source, expected] of cases) {
+      it(source, () => assert.deepEqual(evaluateTime(parseExpression(source), scope), expected));
     }
     const mistakes: readonly (readonly [string, number, RegExp])[] = [
       ['burst + 20s', 0, /unknown step 'burst'/],
@@ -216,7 +219,7 @@ describe('expressions', () => {
     ];
     for (const [source, offset, message] of mistakes) {
       it(`rejects ${source}`, () => {
-        const error = errorOf(() => timeOf(parseExpression(source), scope));
+        const error = catchError(() => evaluateTime(parseExpression(source), scope));
         assert.match(error.message, message);
         assert.equal(error.offset, offset);
       });
@@ -229,22 +232,26 @@ describe('expressions', () => {
     assert.equal(parseWindow('a..b').type, 'range');
     assert.deepEqual(parseWindow('each step'), { type: 'each-step', offset: null });
     assert.equal(parseWindow('each step + 10s').type, 'each-step');
-    assert.equal(errorOf(() => parseWindow('each window')).offset, 5);
-    assert.equal(errorOf(() => parseWindow('a .. b .. c')).offset, 7);
+    assert.equal(catchError(() => parseWindow('each window')).offset, 5);
+    assert.equal(catchError(() => parseWindow('a .. b .. c')).offset, 7);
   });
 
   it('round-trips through print and parse', () => {
     fc.assert(
-      fc.property(trees(), (expression) => {
+      fc.property(arbitraryExpression(), (expression) => {
         const text = printExpression(expression);
-        assert.deepEqual(withoutPlaces(parseExpression(text)), withoutPlaces(expression), text);
+        assert.deepEqual(
+          withoutPositions(parseExpression(text)),
+          withoutPositions(expression),
+          text,
+        );
       }),
       { numRuns: 300, seed: 1 },
     );
   });
 });
 
-function withoutPlaces(expression: Expression): unknown {
+function withoutPositions(expression: Expression): unknown {
   return JSON.parse(
     JSON.stringify(expression, (key, value: unknown) =>
       key === 'offset' || key === 'length' ? undefined : value,
@@ -253,16 +260,20 @@ function withoutPlaces(expression: Expression): unknown {
 }
 
 /** Any expression that the grammar can say. */
-function trees(): fc.Arbitrary<Expression> {
-  const place = { offset: fc.constant(0), length: fc.constant(0) };
+function arbitraryExpression(): fc.Arbitrary<Expression> {
+  const position = { offset: fc.constant(0), length: fc.constant(0) };
   const word = fc.constantFrom('gw.masters', 'users-a.ok', 'x["a","b"].up', 'cut[1].end', 'up');
   const dimension = fc.constantFrom<Dimension>('duration', 'size', 'bit-rate', 'count');
   const leaf: fc.Arbitrary<Expression> = fc.oneof(
-    fc.record({ type: fc.constant('quantity'), dimension, value: fc.nat(), ...place }),
-    fc.record({ type: fc.constant('boolean'), value: fc.boolean(), ...place }),
-    fc.record({ type: fc.constant('string'), value: fc.constantFrom('a b', "it's", ''), ...place }),
-    fc.record({ type: fc.constant('signal'), path: word, ...place }),
-    fc.record({ type: fc.constant('param'), name: fc.constantFrom('loss', 'a-b'), ...place }),
+    fc.record({ type: fc.constant('quantity'), dimension, value: fc.nat(), ...position }),
+    fc.record({ type: fc.constant('boolean'), value: fc.boolean(), ...position }),
+    fc.record({
+      type: fc.constant('string'),
+      value: fc.constantFrom('a b', "it's", ''),
+      ...position,
+    }),
+    fc.record({ type: fc.constant('signal'), path: word, ...position }),
+    fc.record({ type: fc.constant('param'), name: fc.constantFrom('loss', 'a-b'), ...position }),
   );
   const operators: readonly BinaryOperator[] = [
     'or', 'and', '==', '!=', '<', '<=', '>', '>=', '+', '-', '*', '/',
@@ -271,14 +282,14 @@ function trees(): fc.Arbitrary<Expression> {
     tree: fc.oneof(
       { depthSize: 'small', withCrossShrink: true },
       leaf,
-      fc.record({ type: fc.constant('not'), of: tie('tree'), ...place }),
-      fc.record({ type: fc.constant('negative'), of: tie('tree'), ...place }),
+      fc.record({ type: fc.constant('not'), of: tie('tree'), ...position }),
+      fc.record({ type: fc.constant('negative'), of: tie('tree'), ...position }),
       fc.record({
         type: fc.constant('binary'),
         operator: fc.constantFrom(...operators),
         left: tie('tree'),
         right: tie('tree'),
-        ...place,
+        ...position,
       }),
       fc.record({
         type: fc.constant('binary'),
@@ -287,9 +298,9 @@ function trees(): fc.Arbitrary<Expression> {
         right: fc.record({
           type: fc.constant('list'),
           items: fc.array(tie('tree'), { minLength: 1, maxLength: 3 }),
-          ...place,
+          ...position,
         }),
-        ...place,
+        ...position,
       }),
     ),
   })).tree;

@@ -1,12 +1,12 @@
-import { ActingRuns, forgetRun } from '../../../../src/undo/acting-runs.ts';
+import { ActiveRunRegistry, removeActiveRun } from '../../../../src/undo/acting-runs.ts';
 
 const TIMES = 1000;
 
 const [directory = ''] = process.argv.slice(2);
-const runs = new ActingRuns(directory);
+const runs = new ActiveRunRegistry(directory);
 const runner = { pid: process.pid, startTicks: '1', command: 'node' };
 for (let n = 0; n < TIMES; n++) {
   const file = runs.add({ runDirectory: '/nowhere', runner, engine: null });
   runs.list();
-  forgetRun(file);
+  removeActiveRun(file);
 }

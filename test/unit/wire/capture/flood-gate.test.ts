@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { FloodGate } from '../../../../src/wire/capture/flood-gate.ts';
-import type { RoomReport } from '../../../../src/wire/room.ts';
+import type { LinkNamespaceReport } from '../../../../src/wire/room.ts';
 
 describe('FloodGate', () => {
   let gate = new FloodGate();
-  let reports: RoomReport[] = [];
-  const report = (each: RoomReport): void => void reports.push(each);
+  let reports: LinkNamespaceReport[] = [];
+  const report = (each: LinkNamespaceReport): void => void reports.push(each);
   const frame = (tNs: number, byte: number, stage: 'in' | 'out' = 'in'): void => {
     const bytes = new Uint8Array([byte]);
     gate.pass({ type: 'frame', tNs, link: 'dci', direction: 'a>b', stage, bytes }, report);
@@ -17,18 +17,18 @@ describe('FloodGate', () => {
 
   it('passes every frame of a fast protocol, even if they are identical', () => {
     for (let k = 0; k < 1000; k++) frame(k * 10e6, 1);
-    gate.tell(10e9, report);
+    gate.reportOmitted(10e9, report);
     assert.equal(reports.length, 1000);
   });
 
   it('passes looping frames about 100 times per second and counts the rest', () => {
     for (let k = 0; k < 100_000; k++) frame(k * 10e3, 1);
-    gate.tell(1e9, report);
+    gate.reportOmitted(1e9, report);
     const passed = reports.filter(({ type }) => type === 'frame').length;
     assert.ok(passed >= 100 && passed <= 400, String(passed));
     const at = { link: 'dci', direction: 'a>b', stage: 'in', tNs: 1e9, sinceNs: 20 * 10e3 };
     assert.deepEqual(reports.at(-1), { type: 'frames-left-out', ...at, count: 100_000 - passed });
-    gate.tell(2e9, report);
+    gate.reportOmitted(2e9, report);
     assert.equal(reports.at(-1)?.type === 'frames-left-out' && reports.at(-1)?.tNs, 1e9, 'once');
   });
 

@@ -2,23 +2,23 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RoomLogTimes } from '../../../../src/wire/logs/log-times.ts';
-import { scratch } from '../../../scratch.ts';
+import { LogTimeRecorder } from '../../../../src/wire/logs/log-times.ts';
+import { useTempDirectory } from '../../../scratch.ts';
 
 describe('LogTimeRecorder', () => {
-  const base = scratch();
-  const place = () => ({ root: join(base.path(), 'logs'), timesPath: join(base.path(), 'times') });
+  const base = useTempDirectory();
+  const paths = () => ({ root: join(base.path(), 'logs'), timesPath: join(base.path(), 'times') });
 
   it('records when logs grow, including those of nodes that start later', () => {
     let nowNs = 100;
-    const times = new RoomLogTimes(() => nowNs);
+    const times = new LogTimeRecorder(() => nowNs);
     const at = (ns, body) => {
       nowNs = ns;
       body();
-      times.heard(nowNs);
-      times.look();
+      times.onReadable(nowNs);
+      times.poll();
     };
-    const { root, timesPath } = place();
+    const { root, timesPath } = paths();
     mkdirSync(join(root, 'a'), { recursive: true });
     writeFileSync(join(root, 'a/x.log'), 'before\n');
     times.start({ root, timesPath, startedNs: 90 });
@@ -38,7 +38,7 @@ describe('LogTimeRecorder', () => {
   it('records nothing and does not fail when no inotify instance is available', function () {
     // Ubuntu 24.04 does not give user namespaces to ordinary users.
     if (spawnSync('unshare', ['--user', '--map-root-user', 'true']).status !== 0) this.skip();
-    const { root, timesPath } = place();
+    const { root, timesPath } = paths();
     mkdirSync(join(root, 'a'), { recursive: true });
     const program = `
       import { RoomLogTimes } from './src/wire/logs/log-times.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { NEUTRAL_NETEM } from '../../../../src/want/direction-state.ts';
-import type { Netem } from '../../../../src/want/direction-state.ts';
-import { netemOptions } from '../../../../src/wire/queue/netem-options.ts';
+import type { NetemSettings } from '../../../../src/want/direction-state.ts';
+import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
 
 const ALWAYS = [1, 3, 4, 6, 7, 8, 10, 11, 12];
 const QOPT_BYTES = 24;
@@ -19,8 +19,8 @@ function attributes(options: Buffer, start = QOPT_BYTES): Map<number, Buffer> {
   return found;
 }
 
-function netem(changes: Partial<Netem>): Buffer {
-  return netemOptions({ ...NEUTRAL_NETEM, ...changes });
+function netem(changes: Partial<NetemSettings>): Buffer {
+  return encodeNetemOptions({ ...NEUTRAL_NETEM, ...changes });
 }
 
 const bytesPerSec = (options: Buffer): bigint =>
@@ -50,7 +50,10 @@ describe('encodeNetemOptions', () => {
     assert.equal(attributes(options).get(10)?.readBigInt64LE(0), 10_500_001n);
     assert.equal(options.readUInt32LE(0), Math.round(10_500_001 / 64));
     assert.equal(bytesPerSec(options), 1_250_000_000n);
-    assert.equal(bytesPerSec(netemOptions(NEUTRAL_NETEM, { keepOrder: true })), 1_250_000_000n);
+    assert.equal(
+      bytesPerSec(encodeNetemOptions(NEUTRAL_NETEM, { keepOrder: true })),
+      1_250_000_000n,
+    );
     assert.equal(bytesPerSec(netem({ delayNs: 1, rateBitPerSec: 8000 })), 1000n);
   });
 
@@ -99,7 +102,7 @@ describe('encodeNetemOptions', () => {
     assert.equal(all.get(12)?.length, 40);
     assert.equal(all.get(12)?.readBigInt64LE(8), 9n);
     assert.equal(all.has(14), false);
-    const seeded = attributes(netemOptions(NEUTRAL_NETEM, { seed: 7n }));
+    const seeded = attributes(encodeNetemOptions(NEUTRAL_NETEM, { seed: 7n }));
     assert.equal(seeded.get(14)?.readBigUInt64LE(0), 7n);
   });
 });

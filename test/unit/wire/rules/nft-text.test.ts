@@ -1,33 +1,36 @@
 import assert from 'node:assert/strict';
 import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/second-tag.ts';
 import fc from 'fast-check';
-import { compose } from '../../../../src/want/compose.ts';
-import { baseRuleset, chainText, hookRules } from '../../../../src/wire/rules/nft-text.ts';
-import { faultCounters } from '../../../../src/wire/rules/fault-counters.ts';
+import { composeStates } from '../../../../src/want/compose.ts';
+import { baseRuleset, addChainCommands, hookRules } from '../../../../src/wire/rules/nft-text.ts';
+import { listFaultCounters } from '../../../../src/wire/rules/fault-counters.ts';
 import type { WireDevices } from '../../../../src/wire/rules/nft-text.ts';
 import type { SteeredState } from '../../../../src/want/steering.ts';
-import { NODE_RULES, ROOM_RULES } from '../../../../src/wire/rules/rule-place.ts';
-import { steer } from '../../../../src/want/steering.ts';
-import type { Direction, WireWant } from '../../../../src/want/want.ts';
-import { refuseCombination } from '../../../../src/want/combination.ts';
-import { anyWants } from '../arbitrary-wants.ts';
+import { NODE_RULES, LINK_NAMESPACE_RULES } from '../../../../src/wire/rules/rule-place.ts';
+import { assignClassBits } from '../../../../src/want/steering.ts';
+import type { Direction, DesiredEffect } from '../../../../src/want/want.ts';
+import { findFaultConflict } from '../../../../src/want/combination.ts';
+import { anyEffects } from '../arbitrary-wants.ts';
 
-const deviceOf = (link: string, direction: Direction): WireDevices => {
+const lookUpDevices = (link: string, direction: Direction): WireDevices => {
   const name = link === 'dci' ? 'w1' : 'w2';
   const [enters, leaves] =
     direction === 'a>b' ? [`${name}a`, `${name}b`] : [`${name}b`, `${name}a`];
-  return { enters, leaves: `"${leaves}"`, place: ROOM_RULES };
+  return { enters, leaves: `"${leaves}"`, location: LINK_NAMESPACE_RULES };
 };
 
-function states(wants: readonly WireWant[]): ReadonlyMap<string, SteeredState> {
+function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, SteeredState> {
   return new Map(
-    [...compose(wants)].map(([key, state]) => [key, { ...state, steered: steer([], state) }]),
+    [...composeStates(effects)].map(([key, state]) => [
+      key,
+      { ...state, steered: assignClassBits([], state) },
+    ]),
   );
 }
 
 /** The rules of each hook, of all directions. */
-function rulesOf(wants: readonly WireWant[]): ReadonlyMap<string, readonly string[]> {
-  const hooks = [...states(wants).values()].flatMap((state) => hookRules(state, deviceOf));
+function rulesByHook(effects: readonly DesiredEffect[]): ReadonlyMap<string, readonly string[]> {
+  const hooks = [...states(effects).values()].flatMap((state) => hookRules(state, lookUpDevices));
   return new Map(
     // those behind two VLAN tags say the same again
     hooks.map(({ hook, rules }) => [
@@ -40,7 +43,7 @@ function rulesOf(wants: readonly WireWant[]): ReadonlyMap<string, readonly strin
 }
 
 const at = { link: 'dci', direction: 'a>b' } as const;
-const ospf: WireWant = {
+const ospf: DesiredEffect = {
   ...at,
   kind: 'drop',
   fault: 'cut[2]#0',
@@ -51,27 +54,27 @@ const ospf: WireWant = {
 describe('fault rules', () => {
   it('do not depend on the order of the faults', () => {
     fc.assert(
-      fc.property(anyWants, (wants) => {
-        fc.pre(refuseCombination(wants) === undefined);
-        assert.deepEqual(rulesOf([...wants].reverse()), rulesOf(wants));
+      fc.property(anyEffects, (effects) => {
+        fc.pre(findFaultConflict(effects) === undefined);
+        assert.deepEqual(rulesByHook([...effects].reverse()), rulesByHook(effects));
       }),
       { seed: 1 },
     );
   });
 
   it('apply only to their own direction', () => {
-    const other: WireWant = { link: 'l2', direction: 'b>a', kind: 'cut', fault: 'hole' };
-    const rules = rulesOf([ospf, other]);
-    assert.deepEqual(rules.get('f_w1a'), rulesOf([ospf]).get('f_w1a'));
-    assert.deepEqual(rules.get('f_w2b'), rulesOf([other]).get('f_w2b'));
+    const other: DesiredEffect = { link: 'l2', direction: 'b>a', kind: 'cut', fault: 'hole' };
+    const rules = rulesByHook([ospf, other]);
+    assert.deepEqual(rules.get('f_w1a'), rulesByHook([ospf]).get('f_w1a'));
+    assert.deepEqual(rules.get('f_w2b'), rulesByHook([other]).get('f_w2b'));
     assert.equal(rules.size, 4);
   });
 
   it('also count frames close to the limit of a larger-than fault', () => {
     const rulesFor = (largerThanBytes: number): readonly string[] => {
-      const hole: WireWant = { ...ospf, match: { largerThanBytes }, fault: 'hole', ratio: 1 };
+      const hole: DesiredEffect = { ...ospf, match: { largerThanBytes }, fault: 'hole', ratio: 1 };
       return [...states([hole]).values()]
-        .flatMap((state) => hookRules(state, deviceOf))
+        .flatMap((state) => hookRules(state, lookUpDevices))
         .flatMap(({ rules }) => rules)
         .filter((rule) => rule.includes(FEWER_TAGS));
     };
@@ -83,7 +86,7 @@ describe('fault rules', () => {
   });
 
   it('use two counters per drop fault, with names that nft accepts', () => {
-    const rules = rulesOf([ospf]).get('f_w1a') ?? [];
+    const rules = rulesByHook([ospf]).get('f_w1a') ?? [];
     assert.deepEqual(rules, [
       'meta l4proto 89 counter name "s_w1a_cut_5b_2_5d__23_0" numgen random mod 1000000 < 300000 counter name "h_w1a_cut_5b_2_5d__23_0" drop',
     ]);
@@ -91,7 +94,7 @@ describe('fault rules', () => {
 
   it('are created in a chain together with their new counters', () => {
     assert.equal(
-      chainText('faults', 'f_w1a_1', ['counter name "new" drop', 'drop'], ['new']),
+      addChainCommands('faults', 'f_w1a_1', ['counter name "new" drop', 'drop'], ['new']),
       [
         'add counter netdev faults new',
         'add chain netdev faults f_w1a_1',
@@ -103,14 +106,15 @@ describe('fault rules', () => {
   });
 
   it('only count at 0% loss, and drop without numgen at 100%', () => {
-    const rule = (ratio: number): string => rulesOf([{ ...ospf, ratio }]).get('f_w1a')?.[0] ?? '';
+    const rule = (ratio: number): string =>
+      rulesByHook([{ ...ospf, ratio }]).get('f_w1a')?.[0] ?? '';
     assert.doesNotMatch(rule(0), /drop|numgen/);
     assert.match(rule(1), /counter name "h_[^"]*" drop$/);
     assert.doesNotMatch(rule(1), /numgen/);
   });
 
   it('drop before they mark, and mark before they duplicate', () => {
-    const wants: WireWant[] = [
+    const effects: DesiredEffect[] = [
       ospf,
       { ...at, kind: 'cut', fault: 'hole' },
       {
@@ -121,7 +125,7 @@ describe('fault rules', () => {
         impairment: { delayNs: 5, duplicateRatio: 1 },
       },
     ];
-    const chains = rulesOf(wants);
+    const chains = rulesByHook(effects);
     const verdicts = (chains.get('f_w1a') ?? []).map((rule) => rule.split(' ').at(-1));
     assert.deepEqual(verdicts, [
       '}',
@@ -139,7 +143,7 @@ describe('fault rules', () => {
   it('shorten a long fault name and keep it unique', () => {
     const name = (fault: string): string => {
       const [state] = [...states([{ ...ospf, fault }]).values()];
-      return faultCounters(state!, 'w1a')[0]!.seen;
+      return listFaultCounters(state!, 'w1a')[0]!.seen;
     };
     const long = 'x-'.repeat(200);
     assert.ok(name(long).length < 128);
@@ -158,17 +162,17 @@ describe('the base ruleset', () => {
 
   it('applies faults on egress for a direct wire, without notifying the sender of losses', () => {
     const inNode = (link: string, direction: Direction): WireDevices => ({
-      ...deviceOf(link, direction),
+      ...lookUpDevices(link, direction),
       leaves: '7',
-      place: NODE_RULES,
+      location: NODE_RULES,
     });
-    const wants: WireWant[] = [
+    const effects: DesiredEffect[] = [
       { ...at, kind: 'cut', fault: 'hole' },
       { ...at, kind: 'drop', fault: 'big', match: { largerThanBytes: 1000 }, ratio: 1 },
       { ...at, kind: 'impair', fault: 'copy', match: {}, impairment: { duplicateRatio: 1 } },
       { ...at, kind: 'impair', fault: 'slow', match: { protocol: 'bgp' }, impairment: { delayNs: 1 } },
     ]; // prettier-ignore
-    const [state] = [...states(wants).values()];
+    const [state] = [...states(effects).values()];
     const [marks, copies] = hookRules(state!, inNode);
     assert.ok(marks !== undefined && copies !== undefined);
     assert.deepEqual(

@@ -3,18 +3,18 @@ import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/second-tag.ts';
 import { selectFrames } from '../../../../src/wire/rules/selector.ts';
 
 /** Those that find frames with one VLAN tag at most. */
-const plain = (match) =>
+const singleTagMatches = (match) =>
   selectFrames(match)
     .filter((text) => !text.includes(TWO_TAGS))
     .map((text) => text.replace(` ${FEWER_TAGS}`, ''));
 
 describe('selectFrames', () => {
   it('matches every frame with an empty match', () => {
-    assert.deepEqual(plain({}), ['']);
+    assert.deepEqual(singleTagMatches({}), ['']);
   });
 
   it('matches a port in either direction with two disjoint rules', () => {
-    assert.deepEqual(plain({ protocol: 'bgp' }), [
+    assert.deepEqual(singleTagMatches({ protocol: 'bgp' }), [
       'tcp dport 179',
       'tcp sport 179 tcp dport != 179',
     ]);
@@ -22,8 +22,8 @@ describe('selectFrames', () => {
 
   it('excludes neighbor discovery from icmp, as a class and as a flow', () => {
     const match = 'meta l4proto { 1, 58 } @th,0,8 != 133-137';
-    assert.deepEqual(plain({ protocol: 'icmp' }), [match]);
-    assert.deepEqual(plain({ flow: { ipProtocol: 'icmp' } }), [match]);
+    assert.deepEqual(singleTagMatches({ protocol: 'icmp' }), [match]);
+    assert.deepEqual(singleTagMatches({ flow: { ipProtocol: 'icmp' } }), [match]);
   });
 
   it('requires all fields to match', () => {
@@ -33,31 +33,33 @@ describe('selectFrames', () => {
       ipProtocol: 'udp',
       destinationPort: 53,
     } as const;
-    assert.deepEqual(plain({ protocol: 'ospf-hello', largerThanBytes: 100 }), [
+    assert.deepEqual(singleTagMatches({ protocol: 'ospf-hello', largerThanBytes: 100 }), [
       'meta l4proto 89 @th,8,8 1 meta length > 100',
     ]);
-    assert.deepEqual(plain({ flow }), [
+    assert.deepEqual(singleTagMatches({ flow }), [
       'ip saddr 10.0.0.1 ip6 daddr fd00::2/64 meta l4proto 17 udp dport 53',
     ]);
   });
 
   it('matches an ARP flow by the addresses in the ARP packet', () => {
-    assert.deepEqual(plain({ protocol: 'arp-request', flow: { destination: '10.0.0.9' } }), [
-      'arp operation request arp daddr ip 10.0.0.9',
-    ]);
+    assert.deepEqual(
+      singleTagMatches({ protocol: 'arp-request', flow: { destination: '10.0.0.9' } }),
+      ['arp operation request arp daddr ip 10.0.0.9'],
+    );
   });
 
   it('matches ports of any transport if no protocol is given', () => {
-    assert.deepEqual(plain({ flow: { sourcePort: 7 } }), ['th sport 7']);
+    assert.deepEqual(singleTagMatches({ flow: { sourcePort: 7 } }), ['th sport 7']);
   });
 
   it('matches double-tagged frames by raw offsets', () => {
-    const behind = (match) => selectFrames(match).filter((text) => text.includes(TWO_TAGS));
-    assert.deepEqual(behind({}), []);
-    assert.deepEqual(behind({ protocol: 'ipv4', flow: { source: '10.1.0.0/16' } }), [
+    const doubleTagMatches = (match) =>
+      selectFrames(match).filter((text) => text.includes(TWO_TAGS));
+    assert.deepEqual(doubleTagMatches({}), []);
+    assert.deepEqual(doubleTagMatches({ protocol: 'ipv4', flow: { source: '10.1.0.0/16' } }), [
       `${TWO_TAGS} @ll,160,16 0x0800 @ll,272,32 & 0xffff0000 == 0xa010000`,
     ]);
-    assert.deepEqual(behind({ flow: { destination: 'fd00::ffff:1.2.3.4' } }), [
+    assert.deepEqual(doubleTagMatches({ flow: { destination: 'fd00::ffff:1.2.3.4' } }), [
       `${TWO_TAGS} @ll,160,16 0x86dd @ll,368,128 & 0x${'f'.repeat(32)} == 0xfd00000000000000${'0000ffff01020304'}`,
     ]);
     assert.deepEqual(selectFrames({ largerThanBytes: 1400 }), [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { refusalOf } from '../../../../src/wire/send/refusal.ts';
+import { buildRejectReply } from '../../../../src/wire/send/refusal.ts';
 
 const A = '020000000001';
 const B = '020000000002';
@@ -19,16 +19,20 @@ function segment(flags: number, dataBytes = 0): Buffer {
   return tcp;
 }
 
-function ipv4(protocol: number, payload: Buffer, more: Partial<{ to: string; at: number }> = {}) {
-  const header = Buffer.from(`4500000000000000400000000a000001${more.to ?? '0a000002'}`, 'hex');
+function ipv4(
+  protocol: number,
+  payload: Buffer,
+  options: Partial<{ to: string; at: number }> = {},
+) {
+  const header = Buffer.from(`4500000000000000400000000a000001${options.to ?? '0a000002'}`, 'hex');
   header.writeUInt16BE(20 + payload.length, 2);
-  header.writeUInt16BE(more.at ?? 0, 6);
+  header.writeUInt16BE(options.at ?? 0, 6);
   header.writeUInt8(protocol, 9);
   return Buffer.concat([Buffer.from(`${B}${A}0800`, 'hex'), header, payload]);
 }
 
 /** The sum of 16-bit words with their checksum is -0 (RFC 1071). */
-function isRight(...parts: readonly Buffer[]): boolean {
+function hasValidChecksum(...parts: readonly Buffer[]): boolean {
   const bytes = Buffer.concat(parts);
   let sum = 0;
   for (let at = 0; at < bytes.length; at += 2) sum += ((bytes[at] ?? 0) << 8) + (bytes[at + 1] ?? 0); // prettier-ignore
@@ -36,34 +40,34 @@ function isRight(...parts: readonly Buffer[]): boolean {
   return sum === 0xffff;
 }
 
-function answered(frame: Buffer, answer: Parameters<typeof refusalOf>[1] = 'reset'): Buffer {
-  const found = refusalOf(frame, answer);
+function replyTo(frame: Buffer, answer: Parameters<typeof buildRejectReply>[1] = 'reset'): Buffer {
+  const found = buildRejectReply(frame, answer);
   assert.ok(found !== null);
   return found;
 }
 
 describe('buildRejectReply', () => {
   it('answers a SYN with the reset of a closed port', () => {
-    const back = answered(ipv4(6, segment(SYN)));
-    assert.equal(back.toString('hex', 0, 14), `${A}${B}0800`);
-    const [ip, tcp] = [back.subarray(14, 34), back.subarray(34, 54)];
+    const reply = replyTo(ipv4(6, segment(SYN)));
+    assert.equal(reply.toString('hex', 0, 14), `${A}${B}0800`);
+    const [ip, tcp] = [reply.subarray(14, 34), reply.subarray(34, 54)];
     assert.equal(ip.toString('hex', 12), '0a0000020a000001');
     assert.deepEqual([tcp.readUInt16BE(0), tcp.readUInt16BE(2)], [80, 40000]);
     assert.deepEqual([tcp.readUInt32BE(4), tcp.readUInt32BE(8)], [0, 1001]);
     assert.equal(tcp[13], RST | ACK);
-    assert.ok(isRight(ip));
-    assert.ok(isRight(ip.subarray(12), Buffer.of(0, 6, 0, 20), tcp));
-    assert.equal(back.length, 60);
+    assert.ok(hasValidChecksum(ip));
+    assert.ok(hasValidChecksum(ip.subarray(12), Buffer.of(0, 6, 0, 20), tcp));
+    assert.equal(reply.length, 60);
   });
 
   it('answers an established segment with a reset that the sender accepts', () => {
-    const tcp = answered(ipv4(6, segment(ACK, 100))).subarray(34, 54);
+    const tcp = replyTo(ipv4(6, segment(ACK, 100))).subarray(34, 54);
     assert.deepEqual([tcp.readUInt32BE(4), tcp.readUInt32BE(8)], [5000, 0]);
     assert.equal(tcp[13], RST);
   });
 
   it('acknowledges data that the capture truncated', () => {
-    const tcp = answered(ipv4(6, segment(SYN, 100)).subarray(0, 60)).subarray(34, 54);
+    const tcp = replyTo(ipv4(6, segment(SYN, 100)).subarray(0, 60)).subarray(34, 54);
     assert.equal(tcp.readUInt32BE(8), 1101);
   });
 
@@ -76,11 +80,11 @@ describe('buildRejectReply', () => {
       ['prohibited', 13],
     ] as const) {
       const frame = ipv4(17, Buffer.alloc(30, 7));
-      const back = answered(frame, answer);
-      const icmp = back.subarray(34);
-      assert.deepEqual([back[23], icmp[0], icmp[1]], [1, 3, code], answer);
+      const reply = replyTo(frame, answer);
+      const icmp = reply.subarray(34);
+      assert.deepEqual([reply[23], icmp[0], icmp[1]], [1, 3, code], answer);
       assert.deepEqual(icmp.subarray(8), frame.subarray(14));
-      assert.ok(isRight(icmp));
+      assert.ok(hasValidChecksum(icmp));
     }
   });
 
@@ -90,22 +94,22 @@ describe('buildRejectReply', () => {
       Buffer.from(`60000000${bytes.toString(16).padStart(4, '0')}${next.toString(16).padStart(2, '0')}40${addresses.join('')}`, 'hex'); // prettier-ignore
     const frame = (next: number, payload: Buffer): Buffer =>
       Buffer.concat([Buffer.from(`${B}${A}86dd`, 'hex'), header(next, payload.length), payload]);
-    const tcp = answered(frame(6, segment(SYN)));
+    const tcp = replyTo(frame(6, segment(SYN)));
     assert.equal(tcp.toString('hex', 22, 54), `${addresses[1] ?? ''}${addresses[0] ?? ''}`);
-    assert.ok(isRight(tcp.subarray(22, 54), Buffer.of(0, 0, 0, 20, 0, 0, 0, 6), tcp.subarray(54, 74)));
-    const udp = answered(frame(17, Buffer.alloc(12)), 'prohibited');
+    assert.ok(hasValidChecksum(tcp.subarray(22, 54), Buffer.of(0, 0, 0, 20, 0, 0, 0, 6), tcp.subarray(54, 74)));
+    const udp = replyTo(frame(17, Buffer.alloc(12)), 'prohibited');
     assert.deepEqual([udp[20], udp[54], udp[55]], [58, 1, 1]);
     const bytes = udp.length - 54;
-    assert.ok(isRight(udp.subarray(22, 54), Buffer.of(0, 0, 0, bytes, 0, 0, 0, 58), udp.subarray(54)));
+    assert.ok(hasValidChecksum(udp.subarray(22, 54), Buffer.of(0, 0, 0, bytes, 0, 0, 0, 58), udp.subarray(54)));
     // who is asked for an address is to answer, whatever is refused
-    assert.equal(refusalOf(frame(58, Buffer.of(135, ...Buffer.alloc(23))), 'reset'), null);
+    assert.equal(buildRejectReply(frame(58, Buffer.of(135, ...Buffer.alloc(23))), 'reset'), null);
   }); // prettier-ignore
 
   it('preserves VLAN tags', () => {
     const plain = ipv4(6, segment(SYN));
     const tag = Buffer.from('8100000a', 'hex');
     const tagged = Buffer.concat([plain.subarray(0, 12), tag, plain.subarray(12)]);
-    assert.equal(answered(tagged).toString('hex', 12, 18), '8100000a0800');
+    assert.equal(replyTo(tagged).toString('hex', 12, 18), '8100000a0800');
   });
 
   const silent: readonly (readonly [string, Buffer])[] = [
@@ -118,7 +122,7 @@ describe('buildRejectReply', () => {
   ];
   for (const [what, frame] of silent) {
     it(`does not answer ${what}`, () => {
-      assert.equal(refusalOf(frame, 'reset'), null);
+      assert.equal(buildRejectReply(frame, 'reset'), null);
     });
   }
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { Graph } from '../../../../../src/report/html/layout/graph.ts';
-import { placeMany } from '../../../../../src/report/html/layout/place-many.ts';
+import { layoutLargeGraph } from '../../../../../src/report/html/layout/place-many.ts';
 
 /** Any links between up to 150 nodes: parts without a link between them, several links between two, hubs. */
 const graphs: fc.Arbitrary<Graph> = fc
@@ -12,8 +12,8 @@ const graphs: fc.Arbitrary<Graph> = fc
       .map((pairs) => ({ size, edges: pairs.filter(([a, b]) => a !== b) })),
   );
 
-function checkPicture(graph: Graph): void {
-  const { width, height, places } = placeMany(graph);
+function assertValidLayout(graph: Graph): void {
+  const { width, height, places } = layoutLargeGraph(graph);
   assert.equal(places.length, graph.size);
   assert.equal(new Set(places.map(({ x, y }) => `${String(x)} ${String(y)}`)).size, graph.size);
   for (const { x, y } of places) assert.ok(x > 0 && x < width && y > 0 && y < height);
@@ -21,11 +21,11 @@ function checkPicture(graph: Graph): void {
 
 describe('layoutLargeGraph', () => {
   it('gives every node a distinct position inside the frame', () => {
-    fc.assert(fc.property(graphs, checkPicture), { seed: 1, numRuns: 60 });
+    fc.assert(fc.property(graphs, assertValidLayout), { seed: 1, numRuns: 60 });
   });
 
   it('fits a thousand hosts on one switch', () => {
-    checkPicture({
+    assertValidLayout({
       size: 1001,
       edges: Array.from({ length: 1000 }, (_, i) => [0, i + 1] as const),
     });
@@ -34,7 +34,7 @@ describe('layoutLargeGraph', () => {
   it('is deterministic', () => {
     fc.assert(
       fc.property(graphs, (graph) => {
-        assert.deepEqual(placeMany(graph), placeMany(graph));
+        assert.deepEqual(layoutLargeGraph(graph), layoutLargeGraph(graph));
       }),
       { seed: 2, numRuns: 5 },
     );
@@ -43,7 +43,7 @@ describe('layoutLargeGraph', () => {
   it('keeps neighbors close together in a ring', () => {
     const size = 300;
     const edges = Array.from({ length: size }, (_, i) => [i, (i + 1) % size] as const);
-    const { width, places } = placeMany({ size, edges });
+    const { width, places } = layoutLargeGraph({ size, edges });
     const lengths = edges.map(([a, b]) => {
       const [from, to] = [places[a], places[b]];
       return Math.hypot((from?.x ?? NaN) - (to?.x ?? NaN), (from?.y ?? NaN) - (to?.y ?? NaN));

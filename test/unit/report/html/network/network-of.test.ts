@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { networkOf } from '../../../../../src/report/html/network/network-of.ts';
+import { buildPageNetwork } from '../../../../../src/report/html/network/network-of.ts';
 import type { PageNetwork } from '../../../../../src/report/html/network/network-data.ts';
-import { checkContext } from '../../../../../src/check/evaluate-run.ts';
+import { createCheckContext } from '../../../../../src/check/evaluate-run.ts';
 import type { RunEvent } from '../../../../../src/record/events.ts';
-import { makeRun, position, S, type Spec } from '../../../check/make-run.ts';
+import { makeRun, position, S, type RunSpec } from '../../../check/make-run.ts';
 import { lab } from '../../../observe/two-site-lab.ts';
 
 const directions = [{ link: 'dci', direction: 'a>b' }] as const;
@@ -16,16 +16,16 @@ const step = (id: string, ...faults: ReturnType<typeof fault>[]) => ({
   faults,
 });
 
-function network(spec: Spec, lanes = []): PageNetwork {
+function buildNetwork(spec: RunSpec, lanes = []): PageNetwork {
   const plan = { topology: lab, groups: {}, observers: [], probes: [], ...spec.plan };
   const { run, events } = makeRun({ ...spec, plan });
-  const { histories, times } = checkContext(run, events);
+  const { histories, times } = createCheckContext(run, events);
   const span = { fromNs: 0, toNs: 100 * S };
-  return networkOf({ plan: run.plan, events, histories, times, span, lanes });
+  return buildPageNetwork({ plan: run.plan, events, histories, times, span, lanes });
 }
 
 /** What is said at a moment, as 'fw-a: master'. */
-function saidAt({ shown, states }: PageNetwork, seconds: number): readonly string[] {
+function labelsAt({ shown, states }: PageNetwork, seconds: number): readonly string[] {
   return shown.flatMap(({ at, as, steps = [] }) => {
     let value: unknown;
     for (let i = 0; i < steps.length && Number(steps[i]) <= seconds * 1e3; i += 2) value = steps[i + 1];
@@ -39,15 +39,15 @@ describe('buildPageNetwork', () => {
   it('labels the master and the link faults while they apply', () => {
     const cut = step('cut', fault('black-hole', {}, { directions }));
     const observers = [{ id: 'gw', kind: 'vrrp', params: { group: 51, nodes: ['fw-a', 'fw-b'] } }];
-    const found = network({
+    const found = buildNetwork({
       signals: { 'gw.holds["fw-a"]': [[0, true], [30, false]], 'gw.holds["fw-b"]': [[0, false], [20, true]] },
       types: { 'gw.holds["fw-a"]': 'boolean', 'gw.holds["fw-b"]': 'boolean' },
       steps: { cut: [10, 40] },
       plan: { observers, steps: [cut] },
     }); // prettier-ignore
-    assert.deepEqual(saidAt(found, 5), ['fw-a: master']);
-    assert.deepEqual(saidAt(found, 25), ['dci a>b: cut', 'fw-a: master', 'fw-b: master']);
-    assert.deepEqual(saidAt(found, 50), ['fw-b: master']);
+    assert.deepEqual(labelsAt(found, 5), ['fw-a: master']);
+    assert.deepEqual(labelsAt(found, 25), ['dci a>b: cut', 'fw-a: master', 'fw-b: master']);
+    assert.deepEqual(labelsAt(found, 50), ['fw-b: master']);
     // both would be wrong, and the page can tell
     assert.deepEqual([...new Set(found.shown.map(({ sole }) => sole))], [undefined, 'gw']);
   });
@@ -56,29 +56,29 @@ describe('buildPageNetwork', () => {
     const impair = fault('impair', { impairment: { delayNs: 70e6 }, match: {} }, { directions });
     const row = { type: 'edge', step: 'drive', edge: 'row', row: 2, fault: 0 };
     const t = 11 * S;
-    const found = network({
+    const found = buildNetwork({
       steps: { drive: [10, 20], steady: [30, 40] },
       more: [{ ...row, t, scheduled: t, from: t, to: t }],
       plan: { steps: [step('drive', impair), step('steady', impair)] },
     });
-    assert.deepEqual(saidAt(found, 15), ['dci a>b: delay 70 ms on average']);
-    assert.deepEqual(saidAt(found, 35), ['dci a>b: delay 70 ms']);
+    assert.deepEqual(labelsAt(found, 15), ['dci a>b: delay 70 ms on average']);
+    assert.deepEqual(labelsAt(found, 35), ['dci a>b: delay 70 ms']);
   });
 
   it('shows targets that were selected during the run, and tolerates parameters of other versions', () => {
     const steps = [step('stop', fault('node-stop', {}, {})), step('old', fault('impair', {}, { directions }))]; // prettier-ignore
     const target = { type: 'target', step: 'stop', fault: 0, by: 'node: now gw.master', names: ['fw-b'], directions: [], endpoints: [], nodes: ['fw-b'] } as const; // prettier-ignore
-    const found = network({
+    const found = buildNetwork({
       steps: { stop: [10, 20], old: [10, 20] },
       more: [{ t: 10 * S, ...target }],
       plan: { steps },
     });
-    assert.deepEqual(saidAt(found, 15), ['fw-b: as the plan says it', 'dci a>b: as the plan says it']); // prettier-ignore
+    assert.deepEqual(labelsAt(found, 15), ['fw-b: as the plan says it', 'dci a>b: as the plan says it']); // prettier-ignore
   });
 
   it('distinguishes a stopped node from a fenced node, and shows daemons that exited', () => {
     const at = (t: number, event: object): RunEvent => ({ t: t * S, ...event }) as RunEvent;
-    const found = network({
+    const found = buildNetwork({
       steps: { stop: [10, 20] },
       more: [
         at(10, { type: 'node-down', node: 'fw-a' }),
@@ -89,15 +89,15 @@ describe('buildPageNetwork', () => {
       ],
       plan: { steps: [step('stop', fault('node-stop', {}, { nodes: ['fw-a'] }))] },
     });
-    assert.deepEqual(saidAt(found, 15), ['fw-a: as the plan says it', 'fw-a: off']);
-    assert.deepEqual(saidAt(found, 35), ['fw-b: fenced', 'r1: zebra exited']);
-    assert.deepEqual(saidAt(found, 45), ['fw-b: fenced']);
+    assert.deepEqual(labelsAt(found, 15), ['fw-a: as the plan says it', 'fw-a: off']);
+    assert.deepEqual(labelsAt(found, 35), ['fw-b: fenced', 'r1: zebra exited']);
+    assert.deepEqual(labelsAt(found, 45), ['fw-b: fenced']);
   });
 
   it('omits routers that were never neighbors, and stays small if a signal changes constantly', () => {
     const path = (from: string, to: string): string => `core.state["${from}","${to}"]`;
     const often = Array.from({ length: 20_000 }, (_, i) => [i / 250, i % 2 === 0 ? 'full' : 'init'] as const); // prettier-ignore
-    const found = network({
+    const found = buildNetwork({
       signals: { [path('r1', 'r2')]: often, [path('r2', 'r1')]: [[0, 'none']] },
       types: { [path('r1', 'r2')]: 'state', [path('r2', 'r1')]: 'state' },
       plan: { observers: [{ id: 'core', kind: 'ospf', params: { nodes: ['r1', 'r2'] } }] },

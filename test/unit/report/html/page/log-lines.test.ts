@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { lineAt, wantedLines } from '../../../../../src/report/html/page/log-lines.ts';
+import { findLineIndex, filterEventLines } from '../../../../../src/report/html/page/log-lines.ts';
 
 const lines = [
   { t: 1, kind: 'frame', text: 'r1:eth1 -> r10:eth1  OSPF hello' },
@@ -12,20 +12,20 @@ const all = new Set(['frame', 'fault', 'daemon', 'signal', 'run'] as const);
 
 describe('the event filter', () => {
   it('keeps the lines that mention a node or belong to it, and all fault lines', () => {
-    const of = (node: string) => wantedLines(lines, { kinds: all, node, words: '' });
-    assert.deepEqual(of('r1'), [lines[0], lines[2], lines[3], lines[4]]);
-    assert.deepEqual(of('r1-b'), [lines[1], lines[2]]);
-    assert.deepEqual(of('r.*'), [lines[2]]);
-    assert.deepEqual(of(''), lines);
+    const forNode = (node: string) => filterEventLines(lines, { kinds: all, node, search: '' });
+    assert.deepEqual(forNode('r1'), [lines[0], lines[2], lines[3], lines[4]]);
+    assert.deepEqual(forNode('r1-b'), [lines[1], lines[2]]);
+    assert.deepEqual(forNode('r.*'), [lines[2]]);
+    assert.deepEqual(forNode(''), lines);
   });
 
   it('filters by kind and search text', () => {
     const kinds = new Set(['frame', 'daemon'] as const);
-    const found = wantedLines(lines, { kinds, node: '', words: 'OSPF' });
+    const found = filterEventLines(lines, { kinds, node: '', search: 'OSPF' });
     assert.deepEqual(found, [lines[0], lines[1], lines[3]]);
   });
 
   it('finds the first line at or after a time', () => {
-    assert.deepEqual([0, 1, 2, 2.5, 9].map((ms) => lineAt(lines, ms)), [0, 0, 1, 3, 5]); // prettier-ignore
+    assert.deepEqual([0, 1, 2, 2.5, 9].map((ms) => findLineIndex(lines, ms)), [0, 0, 1, 3, 5]); // prettier-ignore
   });
 });
