@@ -50,7 +50,7 @@ export default tseslint.config(
       'src/remote/**',
       'src/runner/**',
       'src/kernel/**',
-      'src/engine/{engine-main,lab-main,trial-main,engine,outer}.ts',
+      'src/engine/{engine-main,lab-main,trial-main,engine,runner-channel}.ts',
       'src/image/store-main.ts',
       'src/lab/containerlab/build-images-main.ts',
       'src/undo/watchdog-main.ts',
@@ -61,18 +61,18 @@ export default tseslint.config(
   {
     // Lab time is the room's clock and chance is the seed's: neither may come from the machine.
     files: [
-      'src/{scenario,plan,check,report,history,fault,observe,probe,wire,want,record,engine}/**',
+      'src/{scenario,plan,check,report,history,fault,observe,probe,wire,desired-state,events,engine}/**',
     ],
     rules: {
       'no-restricted-syntax': [
         'error',
         {
           selector: "CallExpression[callee.object.name='Math'][callee.property.name='random']",
-          message: 'Chance comes from the seed.',
+          message: 'Derive random numbers from the seed.',
         },
         {
           selector: "CallExpression[callee.object.name='Date'][callee.property.name='now']",
-          message: 'Time is lab time.',
+          message: 'Use the lab clock.',
         },
       ],
     },

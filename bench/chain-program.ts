@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { locateImageLayers } from '../src/engine/raise-lab.ts';
-import type { LabImages } from '../src/image/tree.ts';
+import { locateImageLayers } from '../src/engine/lab-lifecycle.ts';
+import type { LabImages } from '../src/image/manifest.ts';
 import { netnsDriver } from '../src/lab/netns/netns-driver.ts';
 import { images } from '../src/service/registry.ts';
 import type { ImageDefinition } from '../src/service/service.ts';
-import { startLinkNamespace } from '../src/wire/room/client.ts';
+import { startLinkNamespace } from '../src/wire/namespace/client.ts';
 import { chainTopology } from './chain-topology.ts';
 
 /**

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { detectHostFeatures } from '../src/kernel/abilities.ts';
-import { findMissingHostFeatures } from '../src/kernel/choose.ts';
+import { detectHostFeatures } from '../src/kernel/host-features.ts';
+import { findMissingHostFeatures } from '../src/kernel/choose-kernel.ts';
 import { startSandbox } from '../src/kernel/start-sandbox.ts';
-import { prepareLabImages } from '../test/lab-trees.ts';
+import { prepareLabImages } from '../test/lab-images.ts';
 import { chainTopology } from './chain-topology.ts';
 import { createMeasurement, median, type Benchmark, type Measurement } from './benchmark.ts';
 
@@ -24,7 +24,7 @@ export async function compileChainProgram(): Promise<string> {
   await build({
     entryPoints: {
       'chain-program': join(here, 'chain-program.ts'),
-      worker: join(here, '..', 'src', 'wire', 'room', 'worker.ts'),
+      worker: join(here, '..', 'src', 'wire', 'namespace', 'worker.ts'),
     },
     outdir: out,
     outExtension: { '.js': '.js' },

@@ -1,9 +1,9 @@
 // Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named and takes it down, and
 // prints {upMs, downMs}. Arguments: the run directory, the driver.
 import { readFileSync } from 'node:fs';
-import { locateImageLayers } from '/chaos/dist/engine/raise-lab.js';
+import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
 import { drivers } from '/chaos/dist/lab/registry.js';
-import { startLinkNamespace } from '/chaos/dist/wire/room/client.js';
+import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));

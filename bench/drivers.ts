@@ -7,7 +7,7 @@ import { startSandbox } from '../src/kernel/start-sandbox.ts';
 import { findContainerlab } from '../src/lab/containerlab/binary.ts';
 import { findContainerImages } from '../src/runner/docker/container-images.ts';
 import { createMeasurement, median, type Benchmark } from './benchmark.ts';
-import { prepareLabImages } from '../test/lab-trees.ts';
+import { prepareLabImages } from '../test/lab-images.ts';
 import { chainTopology } from './chain-topology.ts';
 
 const ROUNDS = 3;

@@ -1,4 +1,4 @@
-import { assertPassed, SshTestbed, findTestbedProblem } from '../test/lab/remote/rack.ts';
+import { assertPassed, SshTestbed, findTestbedProblem } from '../test/lab/remote/ssh-testbed.ts';
 import { createMeasurement, median, type Benchmark, type Measurement } from './benchmark.ts';
 
 const ROUNDS = 5;

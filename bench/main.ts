@@ -1,11 +1,11 @@
 import type { Benchmark, Measurement } from './benchmark.ts';
-import { underLoadBenchmark } from './beside.ts';
+import { underLoadBenchmark } from './under-load.ts';
 import { chainBenchmark } from './chain.ts';
 import { driversBenchmark } from './drivers.ts';
-import { faultTimingBenchmark } from './edges.ts';
+import { faultTimingBenchmark } from './fault-timing.ts';
 import { labHostBenchmark } from './lab-host.ts';
 import { mininetBenchmark } from './mininet.ts';
-import { clustersBenchmark, warpSpeedBenchmark } from './pace.ts';
+import { clustersBenchmark, warpSpeedBenchmark } from './warp-speed.ts';
 import { reportBenchmark } from './report.ts';
 import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
 import { startUpBenchmark } from './start-up.ts';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Report } from '../src/report/report.ts';
 import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
-import { skipWithoutKernel } from './pace.ts';
+import { skipWithoutKernel } from './warp-speed.ts';
 import { writeRing } from './ring-of-routers.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));

@@ -101,21 +101,21 @@ async function bundlePages() {
 const PROGRAMS = {
   'engine/engine-main': 'engine/engine-main',
   'engine/lab-main': 'engine/lab-main',
-  'wire/room/worker': 'engine/worker',
+  'wire/namespace/worker': 'engine/worker',
   'undo/watchdog-main': 'undo/watchdog-main',
   'serve/reader-main': 'serve/reader-main',
-  'observe/quorum/quorum-run': 'engine/quorum-run',
-  'observe/replication/replication-run': 'engine/replication-run',
+  'observe/quorum/quorum-runtime': 'engine/quorum-run',
+  'observe/replication/replication-runtime': 'engine/replication-run',
   ...Object.fromEntries(
-    globSync('*-run.ts', { cwd: join(src, 'store') })
-      .map((file) => file.replace('-run.ts', ''))
-      .map((database) => [`store/${database}-run`, `engine/store-${database}`]),
+    globSync('*-runtime.ts', { cwd: join(src, 'database') })
+      .map((file) => file.replace('-runtime.ts', ''))
+      .map((database) => [`database/${database}-runtime`, `engine/store-${database}`]),
   ),
 };
 
 /** As one file each: in the embedded kernel every file that is opened costs about a millisecond (hostfs). */
 async function bundlePrograms() {
-  const entries = Object.entries(PROGRAMS).filter(([from]) => existsSync(join(src, `${from}.ts`)));
+  const entries = Object.entries(PROGRAMS);
   for (const [from, to] of entries) {
     await bundle({
       entryPoints: [join(src, `${from}.ts`)],
@@ -141,9 +141,9 @@ const externalDatabaseClients = (directory) => ({
 
 /** Kinds name their halves that act (`load`), which only the engine loads. */
 const externalRuntimeParts = (directory) => ({
-  name: 'acting-halves-apart',
+  name: 'external-runtime-parts',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /-run\.ts$/ }, ({ path, kind, importer }) => {
+    onResolve({ filter: /-runtime\.ts$/ }, ({ path, kind, importer }) => {
       if (kind !== 'dynamic-import') return undefined;
       const runtimePart = relative(join(src, directory), join(dirname(importer), path));
       return { path: runtimePart.replace(/\.ts$/, '.js'), external: true };
@@ -303,8 +303,8 @@ emitDeclarations();
 const assets = copyAssets();
 const programs = await bundlePrograms();
 const commands = [
-  ...(await bundleCommands('cli', ['dispatch', 'errand-main'])),
-  ...(await bundleCommands('remote/far', ['agent-main', 'job-main'])),
+  ...(await bundleCommands('cli', ['dispatch', 'remote-command-main'])),
+  ...(await bundleCommands('remote/server', ['agent-main', 'job-main'])),
 ];
 const bundled = await bundlePages();
 removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);

@@ -10,7 +10,7 @@ import ts from 'typescript';
 /** Libraries that do no IO. */
 const PURE = 'zod js-yaml pure-rand';
 /** What every pure half of a kind may know. */
-const CORE = 'scenario want topology events';
+const CORE = 'scenario desired-state topology event-types';
 
 /**
  * First match wins. `files`: paths under src. `may`: layers, beside its own and `base`. `packages`: npm packages; `node`:
@@ -19,33 +19,33 @@ const CORE = 'scenario want topology events';
 const LAYERS = [
   { name: 'index', files: /^index\.ts$/, may: '*' },
   // errors and addresses: for all
-  { name: 'base', files: /^[\w-]+\.ts$/ },
+  { name: 'base', files: /^(collections|errors|net)\// },
 
   // values and types that both sides of something agree on
-  { name: 'want', files: /^want\// },
-  { name: 'topology', files: /^(lab\/topology|image\/tree)\.ts$/ },
-  { name: 'events', files: /^record\/([\w-]+-)?events\.ts$/, may: 'scenario want' },
-  { name: 'room', files: /^wire\/room\.ts$/, may: 'want' },
+  { name: 'desired-state', files: /^desired-state\// },
+  { name: 'topology', files: /^(lab\/topology|image\/manifest)\.ts$/ },
+  { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
+  { name: 'link-namespace', files: /^wire\/link-namespace\.ts$/, may: 'desired-state' },
   {
     name: 'lab-api',
-    files: /^lab\/(lab|why-not-started)\.ts$/,
-    may: 'events topology room host undo',
+    files: /^lab\/(lab|diagnose-start-failure)\.ts$/,
+    may: 'event-types topology link-namespace linux undo',
     node: 'child_process fs',
   },
   // what the engine gives to the halves that act
   {
     name: 'engine-api',
-    files: /^(observe\/watch|fault\/(heeding|inject))\.ts$/,
-    may: 'events topology want room lab-api undo observe fault',
+    files: /^(observe\/watch|fault\/(reaction|inject))\.ts$/,
+    may: 'event-types topology desired-state link-namespace lab-api undo observe fault',
   },
 
   // text to plan, events to reports: pure
   { name: 'scenario', files: /^scenario\//, packages: PURE },
-  { name: 'ledger', files: /^ledger\//, may: 'events' },
+  { name: 'ledger', files: /^ledger\//, may: 'event-types' },
   {
-    name: 'acting-half',
-    files: /^(fault|observe|probe)\/.*-run\.ts$/,
-    may: `${CORE} fault observe probe engine-api room lab-api host undo ledger store`,
+    name: 'plug-in-runtime',
+    files: /^(fault|observe|probe)\/.*-runtime\.ts$/,
+    may: `${CORE} fault observe probe engine-api link-namespace lab-api linux undo ledger database`,
     packages: `${PURE} ioredis mysql2 pg`,
     node: '*',
   },
@@ -61,7 +61,7 @@ const LAYERS = [
   {
     name: 'probe',
     files: /^probe\//,
-    may: `${CORE} engine-api room observe store ledger`,
+    may: `${CORE} engine-api link-namespace observe database ledger`,
     packages: PURE,
   },
   {
@@ -71,17 +71,17 @@ const LAYERS = [
     packages: PURE,
     node: 'crypto',
   },
-  { name: 'record', files: /^record\//, may: 'topology events plan' },
+  { name: 'events', files: /^events\//, may: 'topology event-types plan' },
   {
     name: 'check',
     files: /^check\//,
-    may: `${CORE} fault probe plan record ledger`,
+    may: `${CORE} fault probe plan events ledger`,
     node: 'crypto',
   },
   {
     name: 'report',
     files: /^report\//,
-    may: `${CORE} fault observe probe plan record check ledger`,
+    may: `${CORE} fault observe probe plan events check ledger`,
     packages: `${PURE} preact @preact/signals`,
     node: 'crypto',
   },
@@ -89,14 +89,14 @@ const LAYERS = [
   {
     name: 'history',
     files: /^history\//,
-    may: `${CORE} plan record check report`,
+    may: `${CORE} plan events check report`,
     packages: `${PURE} preact @preact/signals simple-statistics`,
     node: 'crypto',
   },
   // which steps a failure depends on: plans of trials, and what their results prove
   { name: 'why', files: /^why\//, may: `${CORE} fault plan check` },
   // frames of a run as a file for Wireshark
-  { name: 'capture', files: /^capture\//, may: 'want events' },
+  { name: 'capture', files: /^capture\//, may: 'desired-state event-types' },
   { name: 'service', files: /^service\//, may: 'topology lab-api' },
   // reads lab files, and writes nothing
   {
@@ -108,45 +108,45 @@ const LAYERS = [
   },
 
   // what acts
-  { name: 'host', files: /^host\//, packages: 'koffi', node: '*' },
-  { name: 'wire', files: /^wire\//, may: 'want room host', node: '*' },
+  { name: 'linux', files: /^linux\//, packages: 'koffi', node: '*' },
+  { name: 'wire', files: /^wire\//, may: 'desired-state link-namespace linux', node: '*' },
   // databases over a socket that is there: for probes, and for whoever undoes what those have written
-  { name: 'store', files: /^store\//, packages: 'zod ioredis mysql2 pg', node: 'net http' },
+  { name: 'database', files: /^database\//, packages: 'zod ioredis mysql2 pg', node: 'net http' },
   {
     name: 'undo',
     files: /^undo\//,
-    may: 'events host store',
+    may: 'event-types linux database',
     packages: 'dockerode',
     node: '*',
   },
   // what the files of a layer are in the image and on the disk: for whoever puts layers together
-  { name: 'layer', files: /^image\/(layer-files|attribute-layer)\.ts$/, may: 'host', node: '*' },
+  { name: 'layer', files: /^image\/(layer-files|attribute-layer)\.ts$/, may: 'linux', node: '*' },
   {
     name: 'image',
     files: /^image\//,
-    may: 'scenario topology service layer host',
+    may: 'scenario topology service layer linux',
     packages: `${PURE} execa`,
     node: '*',
   },
   {
     name: 'lab',
     files: /^lab\//,
-    may: 'topology lab-api room wire host service clab undo layer',
+    may: 'topology lab-api link-namespace wire linux service clab undo layer',
     packages: `${PURE} dockerode execa`,
     node: '*',
   },
-  { name: 'kernel', files: /^kernel\//, may: 'host record', node: '*' },
+  { name: 'kernel', files: /^kernel\//, may: 'linux events', node: '*' },
   {
     name: 'engine',
     files: /^engine\//,
-    may: `${CORE} record plan fault observe probe engine-api acting-half room wire host lab-api lab undo`,
+    may: `${CORE} events plan fault observe probe engine-api plug-in-runtime link-namespace wire linux lab-api lab undo`,
     packages: PURE,
     node: '*',
   },
   {
     name: 'runner',
     files: /^runner\//,
-    may: `${CORE} record plan check report history why capture fault clab lab image service kernel host undo`,
+    may: `${CORE} events plan check report history why capture fault clab lab image service kernel linux undo`,
     packages: `${PURE} diff tinyglobby`,
     node: '*',
   },
@@ -154,7 +154,7 @@ const LAYERS = [
   {
     name: 'remote',
     files: /^remote\//,
-    may: 'scenario topology record report clab image kernel host runner',
+    may: 'scenario topology events report clab image kernel linux runner',
     packages: 'ssh2 tar-stream',
     node: '*',
   },
@@ -162,7 +162,7 @@ const LAYERS = [
   {
     name: 'archive',
     files: /^archive\//,
-    may: 'topology record check layer image kernel host runner remote',
+    may: 'topology events check layer image kernel linux runner remote',
     packages: 'zod tar-stream',
     node: '*',
   },
@@ -170,7 +170,7 @@ const LAYERS = [
   {
     name: 'serve',
     files: /^serve\//,
-    may: `${CORE} record check report history host runner`,
+    may: `${CORE} events check report history linux runner`,
     packages: 'preact',
     node: '*',
   },
@@ -187,7 +187,7 @@ const LAYERS = [
 const listContains = (words = '', word) => words === '*' || words.split(' ').includes(word);
 
 /** `load: async () => (await import('./x-run.ts')).startX`: a kind names its half that acts, and does not load it. */
-const RUNTIME_LOADER = /\bload: async \(\) =>\s*\(await import\('\.\/[\w-]+-run\.ts'\)\)/g;
+const RUNTIME_LOADER = /\bload: async \(\) =>\s*\(await import\('\.\/[\w-]+-runtime\.ts'\)\)/g;
 
 /** @returns {string[]} every import, dynamic ones and types included */
 function findImports(text) {

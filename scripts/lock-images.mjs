@@ -13,7 +13,7 @@ import { execa } from 'execa';
 import { runApt } from '../dist/image/apt.js';
 import { formatSnapshotTime } from '../dist/image/lock-times.js';
 import { lockFileName, formatAptPreferences } from '../dist/image/package-lock.js';
-import { loadPackageLists } from '../dist/image/read-archive.js';
+import { loadPackageLists } from '../dist/image/load-package-lists.js';
 import { BASE_IMAGE, RECIPES } from '../dist/image/recipes.js';
 import { RELEASES } from '../dist/service/release.js';
 

@@ -9,27 +9,27 @@ import { globSync } from 'tinyglobby';
 /** The lab tests of `npm test`. They use the warp clock and need only what plain `./setup` provides. */
 const QUICK = [
   // Injects and measures every kind of fault, and fails if the registry has a kind that it does not cover.
-  'fault/physical',
+  'fault/measured-effects',
   'run/flaky-wan',
 ];
 
 /** The other lab tests that use only the warp clock. Their results do not depend on when they get the CPU. */
 const WARP = [
   'fault/admin-down',
-  'fault/at-once',
+  'fault/concurrent-node-faults',
   'fault/bgp/bgp',
   'fault/crafted-frames',
   'fault/databases',
   'fault/dns-ends/dns-ends',
-  'fault/ends-again',
+  'fault/exit-after-restart',
   'fault/healing/healing',
-  'fault/heeded',
+  'fault/no-effect',
   'fault/programs',
   'fault/reboot/reboot',
-  'fault/refused-lines',
+  'fault/rejected-frr-command',
   'fault/two-tags/two-tags',
   'observe/bird',
-  'observe/frr-witness',
+  'observe/frr-cross-check',
   'observe/frr',
   'observe/observers',
   'observe/routes-constructs',
@@ -46,7 +46,7 @@ const WARP = [
   'probe/results',
   'probe/scale',
   'probe/sockets',
-  'probe/stores',
+  'probe/databases',
   'run/acts-and-guards',
   'run/convergence',
   'run/debug',
@@ -56,7 +56,7 @@ const WARP = [
   'run/from-your-tests',
   'run/late-outage',
   'run/live-targets',
-  'run/loops',
+  'run/batches',
   'run/lost-writes',
   'run/not-delivered',
   'run/other-cpu',
@@ -87,12 +87,12 @@ const LONG = [
   'machine/attached/attach',
   'containerlab/flaky-wan',
   'cli/interrupt',
-  'machine/docker-places',
+  'machine/docker-location',
   'containerlab/node-faults',
   'containerlab/public-labs',
   'remote/commands',
-  'machine/lab-by-hand',
-  'fault/physical',
+  'machine/lab-commands',
+  'fault/measured-effects',
   'run/lost-writes',
 ];
 

@@ -4,8 +4,8 @@
  */
 export { run, type RunOptions } from './runner/run-scenario.ts';
 export type { ScenarioRun } from './runner/scenario-run.ts';
-export { ChaosError, formatProblem } from './errors.ts';
-export type { ErrorCode, Problem, SourcePosition } from './errors.ts';
+export { ChaosError, formatProblem } from './errors/chaos-error.ts';
+export type { ErrorCode, Problem, SourcePosition } from './errors/chaos-error.ts';
 export { readScenario, type Scenario } from './scenario/read-scenario.ts';
 export { labEnvironment } from './scenario/lab-environment.ts';
 export { expandSweep, type SweepCell } from './scenario/sweep.ts';
@@ -15,8 +15,8 @@ export { makePlan, type PlanOptions } from './plan/make-plan.ts';
 export { describePlan } from './plan/describe/describe-plan.ts';
 export { scenarioJsonSchema } from './plan/scenario-json-schema.ts';
 export type { Plan } from './plan/plan.ts';
-export type { HostEvent, RunEvent } from './record/events.ts';
-export type { RunFile } from './record/run-file.ts';
+export type { HostEvent, RunEvent } from './events/events.ts';
+export type { RunFile } from './events/run-file.ts';
 export { readEvents, readHostEvents } from './check/read-log.ts';
 export { evaluateRun } from './check/evaluate-run.ts';
 export type { RunResult } from './check/result.ts';

@@ -1,8 +1,8 @@
 import { chmodSync, lchownSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { setXattr } from '../src/host/file-attributes.ts';
-import { libc } from '../src/host/libc.ts';
+import { setXattr } from '../src/linux/fs/extended-attributes.ts';
+import { libc } from '../src/linux/syscall/libc.ts';
 
 /** cap_net_raw=ep, as setcap(8) writes it */
 const NET_RAW = '0100000200200000000000000000000000000000';

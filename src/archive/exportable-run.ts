@@ -1,6 +1,6 @@
-import { ChaosError } from '../errors.ts';
-import type { LabImages } from '../image/tree.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { LabImages } from '../image/manifest.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { readReplay } from '../runner/read/replay.ts';
 import { isRunDirectoryLocked } from '../runner/run-directory.ts';
 import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { ChaosError } from '../errors.ts';
-import { ARCHIVE_CACHE } from '../host/archive-cache.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { ARCHIVE_CACHE } from '../linux/paths/archive-cache.ts';
 
 /**
  * An archive is replayed by the copy of chaos inside it. All that another release needs to know is this file, and that copy's

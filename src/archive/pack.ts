@@ -4,9 +4,9 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { pack, type Headers, type Pack } from 'tar-stream';
-import { ChaosError, toSafeJson } from '../errors.ts';
+import { ChaosError, toSafeJson } from '../errors/chaos-error.ts';
 import { isWhiteout } from '../image/layer-files.ts';
-import type { ArchiveMember } from '../remote/archive.ts';
+import type { ArchiveMember } from '../remote/tar-stream.ts';
 import { ARCHIVE_ROOT, MANIFEST_MEMBER } from '../runner/archive-signature.ts';
 import {
   allowedModeBits,

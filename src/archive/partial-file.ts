@@ -10,11 +10,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { exists } from '../host/absent.ts';
-import { toFileError } from '../host/file-error.ts';
-import { tryLock } from '../host/file-lock.ts';
-import { openOwnedFile } from '../host/ownership.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { toFileError } from '../linux/fs/file-error.ts';
+import { tryLock } from '../linux/fs/file-lock.ts';
+import { openOwnedFile } from '../linux/fs/ownership.ts';
 import { detectArchiveEncoding } from '../runner/archive-signature.ts';
 import { OWNER_ONLY_MODE } from '../runner/run-directory.ts';
 

@@ -1,16 +1,20 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ChaosError } from '../errors.ts';
-import { exists, readOrDefault } from '../host/absent.ts';
-import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../host/cache-directory.ts';
-import { listDirectory } from '../host/names-in.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
+import {
+  cacheDirectory,
+  userCacheDirectory,
+  SHARED_CACHE,
+} from '../linux/paths/cache-directory.ts';
+import { listDirectory } from '../linux/fs/list-directory.ts';
 import { layerDigest } from '../image/layer-digest.ts';
 import { ATTRIBUTES_FILE } from '../image/layer-files.ts';
 import { formatImageName } from '../image/store.ts';
-import type { LabImages } from '../image/tree.ts';
+import type { LabImages } from '../image/manifest.ts';
 import { listCachedKernels, type KernelInfo } from '../kernel/find-kernel.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { layerOrder } from '../runner/images/lab-images.ts';
 import { engineDigest, createLayersHasher } from '../runner/provenance.ts';
 import { addFileToHash } from '../runner/run-sources.ts';

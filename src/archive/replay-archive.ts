@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { Caller } from '../runner/caller.ts';
 import { describeReplayDifferences } from '../runner/compare-logs.ts';
 import { findEventsFile } from '../runner/read-log-file.ts';

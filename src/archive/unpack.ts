@@ -1,8 +1,8 @@
 import { createHash, type Hash } from 'node:crypto';
 import { statfsSync } from 'node:fs';
 import type { Headers } from 'tar-stream';
-import { ChaosError, errorMessage } from '../errors.ts';
-import { toFileError } from '../host/file-error.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { toFileError } from '../linux/fs/file-error.ts';
 import {
   ARCHIVE_ROOT,
   detectArchiveEncoding,
@@ -19,7 +19,7 @@ import {
   type ArchiveManifest,
 } from './format.ts';
 import { readTar, type MemberSink } from './read-tar.ts';
-import { SafeExtractor } from './safe-tree.ts';
+import { SafeExtractor } from './safe-extractor.ts';
 
 const OTHER_FILE_SYSTEM_HINT = 'set XDG_STATE_HOME to a directory on another file system';
 

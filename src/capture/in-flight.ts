@@ -1,5 +1,5 @@
-import { partitionPoint } from '../first-where.ts';
-import type { ActiveWireFaults } from './wire-faults.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
+import type { ActiveWireFaults } from './fault-timeline.ts';
 
 /** A frame that has entered a wire. */
 export interface EnteredFrame {

@@ -18,9 +18,9 @@ import {
   getExpressionIntervals,
   totalNs,
   type Span,
-} from './truth.ts';
+} from './value-intervals.ts';
 import { resolveWindow } from './windows.ts';
-import { formatCount, formatTooCloseNote, formatNs } from './words.ts';
+import { formatCount, formatTooCloseNote, formatNs } from './format.ts';
 
 type AlwaysCheck = Extract<PlannedCheck, { form: 'always' | 'never' }>;
 

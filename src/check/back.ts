@@ -17,9 +17,9 @@ import {
   getExpressionIntervals,
   totalNs,
   type Span,
-} from './truth.ts';
+} from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
-import { formatTooCloseNote, formatNs } from './words.ts';
+import { formatTooCloseNote, formatNs } from './format.ts';
 
 type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
 

@@ -5,8 +5,8 @@ import type { ProbeLog } from './probe-log.ts';
 import { wasEverKnown, formatUnknownSignals, type SignalHistories } from './signal-history.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
-import { formatNs } from './words.ts';
-import { getResolutionNs, type Span } from './truth.ts';
+import { formatNs } from './format.ts';
+import { getResolutionNs, type Span } from './value-intervals.ts';
 
 /** What every check and measure is evaluated from. */
 export interface CheckContext {

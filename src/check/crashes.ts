@@ -1,12 +1,12 @@
-import { stopSignal } from '../exit-status.ts';
+import { stopSignal } from '../errors/exit-status.ts';
 import type { AllowedExit, Plan } from '../plan/plan.ts';
-import type { RunEvent } from '../record/events.ts';
-import { formatProgramExit } from '../record/exit-events.ts';
+import type { RunEvent } from '../events/events.ts';
+import { formatProgramExit } from '../events/exit-events.ts';
 import { findExitCause, type ProgramExit } from './exit-causes.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { resolveWindow } from './windows.ts';
-import { formatNs } from './words.ts';
+import { formatNs } from './format.ts';
 
 /** The kernel truncates process names to this length. */
 const PROCESS_NAME_CHARS = 15;

@@ -1,27 +1,27 @@
 import { inferMeasureDirection } from '../plan/measure-direction.ts';
-import { getProbeLags } from '../plan/watched.ts';
-import type { HostEvent, RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { getProbeLags } from '../plan/signal-sources.ts';
+import type { HostEvent, RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import type { CheckContext } from './check-context.ts';
-import { evaluateCheck } from './checks.ts';
+import { evaluateCheck } from './evaluate-check.ts';
 import { RoutingLog } from './convergence/routing-log.ts';
 import { evaluateCrashes } from './crashes.ts';
-import { verifyFaults } from './dose.ts';
-import { findInstantlyEndedStep } from './ended-at-once.ts';
-import { evaluateCleanup, evaluateHost } from './host.ts';
+import { verifyFaults } from './verify-faults.ts';
+import { findInstantlyEndedStep } from './instantly-ended-step.ts';
+import { evaluateCleanup, evaluateHost } from './evaluate-host.ts';
 import { describeManualChange, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
 import { evaluateMeasure } from './measures.ts';
 import { findPendingResultGaps } from './pending-results.ts';
 import { buildProbeLog } from './probe-log.ts';
 import type { RunResult } from './result.ts';
 import { computeRunTimes, type RunTimes } from './run-times.ts';
-import { evaluateRestarts } from './not-back.ts';
+import { evaluateRestarts } from './restart-failures.ts';
 import { evaluateSettled } from './settled.ts';
 import { buildSignalHistories } from './signal-history.ts';
 import { inferLogState, type LogState } from './log-state.ts';
-import { findMissingRunEvidence } from './unknown.ts';
+import { findMissingRunEvidence } from './missing-evidence.ts';
 import { evaluateVerdict, combineOutcomes } from './verdict.ts';
-import { explainUnloggedEnd, type UnloggedEnd } from './why-truncated.ts';
+import { explainUnloggedEnd, type UnloggedEnd } from './unlogged-end.ts';
 
 /** Everything that a run shows, as a function of what it left: run.json, events.ndjson, host.ndjson. */
 export function evaluateRun(

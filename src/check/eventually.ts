@@ -16,9 +16,9 @@ import {
   spansWhere,
   getExpressionIntervals,
   type Span,
-} from './truth.ts';
+} from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
-import { formatTooCloseNote, formatNs } from './words.ts';
+import { formatTooCloseNote, formatNs } from './format.ts';
 
 type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 

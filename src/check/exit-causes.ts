@@ -1,8 +1,8 @@
-import { stopSignal } from '../exit-status.ts';
+import { stopSignal } from '../errors/exit-status.ts';
 import type { ExecParams } from '../fault/exec/exec.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { RunEvent } from '../record/events.ts';
-import type { ProgramExited } from '../record/exit-events.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { ProgramExited } from '../events/exit-events.ts';
 
 /** How long a program may take to shut down after a stop signal. */
 const SHUTDOWN_NS = 11e9;

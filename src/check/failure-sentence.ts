@@ -1,5 +1,5 @@
 import type { BudgetUse, CheckResult } from './result.ts';
-import { capitalizeMessage, formatCount, formatList, formatNs } from './words.ts';
+import { capitalizeMessage, formatCount, formatList, formatNs } from './format.ts';
 
 /** One limit of a check. Results count time in ns, and reports in ms. */
 interface CheckLimit extends Pick<BudgetUse, 'of' | 'observed' | 'allowed'> {

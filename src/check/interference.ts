@@ -1,7 +1,7 @@
-import type { RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
-import { formatNs } from './words.ts';
+import { formatNs } from './format.ts';
 
 /**
  * What kept the run from being what was asked for, apart from the faults themselves: a guard that tripped, unless a

@@ -1,14 +1,14 @@
 import type { PlannedMeasure } from '../plan/plan.ts';
 import { decodeDelays, delayErrorNs } from '../probe/packets/delay-samples.ts';
-import type { ProbeSecond } from '../record/events.ts';
+import type { ProbeSecond } from '../events/events.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { NS_PER_S } from '../scenario/units.ts';
 import type { CheckContext } from './check-context.ts';
 import type { MeasureResult } from './result.ts';
-import { getExpressionUnit } from './shown-unit.ts';
+import { getExpressionUnit } from './display-unit.ts';
 import { getSignalOwner } from './signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type Span } from './truth.ts';
-import { formatList, formatNs } from './words.ts';
+import { spansWhere, getSignalIntervals, totalNs, type Span } from './value-intervals.ts';
+import { formatList, formatNs } from './format.ts';
 
 type LatencyValue = Pick<
   MeasureResult,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { HostEvent } from '../record/events.ts';
-import type { PromisedRecord, RunFile } from '../record/run-file.ts';
+import type { HostEvent } from '../events/events.ts';
+import type { PromisedRecord, RunFile } from '../events/run-file.ts';
 import type { ParsedLog } from './read-log.ts';
 
 /** What is known of the two logs of a run beside what stands in them. */

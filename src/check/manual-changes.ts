@@ -6,10 +6,10 @@ import type {
   PlannedWindow,
   WindowBoundary,
 } from '../plan/plan.ts';
-import type { HostEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { HostEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import type { CheckResult, MeasureResult } from './result.ts';
-import { formatList } from './words.ts';
+import { formatList } from './format.ts';
 
 /** Why a run that was touched or paused cannot pass. Undefined if neither can have affected a check. */
 export function describeManualChange(run: RunFile, host: readonly HostEvent[]): string | undefined {

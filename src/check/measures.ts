@@ -1,6 +1,6 @@
-import { errorMessage } from '../errors.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
 import type { PlannedMeasure } from '../plan/plan.ts';
-import type { ClockName } from '../record/run-file.ts';
+import type { ClockName } from '../events/run-file.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { CheckContext } from './check-context.ts';
 import {
@@ -13,7 +13,7 @@ import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-m
 import { getMissingResultNotes } from './request-failures.ts';
 import { wasEverKnown, formatUnknownSignals, valueAt } from './signal-history.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
-import { getExpressionUnit, type DisplayUnit } from './shown-unit.ts';
+import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
 import {
   expressionAt,
   longestNs,
@@ -23,10 +23,10 @@ import {
   totalNs,
   type Span,
   type ValueInterval,
-} from './truth.ts';
+} from './value-intervals.ts';
 import type { MeasureResult, MeasureStatus } from './result.ts';
 import { resolveBoundary, resolveWindow } from './windows.ts';
-import { formatNs, formatList } from './words.ts';
+import { formatNs, formatList } from './format.ts';
 
 type MeasuredValue = Pick<
   MeasureResult,

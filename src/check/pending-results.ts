@@ -1,5 +1,5 @@
 import type { PlannedProbe } from '../plan/plan.ts';
-import type { RunEvent } from '../record/events.ts';
+import type { RunEvent } from '../events/events.ts';
 import type { RunTimes } from './run-times.ts';
 import type { SignalGap } from './signal-history.ts';
 

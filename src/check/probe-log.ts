@@ -1,5 +1,5 @@
-import { groupBy } from '../group-by.ts';
-import type { ProbeSecond, RequestFailed, RunEvent } from '../record/events.ts';
+import { groupBy } from '../collections/group-by.ts';
+import type { ProbeSecond, RequestFailed, RunEvent } from '../events/events.ts';
 
 /** The events of the probes, by probe name and in log order. */
 export interface ProbeLog {

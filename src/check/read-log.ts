@@ -1,5 +1,5 @@
-import { ChaosError } from '../errors.ts';
-import type { HostEvent, RunEvent } from '../record/events.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { HostEvent, RunEvent } from '../events/events.ts';
 import {
   eventShapes,
   hostEventShapes,

@@ -1,4 +1,4 @@
-import type { HostEvent, RunEvent } from '../record/events.ts';
+import type { HostEvent, RunEvent } from '../events/events.ts';
 
 /** Is a value what a record has there? */
 interface FieldShape {

@@ -1,11 +1,11 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import { formatRequestFailure, isUnknownProblem } from '../probe/requests/failure.ts';
-import type { RequestFailed } from '../record/events.ts';
+import type { RequestFailed } from '../events/events.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { CheckContext, CheckFinding } from './check-context.ts';
 import { getSignalOwner, valueAt } from './signal-history.ts';
-import type { Span } from './truth.ts';
+import type { Span } from './value-intervals.ts';
 
 /** Adds the exit codes and output of failed requests to a finding. Turns a pass that lacks results into inconclusive. */
 export function withRequestFailures(

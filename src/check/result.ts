@@ -1,8 +1,8 @@
 import type { MeasureForm } from '../plan/plan.ts';
-import type { RunEndReason } from '../record/events.ts';
+import type { RunEndReason } from '../events/events.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
-import type { Span } from './truth.ts';
-import type { Direction } from '../want/want.ts';
+import type { Span } from './value-intervals.ts';
+import type { Direction } from '../desired-state/desired-effect.ts';
 
 /** What a run shows: everything that reports say, as one value. Times in ns since ready. */
 export interface RunResult {

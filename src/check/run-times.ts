@@ -1,8 +1,8 @@
 import type { PlannedStep } from '../plan/plan.ts';
-import type { RunEndReason, RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
-import { formatConditionState } from './conditions-text.ts';
-import type { UnloggedEnd } from './why-truncated.ts';
+import type { RunEndReason, RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import { formatConditionState } from './format-condition-state.ts';
+import type { UnloggedEnd } from './unlogged-end.ts';
 
 /** A step as it was really played. Times in ns since ready. */
 export interface StepTimes {

@@ -1,12 +1,12 @@
-import type { RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getStalenessNs, describeRunEnd, type CheckContext } from './check-context.ts';
 import type { RunTimes } from './run-times.ts';
 import type { CheckResult } from './result.ts';
 import { explainNotReady } from './windows.ts';
-import { formatNs, formatList } from './words.ts';
-import { formatConditionState } from './conditions-text.ts';
+import { formatNs, formatList } from './format.ts';
+import { formatConditionState } from './format-condition-state.ts';
 
 /** What must hold at the end, as a check named `settled`. Unmet is a fail; a run that did not get there says nothing. */
 export function evaluateSettled(

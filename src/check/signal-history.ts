@@ -1,8 +1,8 @@
-import { partitionPoint } from '../first-where.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
 import { formatRequestFailure } from '../probe/requests/failure.ts';
-import type { RunEvent, SignalDeclared } from '../record/events.ts';
+import type { RunEvent, SignalDeclared } from '../events/events.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import { formatList } from './words.ts';
+import { formatList } from './format.ts';
 
 /**
  * A signal as a step function of lab time: `values[i]` holds from `fromNs[i]` until `fromNs[i + 1]`. null is "not

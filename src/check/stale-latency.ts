@@ -10,8 +10,8 @@ import {
   getSignalIntervals,
   totalNs,
   type Span,
-} from './truth.ts';
-import { formatList } from './words.ts';
+} from './value-intervals.ts';
+import { formatList } from './format.ts';
 
 /** Packets are sent one interval apart, give or take a little. */
 const INTERVAL_SLACK = 1.01;

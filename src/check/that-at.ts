@@ -1,6 +1,6 @@
 import type { PlannedCheck } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
-import { formatSignalValue } from '../scenario/signal-text.ts';
+import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import {
   inconclusiveFinding,
   getStalenessNs,
@@ -8,9 +8,9 @@ import {
   type CheckFinding,
 } from './check-context.ts';
 import { valueAt } from './signal-history.ts';
-import { expressionAt, getResolutionNs, getExpressionIntervals } from './truth.ts';
+import { expressionAt, getResolutionNs, getExpressionIntervals } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
-import { formatNs, formatList } from './words.ts';
+import { formatNs, formatList } from './format.ts';
 
 type ThatCheck = Extract<PlannedCheck, { form: 'that' }>;
 

@@ -1,7 +1,7 @@
-import type { RunEvent } from '../record/events.ts';
-import { findSetupFailures } from './failed-lab.ts';
+import type { RunEvent } from '../events/events.ts';
+import { findSetupFailures } from './setup-failures.ts';
 import { formatFailureSentence } from './failure-sentence.ts';
-import { formatConditionState } from './conditions-text.ts';
+import { formatConditionState } from './format-condition-state.ts';
 import type {
   CheckResult,
   CleanupAxis,
@@ -12,8 +12,8 @@ import type {
   VerdictAxis,
 } from './result.ts';
 import type { RunTimes } from './run-times.ts';
-import type { MissingRunEvidence } from './unknown.ts';
-import { formatCount, formatList } from './words.ts';
+import type { MissingRunEvidence } from './missing-evidence.ts';
+import { formatCount, formatList } from './format.ts';
 
 /** What the checks say, apart from dose, host and cleanliness. */
 export function evaluateVerdict(

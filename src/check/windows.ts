@@ -1,5 +1,5 @@
 import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
-import { formatNs } from './words.ts';
+import { formatNs } from './format.ts';
 import type { RunTimes } from './run-times.ts';
 
 /** A moment of the language in lab time. It may lie after the end of the run: then it was not seen. */

@@ -1,4 +1,4 @@
-import type { LabHost } from '../remote/home/lab-host.ts';
+import type { LabHost } from '../remote/client/lab-host.ts';
 import type {
   CommandSyntax,
   OptionSpecs,

@@ -1,5 +1,5 @@
-import { ChaosError } from '../errors.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import type { Command, CommandEntry, CommandLeaf } from './command.ts';
 import { commands } from './commands.ts';
 import { containerlabHint } from './containerlab-hints.ts';
@@ -7,9 +7,9 @@ import { EXIT } from './exit-code.ts';
 import { formatCommandHelp, formatGroupHelp, formatMainHelp } from './help.ts';
 import type { Io } from './io.ts';
 import { parseArgv, splitRest } from './parse-argv.ts';
-import { printError } from './say-error.ts';
+import { printError } from './print-error.ts';
 import { splitLabHostOptions } from './lab-host-options.ts';
-import { runRemoteCommand } from './errand.ts';
+import { runRemoteCommand } from './remote-command.ts';
 
 /** argv to exit code. Never throws: every error becomes words on stderr and a code. */
 export async function dispatch(argv: readonly string[], io: Io): Promise<number> {
@@ -90,7 +90,7 @@ async function runCommand(
   const { args, labHost: options } = splitLabHostOptions(command, parseArgv(command, argv));
   await command.prepare?.(args, io);
   if (options === undefined) return command.run(args, io);
-  const { LabHost } = await import('../remote/home/lab-host.ts');
+  const { LabHost } = await import('../remote/client/lab-host.ts');
   await using host = await LabHost.connect(options, (line) => io.err(`${line}\n`));
   if (host.lost.aborted) command.onUnreachable?.(args);
   if (command.onLabHost !== 'runs') host.lost.throwIfAborted();

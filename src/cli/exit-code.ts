@@ -1,5 +1,5 @@
 import type { Outcome } from '../check/result.ts';
-import type { ErrorCode } from '../errors.ts';
+import type { ErrorCode } from '../errors/chaos-error.ts';
 
 /** What the process says to its caller; the words are in docs/reference/errors.md. 64, 69 and 70 are those of sysexits.h. */
 export const EXIT = {

@@ -1,5 +1,5 @@
-import { ChaosError, replaceControlCharacters } from '../errors.ts';
-import { wrapLines } from './fit-lines.ts';
+import { ChaosError, replaceControlCharacters } from '../errors/chaos-error.ts';
+import { wrapLines } from './wrap-lines.ts';
 
 /** The streams and the surroundings of a command. Only main.ts takes them from the process. */
 export interface Io {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { ChaosError } from '../errors.ts';
-import type { LabHostOptions } from '../remote/home/lab-host.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { LabHostOptions } from '../remote/client/lab-host.ts';
 import { duration, NS_PER_S } from '../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from './arguments.ts';
 

@@ -83,7 +83,7 @@ async function exitWithInternalError(error: unknown): Promise<void> {
   if (hasCrashed) return;
   hasCrashed = true;
   try {
-    const { printError: sayError } = await import('./say-error.ts');
+    const { printError: sayError } = await import('./print-error.ts');
     flushAndExit(sayError(error, createProcessIo()));
   } catch {
     // what would say it cannot be loaded either, and mostly for the same reason

@@ -1,6 +1,6 @@
 import yargs from 'yargs';
-import { ChaosError } from '../errors.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import {
   flagOf,
   type CommandSyntax,
@@ -9,7 +9,7 @@ import {
   type OptionValues,
 } from './arguments.ts';
 import { topologyOptionHint } from './containerlab-hints.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
 export function parseArgv(

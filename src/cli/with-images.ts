@@ -1,4 +1,4 @@
-import type { StoreOptions } from '../image/in-store.ts';
+import type { StoreOptions } from '../image/update-store.ts';
 import type { Io } from './io.ts';
 import { ProcessSignals } from './process-signals.ts';
 

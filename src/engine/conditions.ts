@@ -1,6 +1,6 @@
 import type { PlannedCondition } from '../plan/plan.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
-import type { ConditionState } from '../record/events.ts';
+import type { ConditionState } from '../events/events.ts';
 import type { SignalBoard } from './signal-board.ts';
 
 /** Do they all hold now? Unknown is no. */

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import type { EngineFile } from '../record/engine-file.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { EngineFile } from '../events/engine-file.ts';
 import { executeRunInEngine } from './engine.ts';
-import { createRunnerChannel } from './outer.ts';
+import { createRunnerChannel } from './runner-channel.ts';
 
 /** The program inside a sandbox: `node engine-main.js <run directory>`. Exit code 0 when events.ndjson is whole. */
 async function main(): Promise<number> {

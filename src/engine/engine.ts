@@ -1,20 +1,24 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { collectServiceNotices } from '../lab/hear-services.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { settingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import { listSignals } from '../observe/signals.ts';
-import type { LinkNamespace, LinkNamespaceOptions, LinkNamespaceReport } from '../wire/room.ts';
+import type {
+  LinkNamespace,
+  LinkNamespaceOptions,
+  LinkNamespaceReport,
+} from '../wire/link-namespace.ts';
 import { getConditionStates, waitForConditions } from './conditions.ts';
 import { EventLog } from './event-log.ts';
-import type { RunEndReason, RunEvent } from '../record/events.ts';
-import { FRAMES_FILE } from '../host/frame-file.ts';
-import { LOG_TIMES_FILE } from '../record/log-times.ts';
+import type { RunEndReason, RunEvent } from '../events/events.ts';
+import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
+import { LOG_TIMES_FILE } from '../events/log-times.ts';
 import { LabHold } from './lab-hold.ts';
-import type { RunnerChannel } from './outer.ts';
-import type { EngineFile } from '../record/engine-file.ts';
+import type { RunnerChannel } from './runner-channel.ts';
+import type { EngineFile } from '../events/engine-file.ts';
 import { SignalBoard } from './signal-board.ts';
 import {
   tearDownLab,
@@ -22,15 +26,15 @@ import {
   openLabResources,
   startLabWithDriver,
   type LabResources,
-} from './raise-lab.ts';
+} from './lab-lifecycle.ts';
 import { NodeFaultInjector } from './node-faults.ts';
-import { PaceMonitor } from './pace.ts';
-import { getFaultEnvironment } from './planned-in-nodes.ts';
+import { PaceMonitor } from './pace-monitor.ts';
+import { getFaultEnvironment } from './fault-environment.ts';
 import { ProgramWatch } from './programs/program-watch.ts';
 import { TimelinePlayer } from './timeline/timeline.ts';
-import { WatchManager } from './watches.ts';
-import { toLinkNamespaceError, getEndReason } from './why-ended.ts';
-import { createLiveEventFilter } from './worth-a-line.ts';
+import { WatchManager } from './watch-manager.ts';
+import { toLinkNamespaceError, getEndReason } from './end-reason.ts';
+import { createLiveEventFilter } from './live-event-filter.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 
 /** Lab time. In warp a second passes in 20 ms, and to wake up for nothing is a good part of what a quiet one costs. */

@@ -1,7 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { closeSync, fsyncSync, openSync } from 'node:fs';
-import { writeAll } from '../host/full-disk.ts';
-import type { RunEvent, RunEventBody } from '../record/events.ts';
+import { writeAll } from '../linux/fs/full-disk.ts';
+import type { RunEvent, RunEventBody } from '../events/events.ts';
 
 /**
  * How long an event may arrive after a later one: reports of the room come in batches. Events wait here for so long

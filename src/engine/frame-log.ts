@@ -1,6 +1,6 @@
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import { summarizeFrame } from '../observe/decode/decode.ts';
-import type { LinkNamespaceReport } from '../wire/room.ts';
+import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 import type { EventLog } from './event-log.ts';
 
 /** Far more than protocols say, far fewer than go round in a loop (millions of adverts: half a gigabyte of events). */

@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { StartedLab } from '../lab/lab.ts';
-import type { EngineFile } from '../record/engine-file.ts';
-import { KEEP_LAB_FILE, type HoldCause } from '../record/engine-message.ts';
-import type { RunEndReason } from '../record/events.ts';
+import type { EngineFile } from '../events/engine-file.ts';
+import { KEEP_LAB_FILE, type HoldCause } from '../events/engine-message.ts';
+import type { RunEndReason } from '../events/events.ts';
 import { serveRelayed } from './lab-server.ts';
-import type { RunnerChannel } from './outer.ts';
+import type { RunnerChannel } from './runner-channel.ts';
 import { setKernelTimeOrigin, setRealTime } from './real-time.ts';
 
 export interface LabHoldContext {

@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectServiceNotices } from '../lab/hear-services.ts';
+import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
 import { settingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import { serveLab, serveRelayed } from './lab-server.ts';
-import { createRunnerChannel } from './outer.ts';
+import { createRunnerChannel } from './runner-channel.ts';
 import {
   tearDownLab,
   locateImageLayers,
   openLabResources,
   startLabWithDriver,
-} from './raise-lab.ts';
-import type { RunFile } from '../record/run-file.ts';
+} from './lab-lifecycle.ts';
+import type { RunFile } from '../events/run-file.ts';
 
 /** Daemons that are ready may still be reading their configuration. */
 const SERVICE_LOG_DELAY_MS = 500;

@@ -4,12 +4,12 @@ import { createInterface } from 'node:readline';
 import { Duplex } from 'node:stream';
 import { execFile, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
-import { shortSocketPath } from '../host/socket-path.ts';
-import { errorMessage } from '../errors.ts';
-import { waitForOutput } from '../host/pipes.ts';
+import { shortSocketPath } from '../linux/socket/socket-path.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
+import { waitForOutput } from '../linux/process/pipes.ts';
 import type { StartedLab } from '../lab/lab.ts';
-import type { LabNodeState, LabReply, LabRequest } from '../record/lab-control.ts';
-import type { RunnerChannel } from './outer.ts';
+import type { LabNodeState, LabReply, LabRequest } from '../events/lab-control.ts';
+import type { RunnerChannel } from './runner-channel.ts';
 
 const execFileAsync = promisify(execFile);
 

@@ -1,19 +1,19 @@
-import { errorMessage } from '../errors.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
 import { parseFaultName } from '../fault/fault-name.ts';
-import type { NodeChange } from './timeline/edges.ts';
+import type { NodeChange } from './timeline/boundaries.ts';
 import type { EffectCheck } from '../fault/inject.ts';
 import type { PlannedFault } from '../fault/planned-fault.ts';
 import { faultKinds } from '../fault/registry.ts';
-import { loadNodeFault, startNodeFault } from '../fault/start-run.ts';
+import { loadNodeFault, startNodeFault } from '../fault/start-node-fault-runtime.ts';
 import type { StartedLab } from '../lab/lab.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import type { UndoJournal } from '../undo/journal.ts';
-import { KeyedMutex } from '../undo/turns.ts';
-import type { LinkNamespace } from '../wire/room.ts';
+import { KeyedMutex } from '../undo/keyed-mutex.ts';
+import type { LinkNamespace } from '../wire/link-namespace.ts';
 import type { EventLog } from './event-log.ts';
-import { CarrierLossRestorer } from './carrier-keeper.ts';
-import { LAB_JOURNAL_OWNER } from './raise-lab.ts';
-import type { EngineUndoContext } from './undo-in-engine.ts';
+import { CarrierLossRestorer } from './carrier-loss-restorer.ts';
+import { LAB_JOURNAL_OWNER } from './lab-lifecycle.ts';
+import type { EngineUndoContext } from './engine-undo-context.ts';
 
 export interface NodeFaultInjectorContext {
   readonly linkNamespace: LinkNamespace;

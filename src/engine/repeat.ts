@@ -1,4 +1,4 @@
-import type { LinkNamespace } from '../wire/room.ts';
+import type { LinkNamespace } from '../wire/link-namespace.ts';
 
 export interface RepeatOptions {
   readonly linkNamespace: Pick<LinkNamespace, 'now'>;

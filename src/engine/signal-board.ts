@@ -1,6 +1,6 @@
 import type { SignalSpec } from '../observe/observer.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import { formatSignalValue } from '../scenario/signal-text.ts';
+import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import type { EventLog } from './event-log.ts';
 
 /** The signals of a run: their last values, a declaration before the first one, an event per change. */

@@ -1,6 +1,6 @@
 import { load } from 'js-yaml';
 import { formatMarkdownRows, formatParameterTable } from '../scenario/parameter-table.ts';
-import type { ExpectedEffect } from '../want/want.ts';
+import type { ExpectedEffect } from '../desired-state/desired-effect.ts';
 import type { FaultKind } from './fault.ts';
 import { faultKinds } from './registry.ts';
 import { FRAME_CLASSES } from './wire/frame-class.ts';

@@ -1,15 +1,19 @@
 import type { z } from 'zod';
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
-import type { StartReactionCheck } from './heeding.ts';
+import type { StartReactionCheck } from './reaction.ts';
 import type { InjectNodeFault } from './inject.ts';
 import type { Topology } from '../lab/topology.ts';
 import type {
   ParamRejection,
   ParamRejectionInput,
   ParamRejectionDetails,
-} from '../scenario/refusal.ts';
+} from '../scenario/rejection.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
-import type { ExpectedEffect, WireDirection, DesiredEffect } from '../want/want.ts';
+import type {
+  ExpectedEffect,
+  WireDirection,
+  DesiredEffect,
+} from '../desired-state/desired-effect.ts';
 
 /** What names mean in the lab of a scenario. */
 export interface FaultResolveContext {

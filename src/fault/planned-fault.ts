@@ -1,4 +1,4 @@
-import type { WireDirection } from '../want/want.ts';
+import type { WireDirection } from '../desired-state/desired-effect.ts';
 
 /** Where a fault of a step acts, once the plan has resolved it. */
 export interface FaultTarget {

@@ -1,5 +1,5 @@
-import { groupBy } from '../group-by.ts';
-import type { PackedHistory, DashboardRun } from './packed.ts';
+import { groupBy } from '../collections/group-by.ts';
+import type { PackedHistory, DashboardRun } from './packed-history.ts';
 
 /** What became of a row in a night, over all of its seeds; the gravest first. */
 export const BOARD_STATES = [

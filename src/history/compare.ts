@@ -1,6 +1,6 @@
-import { groupBy } from '../group-by.ts';
-import { compareChecks } from './compared-checks.ts';
-import { compareMeasures } from './compared-measures.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { compareChecks } from './compare-checks.ts';
+import { compareMeasures } from './compare-measures.ts';
 import type { ComparedRuns, ComparedScenario, RunComparison, ScenarioName } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
 import { findMissingEvidence, withoutRedefined } from './missing-evidence.ts';
@@ -8,7 +8,7 @@ import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 import { testSignificance } from './significance.ts';
 import { findUnrepeatableRuns } from './unrepeatable.ts';
-import { diffRunInputs } from './what-changed.ts';
+import { diffRunInputs } from './input-changes.ts';
 
 type Runs = readonly RunEntry[];
 

@@ -1,7 +1,7 @@
 import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { MeanDifference } from './compare-means.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
-import type { ChangedInputs, InputChanges } from './what-changed.ts';
+import type { ChangedInputs, InputChanges } from './input-changes.ts';
 
 /** Two sets of runs side by side: the output of `chaos compare --json`. */
 export interface RunComparison {

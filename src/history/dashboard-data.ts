@@ -1,16 +1,16 @@
-import { replaceControlCharacters } from '../errors.ts';
-import { groupBy } from '../group-by.ts';
+import { replaceControlCharacters } from '../errors/chaos-error.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { createBoardCell, type BoardCell } from './board.ts';
 import type { LatestResults } from './latest-results.ts';
-import { groupIntoBatches } from './nights.ts';
+import { groupIntoBatches } from './batches.ts';
 import {
   MAX_DASHBOARD_RUNS,
   packHistory,
   type PackedHistory,
   type PackedNotRun,
   type DashboardRun,
-} from './packed.ts';
-import type { HistoryData } from './page-data.ts';
+} from './packed-history.ts';
+import type { HistoryData } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** The data embedded in index.html. */

@@ -1,11 +1,11 @@
-import { formatCount, formatList, formatPercent } from '../check/words.ts';
+import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import {
   formatDifferenceWithInterval,
   formatBeforeAfter,
   formatSeedsNeeded,
-} from './compare-words.ts';
-import { totalCheckRuns } from './compared-checks.ts';
-import { isOrdered, absoluteTolerance } from './compared-measures.ts';
+} from './comparison-summary.ts';
+import { totalCheckRuns } from './compare-checks.ts';
+import { isOrdered, absoluteTolerance } from './compare-measures.ts';
 import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
 
 /** The reason why one check or measure does not pass the gate. */

@@ -1,14 +1,14 @@
-import { formatCount } from '../check/words.ts';
-import { groupBy } from '../group-by.ts';
+import { formatCount } from '../check/format.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { compareRuns, runsByScenario, type CompareOptions } from './compare.ts';
-import { formatCheckChange, formatScenarioName } from './compare-words.ts';
+import { formatCheckChange, formatScenarioName } from './comparison-summary.ts';
 import type { CheckCount, RunComparison, RenamedCheck } from './comparison.ts';
 import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
 import { findLastingRegressions } from './lasting-regressions.ts';
 import { variantKey } from './latest-results.ts';
 import { findInconclusiveRuns } from './missing-evidence.ts';
-import { newestBatchRuns, runsByBatch } from './nights.ts';
-import type { NotRun } from './page-data.ts';
+import { newestBatchRuns, runsByBatch } from './batches.ts';
+import type { NotRun } from './history-data.ts';
 import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 

@@ -1,5 +1,5 @@
-import { formatCount } from '../check/words.ts';
-import { groupBy } from '../group-by.ts';
+import { formatCount } from '../check/format.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { isFailingState, type BoardState } from './board.ts';
 
 export interface DashboardHeadline {

@@ -1,16 +1,16 @@
 import { mean } from 'simple-statistics';
-import { formatBeforeAfter } from './compare-words.ts';
-import { getDecidedOutcomes } from './compared-checks.ts';
+import { formatBeforeAfter } from './comparison-summary.ts';
+import { getDecidedOutcomes } from './compare-checks.ts';
 import {
   comparableValue,
   isOrdered,
   measuresByName,
   toNumericSamples,
   absoluteTolerance,
-} from './compared-measures.ts';
+} from './compare-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
 import { withoutRedefined } from './missing-evidence.ts';
-import { newestBatchRuns, runsByBatch } from './nights.ts';
+import { newestBatchRuns, runsByBatch } from './batches.ts';
 import type { RunEntry } from './run-entry.ts';
 import { isDeterministicChange } from './significance.ts';
 

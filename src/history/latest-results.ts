@@ -1,6 +1,6 @@
-import { groupBy } from '../group-by.ts';
-import { groupIntoBatches } from './nights.ts';
-import type { HistoryData, NotRun } from './page-data.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { groupIntoBatches } from './batches.ts';
+import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
 export interface LiveHistory extends HistoryData {

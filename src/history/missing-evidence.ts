@@ -1,9 +1,9 @@
 import { mean } from 'simple-statistics';
-import { formatCount, formatList, formatPercent } from '../check/words.ts';
-import { getDecidedOutcomes } from './compared-checks.ts';
-import { comparableValue, measuresByName } from './compared-measures.ts';
+import { formatCount, formatList, formatPercent } from '../check/format.ts';
+import { getDecidedOutcomes } from './compare-checks.ts';
+import { comparableValue, measuresByName } from './compare-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
-import { newestBatchRuns } from './nights.ts';
+import { newestBatchRuns } from './batches.ts';
 import { findAmbiguousRenames } from './renamed-checks.ts';
 import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 

@@ -1,7 +1,7 @@
 import { max, mean, min } from 'simple-statistics';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { selectLatestResults, variantKey, type LiveHistory } from './latest-results.ts';
-import { groupIntoBatches } from './nights.ts';
+import { groupIntoBatches } from './batches.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
 

@@ -1,5 +1,5 @@
-import { formatList } from '../check/words.ts';
-import { groupBy } from '../group-by.ts';
+import { formatList } from '../check/format.ts';
+import { groupBy } from '../collections/group-by.ts';
 import type { MissingEvidence, RenamedCheck } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
 import type { EntryCheck, RunEntry } from './run-entry.ts';

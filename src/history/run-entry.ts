@@ -1,8 +1,8 @@
-import type { RunFile, RunSources } from '../record/run-file.ts';
+import type { RunFile, RunSources } from '../events/run-file.ts';
 import type { MeasureStatus } from '../check/result.ts';
-import { getRunVariant } from '../report/report-json.ts';
+import { getRunVariant } from '../report/build-report.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
-import { ranAsConfigured } from '../report/table.ts';
+import { ranAsConfigured } from '../report/run-table.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
 
 /** 'unfinished': it was killed, goes on still, or its reports were never written: nobody knows what it would have said */

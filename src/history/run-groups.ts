@@ -1,6 +1,6 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { getRunState } from './board.ts';
-import type { DashboardRun } from './packed.ts';
+import type { DashboardRun } from './packed-history.ts';
 
 export type RunGroup = readonly [DashboardRun, ...DashboardRun[]];
 

@@ -1,10 +1,10 @@
 import { max, mean, min, variance } from 'simple-statistics';
 import { gapBetween } from './compare-means.ts';
-import { totalCheckRuns } from './compared-checks.ts';
-import { isOrdered, toNumericSamples, absoluteTolerance } from './compared-measures.ts';
+import { totalCheckRuns } from './compare-checks.ts';
+import { isOrdered, toNumericSamples, absoluteTolerance } from './compare-measures.ts';
 import type { CheckCount, ComparedCheck, ComparedMeasure } from './comparison.ts';
 import type { ComparedScenario, SignificanceResult } from './comparison.ts';
-import { benjaminiHochberg } from './few-false.ts';
+import { benjaminiHochberg } from './benjamini-hochberg.ts';
 import { smallestPValue } from './p-value.ts';
 
 /** The false discovery rate of one comparison. */

@@ -1,8 +1,8 @@
 import { median, medianSorted } from 'simple-statistics';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { findChangePoints } from './change-points.ts';
-import type { DashboardRun } from './packed.ts';
-import { diffRunInputs, type InputChanges } from './what-changed.ts';
+import type { DashboardRun } from './packed-history.ts';
+import { diffRunInputs, type InputChanges } from './input-changes.ts';
 
 /** A measure in a night, over its seeds. */
 export interface TrendPoint {

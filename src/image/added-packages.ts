@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { LockedPackage } from './package-lock.ts';
 import { BASE_IMAGE, RECIPES } from './recipes.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 /** An image of ours with other Debian packages in a layer above it. */
 export interface AddedPackagesRequest {

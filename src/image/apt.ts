@@ -1,8 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { createTrustedKeysDirectory } from '../host/debian-keyring.ts';
-import { resolveDebianMirror, formatAptSource, type DebianMirror } from '../host/debian-mirror.ts';
+import { createTrustedKeysDirectory } from '../linux/debian/debian-keyring.ts';
+import {
+  resolveDebianMirror,
+  formatAptSource,
+  type DebianMirror,
+} from '../linux/debian/debian-mirror.ts';
 import type { DebianRelease } from '../service/release.ts';
 import { INSTALL_ENVIRONMENT } from './build-environment.ts';
 import { architecture } from './package-lock.ts';

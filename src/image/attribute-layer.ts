@@ -11,8 +11,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setXattr } from '../host/file-attributes.ts';
-import { libc } from '../host/libc.ts';
+import { setXattr } from '../linux/fs/extended-attributes.ts';
+import { libc } from '../linux/syscall/libc.ts';
 import {
   ATTRIBUTES_FILE,
   readAttributes,

@@ -1,4 +1,4 @@
-import { SYSTEM_PATH } from '../host/system-path.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 
 /** The variables that programs need to reach archives and registries. */
 const DOWNLOAD_VARIABLES =

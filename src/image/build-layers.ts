@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { libc } from '../host/libc.ts';
-import { MNT_DETACH } from '../host/mount.ts';
+import { libc } from '../linux/syscall/libc.ts';
+import { MNT_DETACH } from '../linux/syscall/mount.ts';
 import type { Apt } from './apt.ts';
 import { makeAttributeLayer } from './attribute-layer.ts';
 import { addPackageFiles } from './added-files.ts';
@@ -9,7 +9,7 @@ import { downloadPackages } from './download.ts';
 import { DPKG_STATUS_PATH, readPackageVersions } from './dpkg-status.ts';
 import { finishLayer } from './finish-layer.ts';
 import { bootstrapRoot, installPackages } from './install.ts';
-import { storeLayer, storeManifest } from './keep.ts';
+import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
 import { moveRunpathsToLdConfig } from './library-path.ts';
 import { readLockTimes } from './lock-times.ts';
@@ -18,13 +18,13 @@ import { mountOverlay } from './overlay.ts';
 import { pruneListsToLocked, listPackageNames } from './package-lists.ts';
 import { getPackageLock } from './package-lock.ts';
 import { savePackageNames } from './package-names.ts';
-import { loadPackageLists } from './read-archive.ts';
+import { loadPackageLists } from './load-package-lists.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, ENGINE_IMAGE, RECIPES } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
 import { ENGINE_NODE, fetchEngineNode } from './engine-node.ts';
-import type { StoreWorkspace, StoreProgress } from './place.ts';
-import type { ImageManifest } from './tree.ts';
+import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import type { ImageManifest } from './manifest.ts';
 import { removeOverlayAttributes } from './upper-layer.ts';
 
 export interface BuildImagesCommand {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import {
   findLockDifferences,
   extendedImageName,
@@ -13,17 +13,17 @@ import {
 import { buildLayer } from './build-layers.ts';
 import { downloadPackages } from './download.ts';
 import { DPKG_STATUS_PATH, readPackageVersions } from './dpkg-status.ts';
-import { storeLayer, storeManifest } from './keep.ts';
+import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
 import { readLockTimes } from './lock-times.ts';
 import { listPackageNames } from './package-lists.ts';
 import { getPackageLock } from './package-lock.ts';
 import { savePackageNames, requirePackages } from './package-names.ts';
-import type { StoreWorkspace, StoreProgress } from './place.ts';
-import { loadPackageLists } from './read-archive.ts';
+import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { loadPackageLists } from './load-package-lists.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { manifestFileName, formatImageName } from './store.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 export interface AddPackagesCommand extends AddedPackagesRequest {
   readonly act: 'packages';

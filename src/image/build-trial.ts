@@ -1,12 +1,12 @@
 import { chownSync, copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { ChaosError, errorMessage } from '../errors.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { runInChroot } from './chroot.ts';
 import { runNpm } from './engine-node.ts';
 import { mountChrootFileSystems } from './install.ts';
 import { mountOverlay } from './overlay.ts';
-import type { StoreWorkspace } from './place.ts';
+import type { StoreWorkspace } from './store-workspace.ts';
 
 export interface TrialBuildCommand {
   readonly act: 'trial';

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { ExecaError } from 'execa';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type Apt } from './apt.ts';
 import { readInstalledVersions } from './dpkg-status.ts';
 import { missingFromLists, withSameSource, type PackageVersions } from './package-lists.ts';
 import { formatAptPreferences } from './package-lock.ts';
-import { failureOutput } from './why-failed.ts';
+import { failureOutput } from './explain-failure.ts';
 
 export interface AptInstallRequest {
   readonly packages: readonly string[];

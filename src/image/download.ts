@@ -6,7 +6,7 @@ import { runApt, type Apt } from './apt.ts';
 import { chooseVersions, type AptInstallRequest } from './choose-versions.ts';
 import { findStatusFile } from './dpkg-status.ts';
 import { compareWithLock, parsePackageFileName } from './package-lock.ts';
-import type { StoreProgress } from './place.ts';
+import type { StoreProgress } from './store-workspace.ts';
 
 interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
   /** directories of the image that the packages are added to, lowest first; none for a new image */

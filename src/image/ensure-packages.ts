@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { snapshotServer } from '../host/debian-mirror.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { snapshotServer } from '../linux/debian/debian-mirror.ts';
 import {
   findLockDifferences,
   matchesAddedPackages,
@@ -11,7 +11,7 @@ import {
   type AddedPackagesRequest,
 } from './added-packages.ts';
 import type { AddPackagesCommand } from './build-packages.ts';
-import { updateStore, type StoreOptions } from './in-store.ts';
+import { updateStore, type StoreOptions } from './update-store.ts';
 import { getPackageLock } from './package-lock.ts';
 import { parseBuiltInName } from './recipes.ts';
 import {
@@ -21,7 +21,7 @@ import {
   readManifests,
   imageStorePaths,
 } from './store.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 /**
  * The tree of an image of ours with packages beside its own, with the locked versions; what is not there is made first, which

@@ -1,6 +1,6 @@
-import { ChaosError } from '../errors.ts';
-import { suggestName } from '../scenario/near-name.ts';
-import { canonicalReference, parseImageReference } from '../service/reference.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
+import { canonicalReference, parseImageReference } from '../service/image-reference.ts';
 
 /** What the images of a lab are taken for: by their names as the lab file has them, with or without a tag. */
 export class ImageMap {

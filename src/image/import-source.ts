@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { ChaosError } from '../errors.ts';
-import { isImageReference } from '../service/reference.ts';
-import type { ImportImagesCommand } from './exchange.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { isImageReference } from '../service/image-reference.ts';
+import type { ImportImagesCommand } from './export-import.ts';
 import type { ImageFileSource, ImageToPull, PullImagesCommand } from './pull.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { ARCHIVE_INDEX_FILE } from './store.ts';

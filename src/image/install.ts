@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { libc } from '../host/libc.ts';
-import { MNT_DETACH, MOUNT_FLAG } from '../host/mount.ts';
+import { libc } from '../linux/syscall/libc.ts';
+import { MNT_DETACH, MOUNT_FLAG } from '../linux/syscall/mount.ts';
 import { DPKG_UNSAFE_IO, runApt, type Apt } from './apt.ts';
 import { runInChroot } from './chroot.ts';
 import { DPKG_STATUS_PATH } from './dpkg-status.ts';

@@ -1,9 +1,9 @@
 import { getPackageLock } from './package-lock.ts';
 import type { BuiltInImageName } from './recipes.ts';
-import { canonicalReference } from '../service/reference.ts';
+import { canonicalReference } from '../service/image-reference.ts';
 import { mainPackage, upstreamVersion } from './resolve.ts';
 import { listUsableImages } from './store.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,15 +1,15 @@
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, errorMessage } from '../errors.ts';
-import { exists } from '../host/absent.ts';
-import { readTextFileIfExists } from '../host/text-file.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { readTextFileIfExists } from '../linux/fs/text-file.ts';
 import { readYaml } from '../scenario/yaml.ts';
 import type { LockedPackages } from './added-packages.ts';
 import { parseSnapshotTime, formatSnapshotTime } from './lock-times.ts';
 import { architecture, type LockedPackage } from './package-lock.ts';
-import type { ImageManifest } from './tree.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
+import type { ImageManifest } from './manifest.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** The packages that a lab adds to its nodes, as everybody who has the lab is to get them. */
 export interface LabLock {

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, type Stats } from 'node:fs';
 import { join, relative } from 'node:path';
-import { getXattr } from '../host/file-attributes.ts';
+import { getXattr } from '../linux/fs/extended-attributes.ts';
 
 /**
  * A layer on the disk is plain: whoever has made the store owns all of it, everybody may read it, and nobody else may change

@@ -1,6 +1,6 @@
 import { chmodSync, lchownSync, lutimesSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listXattrs, removeXattr } from '../host/file-attributes.ts';
+import { listXattrs, removeXattr } from '../linux/fs/extended-attributes.ts';
 import {
   ATTRIBUTES_FILE,
   formatAttributes,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { readInstalledVersions, findStatusFile } from './dpkg-status.ts';
 import { getPackageLock } from './package-lock.ts';
 import { ENGINE_IMAGE, parseBuiltInName } from './recipes.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 /**
  * Whether no locked version was replaced in a built-in image. True for all other images. The answer comes from dpkg's

@@ -1,4 +1,4 @@
-import type { ImageConfig } from './tree.ts';
+import type { ImageConfig } from './manifest.ts';
 
 /** The part of an OCI image configuration that says how it is run. */
 export interface OciConfig {

@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { libc } from '../host/libc.ts';
+import { libc } from '../linux/syscall/libc.ts';
 import { formatLowerdirOption } from './attribute-layer.ts';
-import type { StoreWorkspace } from './place.ts';
+import type { StoreWorkspace } from './store-workspace.ts';
 
 /** Mounts an overlay at `directory`/merged. Changes go to `directory`/upper. @param lower uppermost first */
 export function mountOverlay(

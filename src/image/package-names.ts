@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import type { StoreWorkspace } from './place.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { StoreWorkspace } from './store-workspace.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import type { DebianRelease } from '../service/release.ts';
 import { imageStorePaths } from './store.ts';
 

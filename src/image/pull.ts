@@ -9,13 +9,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { storeLayer, storeManifest } from './keep.ts';
+import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
 import { toImageConfig, type OciConfig } from './oci-config.ts';
 import { architecture } from './package-lock.ts';
-import type { StoreWorkspace, StoreProgress } from './place.ts';
-import { failureOutput } from './why-failed.ts';
+import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { failureOutput } from './explain-failure.ts';
 
 export interface PullImagesCommand {
   readonly act: 'pull';

@@ -1,8 +1,8 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StoreWorkspace } from './place.ts';
+import type { StoreWorkspace } from './store-workspace.ts';
 import { formatImageName, readManifests } from './store.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 /** Whoever gives it has locked the layers: nobody stands on them. */
 export interface RemoveImagesCommand {

@@ -1,7 +1,7 @@
 import type { IgnoredSetting, Topology, TopologyNode } from '../lab/topology.ts';
 import { RECIPES, type BuiltInImageName } from './recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../service/release.ts';
-import { parseImageReference, parseImageRelease } from '../service/reference.ts';
+import { parseImageReference, parseImageRelease } from '../service/image-reference.ts';
 import { findBuiltInImage } from '../service/registry.ts';
 
 /** The version that one of ours has or will have; undefined for what has none: a tool box, a plain host. */

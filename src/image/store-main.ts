@@ -1,14 +1,18 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { buildLayers } from './build-layers.ts';
 import { buildPackages } from './build-packages.ts';
 import { buildTrial } from './build-trial.ts';
-import { writeExportArchive, importExportArchive } from './exchange.ts';
-import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from './order.ts';
-import type { StoreWorkspace, StoreProgress } from './place.ts';
+import { writeExportArchive, importExportArchive } from './export-import.ts';
+import {
+  CHAOS_ERROR_EXIT_CODE,
+  type StoreCommand,
+  type StoreCommandError,
+} from './store-command.ts';
+import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
 import { fetchForeignImages } from './pull.ts';
 import { removeFromStore } from './remove.ts';
-import { convertLayers } from './renew.ts';
-import { failureOutput } from './why-failed.ts';
+import { convertLayers } from './convert-layers.ts';
+import { failureOutput } from './explain-failure.ts';
 
 /**
  * The program that writes to a store, inside the sandbox of in-store.ts and as root of it: who owns a file is part of an

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { ChaosError } from '../errors.ts';
-import type { StoreCommand } from './order.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { StoreCommand } from './store-command.ts';
 import type { ImageKernel } from './store.ts';
 
 /** Mounts and processes of its own: all of it is gone when it ends. The network is the machine's, for packages. */

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheDirectory, SHARED_CACHE } from '../host/cache-directory.ts';
-import { snapshotServer } from '../host/debian-mirror.ts';
+import { cacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
+import { snapshotServer } from '../linux/debian/debian-mirror.ts';
 import { matchesLock } from './matches-lock.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { parseBuiltInName } from './recipes.ts';
-import type { ImageManifest } from './tree.ts';
+import type { ImageManifest } from './manifest.ts';
 
 const SHARED_STORE = join(SHARED_CACHE, 'trees');
 

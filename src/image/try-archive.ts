@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExecaError } from 'execa';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { RELEASES } from '../service/release.ts';
 import { createApt, runApt, releaseSourceLines, writeSources } from './apt.ts';
 import { readLockTimes } from './lock-times.ts';
-import { failureOutput, explainImageFailure, type ImageFailure } from './why-failed.ts';
+import { failureOutput, explainImageFailure, type ImageFailure } from './explain-failure.ts';
 
 const TIMEOUT_MS = 30_000;
 

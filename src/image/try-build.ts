@@ -1,6 +1,6 @@
-import { ChaosError } from '../errors.ts';
-import { runNextToStore, type StoreOptions } from './in-store.ts';
-import type { ImageFailure } from './why-failed.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { runNextToStore, type StoreOptions } from './update-store.ts';
+import type { ImageFailure } from './explain-failure.ts';
 
 /**
  * Tries what an image build needs, in the sandbox and the environment of a real build: its programs, chroot, file owners

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, type Stats } from 'node:fs';
 import { join, relative } from 'node:path';
 import { execa } from 'execa';
-import { listXattrs, getXattr, removeXattr } from '../host/file-attributes.ts';
+import { listXattrs, getXattr, removeXattr } from '../linux/fs/extended-attributes.ts';
 import { walkDirectory } from './layer-files.ts';
 
 /**

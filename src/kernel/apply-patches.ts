@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { throwIfInterrupted } from './build-command.ts';
 
 /** The part of a patch that changes or creates one file. */

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { dieWithParent } from '../host/die-with-us.ts';
+import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import { onEachLine } from './sandbox-process.ts';
 import { requireMemoryDirectory } from './memory-directory.ts';
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 
 const { signals } = constants;
 const INTERRUPTS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

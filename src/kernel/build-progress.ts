@@ -1,10 +1,10 @@
 import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readOrDefault } from '../host/absent.ts';
-import { processTreeCpuMs, isAlive, readProcess } from '../host/processes.ts';
-import { BuildTimeEstimator } from './build-pace.ts';
-import { kernelCaches } from './places.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { processTreeCpuMs, isAlive, readProcess } from '../linux/process/processes.ts';
+import { BuildTimeEstimator } from './build-estimator.ts';
+import { kernelCaches } from './package-paths.ts';
 import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 
 const SCHEMA = 'chaos.kernel-progress/1';

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError, errorMessage } from '../errors.ts';
-import { readOrDefault } from '../host/absent.ts';
-import { listDirectory } from '../host/names-in.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { listDirectory } from '../linux/fs/list-directory.ts';
 import type { BuildListener } from './build-progress.ts';
 import {
   summarizeSeriesFailure,

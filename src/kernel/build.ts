@@ -9,9 +9,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { makeCacheDirectory } from '../host/cache-directory.ts';
-import { resolveDebianMirror, type DebianMirror } from '../host/debian-mirror.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { makeCacheDirectory } from '../linux/paths/cache-directory.ts';
+import { resolveDebianMirror, type DebianMirror } from '../linux/debian/debian-mirror.ts';
 import { applyPatches } from './apply-patches.ts';
 import { bootCheck, requireBootMemory } from './boot-check.ts';
 import { runBuildCommand, type BuildCommandOptions } from './build-command.ts';
@@ -27,7 +27,7 @@ import {
   type KernelInfo,
 } from './find-kernel.ts';
 import { findSource, unpackSource } from './kernel-source.ts';
-import { kernelCache } from './places.ts';
+import { kernelCache } from './package-paths.ts';
 import { buildDigest, kernelRecipeDigest, listRecipePatches } from './recipe.ts';
 import { summarizeSeriesFailure } from './series-failure.ts';
 import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 
 /*
  * Half of the work of building a kernel is none of the compiler's: kbuild starts six processes for each object, and most files

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { runBuildCommand, tryBuildCommand, type BuildCommandOptions } from './build-command.ts';
 import type { BuildListener } from './build-progress.ts';
 import { parseObjectCommands, writeObjectMakefile } from './compile-objects.ts';

@@ -1,11 +1,11 @@
-import { errorMessage } from '../errors.ts';
-import type { ClockName, KernelName } from '../record/run-file.ts';
-import { detectHostFeatures } from './abilities.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
+import type { ClockName, KernelName } from '../events/run-file.ts';
+import { detectHostFeatures } from './host-features.ts';
 import { bootCheck } from './boot-check.ts';
-import { findMissingHostFeatures } from './choose.ts';
+import { findMissingHostFeatures } from './choose-kernel.ts';
 import { findKernel } from './find-kernel.ts';
-import * as tries from './doctor-tries.ts';
-import type { DoctorCheck, FaultProgram } from './doctor-tries.ts';
+import * as tries from './doctor-checks.ts';
+import type { DoctorCheck, FaultProgram } from './doctor-checks.ts';
 import type { LabSize } from './limits.ts';
 
 export type { DoctorCheck, FaultProgram };

@@ -2,8 +2,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { ChaosError } from '../errors.ts';
-import { dieWithParent } from '../host/die-with-us.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import { buildConfinementRules } from './confinement.ts';
 import {
   kernelBuildHint,
@@ -13,11 +13,11 @@ import {
 } from './find-kernel.ts';
 import { GUEST_FD, guestArguments, guestEnvironment } from './guest-command.ts';
 import { requireMemoryDirectory } from './memory-directory.ts';
-import { distDirectory, kernelFiles, modulesDirectory } from './places.ts';
-import { reserveCpu } from './own-cpu.ts';
+import { distDirectory, kernelFiles, modulesDirectory } from './package-paths.ts';
+import { reserveCpu } from './reserve-cpu.ts';
 import { SandboxProcess } from './sandbox-process.ts';
 import type { Sandbox, SandboxOptions } from './sandbox.ts';
-import { watchForStall } from './watchdog.ts';
+import { watchForStall } from './stall-watchdog.ts';
 
 const ENGINE_ENDED = /^chaos-engine-ended (\d+)$/;
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { findPrebuiltDirectories } from '../host/prebuilt.ts';
-import { kernelCaches } from './places.ts';
+import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
+import { kernelCaches } from './package-paths.ts';
 import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 import { selectedSeries, parseSeriesName, type KernelSeries } from './series.ts';
 

@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { SYSTEM_PATH } from '../host/system-path.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 
 export { SYSTEM_PATH };
 

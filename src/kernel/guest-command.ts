@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { strict as assert } from 'node:assert';
-import type { ClockName } from '../record/run-file.ts';
+import type { ClockName } from '../events/run-file.ts';
 import { SYSTEM_PATH } from './find-program.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 import type { GuestDocker } from './sandbox.ts';

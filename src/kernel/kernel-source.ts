@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { createTrustedKeysDirectory } from '../host/debian-keyring.ts';
-import { formatAptSource, type DebianMirror } from '../host/debian-mirror.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { createTrustedKeysDirectory } from '../linux/debian/debian-keyring.ts';
+import { formatAptSource, type DebianMirror } from '../linux/debian/debian-mirror.ts';
 import { runBuildCommand, throwIfInterrupted, type BuildCommandOptions } from './build-command.ts';
 import { aptHint } from './series-failure.ts';
 import { parseSeriesName, type KernelSeries } from './series.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { readOrDefault } from '../host/absent.ts';
-import { remainingCgroupCapacity } from '../host/group-limits.ts';
-import { listDirectory } from '../host/names-in.ts';
-import type { KernelName } from '../record/run-file.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { remainingCgroupCapacity } from '../linux/process/cgroup-limits.ts';
+import { listDirectory } from '../linux/fs/list-directory.ts';
+import type { KernelName } from '../events/run-file.ts';
 
 const MEGABYTE = 2 ** 20;
 

@@ -1,7 +1,7 @@
 import { readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { ChaosError } from '../errors.ts';
-import { runtimeDirectory } from '../host/runtime-directory.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { runtimeDirectory } from '../linux/paths/runtime-directory.ts';
 import type { Shortage } from './limits.ts';
 
 const MEGABYTE = 2 ** 20;

@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { groupBy } from '../group-by.ts';
-import { kernelFiles } from './places.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { kernelFiles } from './package-paths.ts';
 
 /** Configuration and patches of the embedded kernel: see README.md in it. */
 export const recipeDirectory: string = join(kernelFiles, 'recipe');

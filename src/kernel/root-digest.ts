@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { readOrDefault } from '../host/absent.ts';
-import { listDirectory } from '../host/names-in.ts';
-import { kernelFiles } from './places.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { listDirectory } from '../linux/fs/list-directory.ts';
+import { kernelFiles } from './package-paths.ts';
 
 const WORLD_READABLE = 0o004;
 

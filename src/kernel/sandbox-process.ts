@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { handlesSignal } from '../host/processes.ts';
+import { handlesSignal } from '../linux/process/processes.ts';
 import type { Sandbox, SandboxExit, SandboxLine } from './sandbox.ts';
 
 /** How much of what is not a message is kept for the error report, in characters. */

@@ -1,5 +1,5 @@
-import type { RelayLine } from '../record/relay-line.ts';
-import type { ClockName, KernelName } from '../record/run-file.ts';
+import type { RelayLine } from '../events/relay-line.ts';
+import type { ClockName, KernelName } from '../events/run-file.ts';
 
 /** What an engine hears of its starter. */
 export type SandboxLine = 'interrupt' | 'resume' | RelayLine;

@@ -1,5 +1,5 @@
-import { ChaosError } from '../errors.ts';
-import { NEWER_KEYS_HINT } from '../host/debian-keyring.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { NEWER_KEYS_HINT } from '../linux/debian/debian-keyring.ts';
 
 export type BuildStage = 'download' | 'patch' | 'compile' | 'boot';
 

@@ -1,4 +1,4 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 
 /** A Linux release series that the recipe has been tested with. */
 export interface KernelSeries {

@@ -1,11 +1,11 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import {
   chooseKernel,
   detectKernelAvailability,
   type KernelRequest,
   type KernelRequirements,
   type KernelAvailability,
-} from './choose.ts';
+} from './choose-kernel.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 
 /** What is being built will be like this. */

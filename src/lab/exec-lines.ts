@@ -1,9 +1,9 @@
-import { errorMessage } from '../errors.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { adviseOnMissingProgram } from '../service/tools.ts';
+import { adviseOnMissingProgram } from '../service/missing-program.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
-import { diagnoseStartFailure } from './why-not-started.ts';
+import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
 /** A line that does not end would keep the lab from coming up for ever; a run has 10 minutes of lab time for its set-up. */
 const EXEC_TIMEOUT_MIN = 6;

@@ -1,5 +1,5 @@
 import { chmodSync, rmSync, writeFileSync } from 'node:fs';
-import { resolveInRoot } from '../host/path-in-root.ts';
+import { resolveInRoot } from '../linux/fs/resolve-in-root.ts';
 
 /** sem_t of 64-bit glibc: the value in the first word, and FUTEX_SHARED at offset 8. */
 const SEMAPHORE_BYTES = 32;

@@ -1,10 +1,10 @@
 import type { ChildProcess } from 'node:child_process';
-import type { CommandResult, NodeExecOptions, NodeSpawnOptions } from '../host/commands.ts';
-import type { ProcessInfo } from '../host/processes.ts';
-import type { LabEvent, NodeInitExit, NodeLevel } from '../record/lab-events.ts';
-import type { LinkNamespace } from '../wire/room.ts';
-import type { ContainerRef, UndoAction } from '../undo/undo-act.ts';
-import type { LabImages } from '../image/tree.ts';
+import type { CommandResult, NodeExecOptions, NodeSpawnOptions } from '../linux/process/spawn.ts';
+import type { ProcessInfo } from '../linux/process/processes.ts';
+import type { LabEvent, NodeInitExit, NodeLevel } from '../events/lab-events.ts';
+import type { LinkNamespace } from '../wire/link-namespace.ts';
+import type { ContainerRef, UndoAction } from '../undo/undo-action.ts';
+import type { LabImages } from '../image/manifest.ts';
 import type { Topology, TopologyNode } from './topology.ts';
 
 export type { CommandResult, NodeExecOptions, NodeSpawnOptions };

@@ -1,10 +1,10 @@
 import { openSync } from 'node:fs';
-import { ERRNO } from '../host/libc.ts';
-import { inNetns } from '../host/namespaces.ts';
-import { NetlinkError, withNetlink } from '../host/netlink-socket.ts';
-import { addAddressRequest } from '../host/rtnetlink-address.ts';
-import { createDummy, createVeth, setLinkUp } from '../host/rtnetlink-link.ts';
-import { addThrowDefaultRoute } from '../host/rtnetlink-route.ts';
+import { ERRNO } from '../linux/syscall/libc.ts';
+import { inNetns } from '../linux/syscall/namespaces.ts';
+import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
+import { addAddressRequest } from '../linux/rtnetlink/address.ts';
+import { createDummy, createVeth, setLinkUp } from '../linux/rtnetlink/link.ts';
+import { addThrowDefaultRoute } from '../linux/rtnetlink/route.ts';
 import type { LooseEnd, ManagementInterface, TopologyNode } from './topology.ts';
 
 /** Above all those of wires, which the room gives. */

@@ -1,5 +1,5 @@
 import { lstatSync } from 'node:fs';
-import type { WarningPatterns } from '../service/complaints.ts';
+import type { WarningPatterns } from '../service/log-warnings.ts';
 import { missingCommandNotice } from '../service/replacement.ts';
 import type { ImageStartPlan } from '../service/service.ts';
 import type { TopologyNode } from './topology.ts';

@@ -10,17 +10,22 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChaosError } from '../errors.ts';
-import { crashSignal, stopSignal } from '../exit-status.ts';
-import { isListening, processesInNetns, readProcess, type ProcessInfo } from '../host/processes.ts';
-import { findLogWarnings, type WarningPatterns } from '../service/complaints.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { crashSignal, stopSignal } from '../errors/exit-status.ts';
+import {
+  isListening,
+  processesInNetns,
+  readProcess,
+  type ProcessInfo,
+} from '../linux/process/processes.ts';
+import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
 import { formatCommandFailure } from './exec-lines.ts';
 import { runExecLinesWithServices } from './exec-order.ts';
 import { createFaketimeMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
 import { COMMAND_SERVICE, hasProgram } from './node-command.ts';
-import { diagnoseStartFailure } from './why-not-started.ts';
+import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
 const READY_TIMEOUT_S = 30;
 const READY_POLL_MS = 20;

@@ -1,14 +1,14 @@
-import { flushConnections } from '../host/ctnetlink.ts';
+import { flushConnections } from '../linux/netlink/conntrack.ts';
 import {
   deleteAutojoinAddresses,
   moveLinkAs,
   readLinkSettings,
   resetLink,
   type LinkSettings,
-} from '../host/link-settings.ts';
-import { NetlinkError, withNetlink } from '../host/netlink-socket.ts';
-import { Nftables } from '../host/nftables.ts';
-import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../host/rtnetlink-link.ts';
+} from '../linux/rtnetlink/link-settings.ts';
+import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
+import { Nftables } from '../linux/nftables/nftables.ts';
+import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux/rtnetlink/link.ts';
 
 /** Reads the wired interfaces and the loopback of the current network namespace, before the node can change them. */
 export function recordLinks(wired: readonly string[]): readonly LinkSettings[] {

@@ -1,5 +1,5 @@
 import { createServer, type Socket } from 'node:net';
-import { errorMessage } from '../errors.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
 import { POWER_SOCKET } from '../service/fence-agent.ts';
 import { images } from '../service/registry.ts';
 import type { LabContext, NodePower, StartedLab, StartedNode } from './lab.ts';

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { errorMessage } from '../errors.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
 import type { LabContext } from './lab.ts';
 import type { TopologyNode } from './topology.ts';
 

@@ -1,4 +1,4 @@
-import type { SourcePosition } from '../errors.ts';
+import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /** A lab file with all inheritance resolved: what a driver raises. Plain JSON; it travels in run.json. */
 export interface Topology {

@@ -1,5 +1,5 @@
-import { ChaosError } from '../errors.ts';
-import type { HostEnd, WireSpec } from '../wire/room.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { HostEnd, WireSpec } from '../wire/link-namespace.ts';
 import type { Topology, TopologyEndpoint, TopologyLink } from './topology.ts';
 
 export interface WireSpecsOptions {

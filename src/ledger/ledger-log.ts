@@ -1,4 +1,4 @@
-import type { RunEvent } from '../record/events.ts';
+import type { RunEvent } from '../events/events.ts';
 
 export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
 export type LedgerContentEvent = Extract<RunEvent, { type: 'store-content' }>;

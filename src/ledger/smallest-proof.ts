@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 import type { RegisterOperation, RegisterValue } from './register-operation.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { partitionPoint } from '../first-where.ts';
-import { groupBy } from '../group-by.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { precedes, type RegisterOperation, type RegisterValue } from './register-operation.ts';
 
 /** A read that returned a value which had been overwritten before the read began. */

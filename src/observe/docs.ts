@@ -2,7 +2,7 @@ import { load } from 'js-yaml';
 import { endpointName, type Topology } from '../lab/topology.ts';
 import { formatMarkdownRows, formatParameterTable } from '../scenario/parameter-table.ts';
 import { formatQuantity } from '../scenario/units.ts';
-import { getSignalName, type SignalPreference } from './direction.ts';
+import { getSignalName, type SignalPreference } from './signal-preference.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
 

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
-import type { RunEvent, SignalType } from '../record/events.ts';
+import type { RunEvent, SignalType } from '../events/events.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { SignalValues } from '../scenario/expression/scope.ts';
-import type { ParamRejectionInput } from '../scenario/refusal.ts';
-import type { SignalPreferences } from './direction.ts';
+import type { ParamRejectionInput } from '../scenario/rejection.ts';
+import type { SignalPreferences } from './signal-preference.ts';
 import type { ChainEvent, ChainLog, SignalOrigin } from './chain.ts';
-import type { DiagramSignal } from './shown.ts';
+import type { DiagramSignal } from './diagram-signals.ts';
 import type { StartWatch } from './watch.ts';
 
 /** A signal that an observer or a probe of a given scenario produces; known before anything runs. */

@@ -1,7 +1,7 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import type { DaemonResponse } from './ask/daemon-session.ts';
-import { withMonotonicTime, type SetSignal } from './seen.ts';
+import type { DaemonResponse } from './clients/daemon-session.ts';
+import { withMonotonicTime, type SetSignal } from './observations.ts';
 import { SessionTally } from './session-tally.ts';
 import { instancePath } from './signal-path.ts';
 import type { ReportUnknown } from './unknown-reasons.ts';

@@ -1,4 +1,4 @@
-import { ROUTING_RESOLUTION_NS } from './lateness.ts';
+import { ROUTING_RESOLUTION_NS } from './time-resolution.ts';
 import type { SignalSpec } from './observer.ts';
 import { instancePath } from './signal-path.ts';
 

@@ -1,5 +1,5 @@
-import { AggregateSignal } from './joint-signal.ts';
-import type { SetSignal } from './seen.ts';
+import { AggregateSignal } from './aggregate-signal.ts';
+import type { SetSignal } from './observations.ts';
 
 /** What one router adds to the signals of the whole lab. */
 export interface RouterContribution {

@@ -1,7 +1,7 @@
-import type { RunEventBody } from '../record/events.ts';
+import type { RunEventBody } from '../events/events.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import type { LinkNamespace, LinkNamespaceReport } from '../wire/room.ts';
-import type { SetSignal } from './seen.ts';
+import type { LinkNamespace, LinkNamespaceReport } from '../wire/link-namespace.ts';
+import type { SetSignal } from './observations.ts';
 import type { UndoStep } from '../undo/journal.ts';
 import type { ControlFrame } from './decode/frame.ts';
 

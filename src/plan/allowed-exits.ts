@@ -1,6 +1,6 @@
 import type { PlanContext } from './plan-context.ts';
 import type { AllowedExit } from './plan.ts';
-import type { WindowResolver } from './windows.ts';
+import type { WindowResolver } from './window-resolver.ts';
 
 /** Resolves the nodes and windows of `may-exit`. */
 export function planAllowedExits(

@@ -1,7 +1,7 @@
-import { checkExpression, checkExpressionAs } from '../scenario/expression/check.ts';
+import { checkExpression, checkExpressionAs } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedAnswer, PlannedMeasure } from './plan.ts';
 import type { SignalPlanContext } from './plan-context.ts';

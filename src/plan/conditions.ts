@@ -1,4 +1,4 @@
-import { checkExpressionAs } from '../scenario/expression/check.ts';
+import { checkExpressionAs } from '../scenario/expression/type-check.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import type { YamlPath } from '../scenario/yaml.ts';

@@ -1,11 +1,11 @@
 import { parseExpression } from '../scenario/expression/parse.ts';
-import { checkExpression } from '../scenario/expression/check.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { checkExpression } from '../scenario/expression/type-check.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import type { MeasureData } from '../scenario/schema-check.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedMeasure } from './plan.ts';
 import type { SignalPlanContext } from './plan-context.ts';
-import type { WindowResolver } from './windows.ts';
+import type { WindowResolver } from './window-resolver.ts';
 
 /** The signal by which something shows that it has converged: the way of a flow, the black holes of tables. */
 const CONVERGENCE_SIGNAL = /^([^.[]+)\.(?:way|black-holes)$/;

@@ -1,27 +1,27 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
-import { rejectUnsupportedFeatures } from '../scenario/not-yet.ts';
+import { rejectUnsupportedFeatures } from '../scenario/unsupported-features.ts';
 import { resolveParams, type ParamOverrides } from '../scenario/params.ts';
 import { guardSignals } from '../observe/signals.ts';
-import { ProblemCollector } from '../scenario/problems.ts';
+import { ProblemCollector } from '../scenario/problem-collector.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
-import { needsNetem } from '../want/compose.ts';
+import { needsNetem } from '../desired-state/compose.ts';
 import { planAllowedExits } from './allowed-exits.ts';
 import { planAnswers } from './answers.ts';
-import { planChecks, planMeasures } from './checks.ts';
-import { reportFaultConflicts, getStepImpairments } from './steps/combination.ts';
+import { planChecks, planMeasures } from './plan-checks.ts';
+import { reportFaultConflicts, getStepImpairments } from './steps/fault-conflicts.ts';
 import { planReady, planRecovery, planSettled } from './conditions.ts';
-import { NodeGroups } from './groups.ts';
+import { NodeGroups } from './node-groups.ts';
 import { allKinds } from './kinds.ts';
 import type { PluginKinds } from './kinds.ts';
 import type { Plan } from './plan.ts';
 import { parseDurationAt } from './plan-context.ts';
 import type { PlanContext, ScenarioFileReader, SignalPlanContext } from './plan-context.ts';
-import { getIncludedSteps, planSteps } from './steps/steps.ts';
-import { getObservationEndNs } from './watch-until.ts';
-import { planSignalSources } from './watched.ts';
-import { getLastStepEndNs, WindowResolver } from './windows.ts';
+import { getIncludedSteps, planSteps } from './steps/plan-steps.ts';
+import { getObservationEndNs } from './observation-end.ts';
+import { planSignalSources } from './signal-sources.ts';
+import { getLastStepEndNs, WindowResolver } from './window-resolver.ts';
 
 export interface PlanOptions {
   /** an integer from 0 to 2^53 - 1 */

@@ -1,4 +1,4 @@
-import { getSignalName, type SignalPreference } from '../observe/direction.ts';
+import { getSignalName, type SignalPreference } from '../observe/signal-preference.ts';
 import { observerKind } from '../observe/registry.ts';
 import { findProbeKind } from '../probe/registry.ts';
 import type { Expression } from '../scenario/expression/ast.ts';

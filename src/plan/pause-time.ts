@@ -1,6 +1,6 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { PlannedStep } from './plan.ts';
-import { parseTimeReference } from './time-text.ts';
+import { parseTimeReference } from './time-reference.ts';
 
 /** The planned time of `--pause-at`, in ns since ready. Undefined for an invalid text. */
 export function findPauseTimeNs(steps: readonly PlannedStep[], text: string): number | undefined {

@@ -1,13 +1,13 @@
 import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
-import { foldParams } from '../scenario/expression/check.ts';
+import { foldParams } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import type { Params } from '../scenario/params.ts';
-import type { ProblemCollector } from '../scenario/problems.ts';
+import type { ProblemCollector } from '../scenario/problem-collector.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
-import type { NodeGroups } from './groups.ts';
+import type { NodeGroups } from './node-groups.ts';
 import type { PluginKinds } from './kinds.ts';
 
 /**

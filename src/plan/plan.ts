@@ -3,7 +3,7 @@ import type { Topology } from '../lab/topology.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { Quantity } from '../scenario/quantity.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
-import type { SourcePosition } from '../errors.ts';
+import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /** A scenario with everything resolved: seed in, concrete steps out. Plain JSON; run.json carries it. Times in ns. */
 export interface Plan {

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { scenarioSchema } from '../scenario/schema.ts';
 import { allKinds } from './kinds.ts';
 import type { PluginKinds } from './kinds.ts';
-import { targetInputSchema } from './target/target.ts';
-import { okSchema } from './watched.ts';
+import { targetInputSchema } from './target/resolve-target.ts';
+import { okSchema } from './signal-sources.ts';
 
 type JsonSchemaObject = Record<string, unknown>;
 

@@ -1,14 +1,14 @@
-import type { ImageManifest } from '../image/tree.ts';
-import type { EngineMessage } from '../record/engine-message.ts';
-import type { LabReply, LabRequest } from '../record/lab-control.ts';
-import type { KernelName, RunFile } from '../record/run-file.ts';
+import type { ImageManifest } from '../image/manifest.ts';
+import type { EngineMessage } from '../events/engine-message.ts';
+import type { LabReply, LabRequest } from '../events/lab-control.ts';
+import type { KernelName, RunFile } from '../events/run-file.ts';
 import type { InterruptSignal } from '../runner/interrupts.ts';
-import type { RunPlacement } from '../runner/place.ts';
+import type { RunPlacement } from '../runner/placement.ts';
 import type { LoadedLab } from '../runner/read/read-lab.ts';
 import type { RunRequest, RunSetup } from '../runner/run.ts';
-import type { MachineCapacity } from '../runner/turns.ts';
-import type { ArchiveChunk } from './archive.ts';
-import type { SerializedError } from './sent-error.ts';
+import type { MachineCapacity } from '../runner/scheduler.ts';
+import type { ArchiveChunk } from './tar-stream.ts';
+import type { SerializedError } from './serialized-error.ts';
 
 /** A channel is opened with a request; then the lab host answers, and home may say more. */
 interface RemoteCall<Request, Response, FollowUp = never> {

@@ -1,8 +1,8 @@
 import { EventEmitter, once } from 'node:events';
 import type { Writable } from 'node:stream';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { splitStreamLines } from './lines.ts';
-import { deserializeError, serializeError, type SerializedError } from './sent-error.ts';
+import { deserializeError, serializeError, type SerializedError } from './serialized-error.ts';
 
 /** So much of a channel may be on its way, in characters of JSON, before its sender is asked to wait. */
 const FLOW_CONTROL_WINDOW = 2 * 2 ** 20;

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { exists } from '../host/absent.ts';
-import { stateDirectory } from '../host/cache-directory.ts';
-import { acquireLockFile } from '../host/file-lock.ts';
-import { makeDirectory } from '../host/make-directory.ts';
-import { listDirectory } from '../host/names-in.ts';
-import { removeTree } from '../host/remove-tree.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { stateDirectory } from '../linux/paths/cache-directory.ts';
+import { acquireLockFile } from '../linux/fs/file-lock.ts';
+import { makeDirectory } from '../linux/fs/make-directory.ts';
+import { listDirectory } from '../linux/fs/list-directory.ts';
+import { removeTree } from '../linux/fs/remove-tree.ts';
 import { openUndoRegistry, OWNER_ONLY_MODE } from '../runner/run-directory.ts';
 
 /** A directory with this file is kept, whether or not anybody holds it: it is that of a detached job. */

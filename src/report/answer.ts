@@ -1,11 +1,11 @@
 import type { RunResult } from '../check/result.ts';
-import { formatNs, formatDecimal } from '../check/words.ts';
+import { formatNs, formatDecimal } from '../check/format.ts';
 import { toMeasurePath } from '../plan/answers.ts';
 import type { Plan, PlannedAnswer } from '../plan/plan.ts';
 import { evaluate } from '../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
-import { DISPLAY_UNITS } from '../scenario/signal-text.ts';
-import { formatMeasure } from './figures.ts';
+import { DISPLAY_UNITS } from '../scenario/format-signal-value.ts';
+import { formatMeasure } from './format-values.ts';
 
 type AnswerMeasure = RunResult['measures'][number];
 type MeasuresByPath = ReadonlyMap<string, AnswerMeasure>;

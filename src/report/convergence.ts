@@ -3,11 +3,11 @@ import type { ConvergenceEvent } from '../check/convergence/convergence-events.t
 import { computeFlowConvergence } from '../check/convergence/flow-convergence.ts';
 import type { Milestone } from '../check/convergence/routing-log.ts';
 import { computeTableConvergence } from '../check/convergence/table-convergence.ts';
-import { longestNs, totalNs, type Span } from '../check/truth.ts';
-import { groupBy } from '../group-by.ts';
+import { longestNs, totalNs, type Span } from '../check/value-intervals.ts';
+import { groupBy } from '../collections/group-by.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { RunEvent } from '../record/events.ts';
-import { toMs } from './figures.ts';
+import type { RunEvent } from '../events/events.ts';
+import { toMs } from './format-values.ts';
 import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from './report.ts';
 
 /** A flap has thousands of edges, and after few of them anything has the time to converge. */

@@ -1,11 +1,11 @@
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { RunTimes } from '../check/run-times.ts';
-import type { Span } from '../check/truth.ts';
-import { formatCount, formatNs } from '../check/words.ts';
+import type { Span } from '../check/value-intervals.ts';
+import { formatCount, formatNs } from '../check/format.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
-import type { RunEvent } from '../record/events.ts';
+import type { RunEvent } from '../events/events.ts';
 import { formatBoundaryLabel } from './step-edge-text.ts';
-import { formatFrameOutcome, formatFrame, type FrameTransit } from './frames.ts';
+import { formatFrameOutcome, formatFrame, type FrameTransit } from './frame-transits.ts';
 import { formatHistoryValue } from './signal-summary.ts';
 
 const CONTEXT_NS = 2e9;

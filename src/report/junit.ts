@@ -1,10 +1,10 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
-import { toSentence } from '../check/words.ts';
-import { escapeMarkup } from './markup.ts';
+import { toSentence } from '../check/format.ts';
+import { escapeMarkup } from './escape-markup.ts';
 import type { Report, ReportCheck } from './report.ts';
-import { formatShellCommand, formatMargin, formatViolationTimes } from './figures.ts';
-import { sanitizeStrings } from './visible-texts.ts';
-import { formatChainLines } from './chain/chain-lines.ts';
+import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
+import { sanitizeStrings } from './sanitize-strings.ts';
+import { formatChainLines } from './chain/format-chain.ts';
 
 /** A run as JUnit tells it: what came of it, or why there is nothing. */
 export type JunitEntry =

@@ -1,9 +1,9 @@
 import type { RunTimes } from '../check/run-times.ts';
-import { computeLedgerStats, type LedgerStats } from '../ledger/account.ts';
+import { computeLedgerStats, type LedgerStats } from '../ledger/ledger-stats.ts';
 import { extractLedgerLogs } from '../ledger/ledger-log.ts';
 import { formatRegisterOperation } from '../ledger/register-operation.ts';
-import type { RunEvent } from '../record/events.ts';
-import { describeLedger } from './ledger-words.ts';
+import type { RunEvent } from '../events/events.ts';
+import { describeLedger } from './format-ledger.ts';
 import type { ReportLedger } from './report.ts';
 
 /** Outages are counted from ready on. */

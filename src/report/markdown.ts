@@ -1,5 +1,5 @@
-import { formatCount } from '../check/words.ts';
-import { escapeMarkup } from './markup.ts';
+import { formatCount } from '../check/format.ts';
+import { escapeMarkup } from './escape-markup.ts';
 
 /** A part of a document. Where there is no room for all of it, lines go from its middle: a table stays one, a fence is closed. */
 export interface MarkdownBlock {

@@ -1,22 +1,22 @@
 import { createCheckContext, evaluateRun } from '../check/evaluate-run.ts';
-import { toSafeJson } from '../errors.ts';
-import { withResolvedTargets } from '../check/played-plan.ts';
+import { toSafeJson } from '../errors/chaos-error.ts';
+import { withResolvedTargets } from '../check/resolved-targets.ts';
 import { computeLogChecksum, getHostFileState } from '../check/log-state.ts';
 import { readEvents, readHostEvents } from '../check/read-log.ts';
 import type { RunResult } from '../check/result.ts';
-import { explainUnloggedEnd } from '../check/why-truncated.ts';
-import type { RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
-import { matchFrameTransits } from './frames.ts';
-import { buildPageData } from './html/page-data-of.ts';
+import { explainUnloggedEnd } from '../check/unlogged-end.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import { matchFrameTransits } from './frame-transits.ts';
+import { buildPageData } from './html/build-page-data.ts';
 import type { PageAssets } from './html/html-page.ts';
 import { renderReportHtml } from './html/report-html.ts';
 import { tallyLedgers } from './ledgers.ts';
 import { renderRunJunit } from './junit.ts';
-import { buildReport, type ReportSource } from './report-json.ts';
+import { buildReport, type ReportSource } from './build-report.ts';
 import type { Report } from './report.ts';
-import { renderSummaryMarkdown } from './summary-md.ts';
-import { sanitizeStrings } from './visible-texts.ts';
+import { renderSummaryMarkdown } from './summary-markdown.ts';
+import { sanitizeStrings } from './sanitize-strings.ts';
 
 /** What a run directory holds, as text. */
 export interface RunText {

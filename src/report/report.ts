@@ -1,5 +1,5 @@
 import type { MeasureStatus } from '../check/result.ts';
-import type { Direction } from '../want/want.ts';
+import type { Direction } from '../desired-state/desired-effect.ts';
 
 /** The name of this version of report.json; a change that a reader could trip over makes it /2. */
 export const REPORT_SCHEMA = 'chaos.report/1';

@@ -1,7 +1,7 @@
-import { getDimensionUnit } from '../check/shown-unit.ts';
+import { getDimensionUnit } from '../check/display-unit.ts';
 import type { SignalHistories, SignalHistory } from '../check/signal-history.ts';
-import { formatCount, formatDecimal } from '../check/words.ts';
-import { formatSignalValue } from '../scenario/signal-text.ts';
+import { formatCount, formatDecimal } from '../check/format.ts';
+import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { ReportSignal } from './report.ts';
 

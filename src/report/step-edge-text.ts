@@ -1,4 +1,4 @@
-import type { StepBoundaryEvent } from '../record/step-events.ts';
+import type { StepBoundaryEvent } from '../events/step-events.ts';
 
 const BOUNDARY_LABELS: Readonly<Record<StepBoundaryEvent['edge'], string>> = {
   start: 'starts',

@@ -1,5 +1,5 @@
-import { formatVerificationValue } from '../check/dose-text.ts';
-import { formatCount, toSentence } from '../check/words.ts';
+import { formatVerificationValue } from '../check/format-verification.ts';
+import { formatCount, toSentence } from '../check/format.ts';
 import {
   formatBudget,
   formatShellCommand,
@@ -10,8 +10,8 @@ import {
   formatRunSpeed,
   formatResolution,
   formatViolationTimes,
-} from './figures.ts';
-import { formatEffectName, formatVerificationResult } from './judged.ts';
+} from './format-values.ts';
+import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
 import {
   formatLabeledLine,
   OUTCOME_MARKS,
@@ -25,13 +25,17 @@ import {
 import { formatProblemLines } from './problem-lines.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
 import { alignColumns } from './columns.ts';
-import { CONVERGENCE_HEADER, convergenceNotes, convergenceRows } from './convergence-words.ts';
-import { relevantMeasurements, sampleFrameCount, formatMeasuredEffect } from './counted-doses.ts';
+import { CONVERGENCE_HEADER, convergenceNotes, convergenceRows } from './format-convergence.ts';
+import {
+  relevantMeasurements,
+  sampleFrameCount,
+  formatMeasuredEffect,
+} from './fault-measurements.ts';
 import { buildMeasureGrid } from './measure-grid.ts';
-import { allLedgerSentences } from './ledger-words.ts';
-import type { TerminalOptions } from './terminal.ts';
-import { sanitizeStrings } from './visible-texts.ts';
-import { formatChainLines } from './chain/chain-lines.ts';
+import { allLedgerSentences } from './format-ledger.ts';
+import type { TerminalOptions } from './terminal-summary.ts';
+import { sanitizeStrings } from './sanitize-strings.ts';
+import { formatChainLines } from './chain/format-chain.ts';
 
 /** All that a terminal can say of a run: each check with its margin, measures, doses; the path of the report last. */
 export function renderTerminalDetails(rawReport: Report, options: TerminalOptions): string {

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { constants, gunzipSync } from 'node:zlib';
-import { readOrDefault } from '../host/absent.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
 
 /** The only top-level directory of an archive that `chaos export` writes. */
 export const ARCHIVE_ROOT = 'chaos-archive';

@@ -1,6 +1,6 @@
 import type { LabLock } from '../image/lab-lock.ts';
-import type { EngineMessage } from '../record/engine-message.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { EngineMessage } from '../events/engine-message.ts';
+import type { RunFile } from '../events/run-file.ts';
 import type { Interrupts } from './interrupts.ts';
 
 /** What whoever starts a run, or holds a lab, adds to it. */

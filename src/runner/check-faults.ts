@@ -1,14 +1,14 @@
-import { ChaosError, type Problem } from '../errors.ts';
-import { exists } from '../host/absent.ts';
+import { ChaosError, type Problem } from '../errors/chaos-error.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
 import type { RequiredFile, NodeFaultKind, FaultRunTarget } from '../fault/fault.ts';
 import { faultKinds } from '../fault/registry.ts';
 import { COMMAND_SERVICE, runsCommand } from '../lab/node-command.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { FaultProgram } from '../kernel/doctor.ts';
-import { suggestName } from '../scenario/near-name.ts';
-import { createBoundFileReader } from './bound/bound-texts.ts';
-import { getNodeImageDefinition } from '../service/added-packages.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
+import { createBoundFileReader } from './bound/bound-files.ts';
+import { getNodeImageDefinition } from '../service/added-daemons.ts';
 
 interface NodeFaultInStep {
   readonly step: PlannedStep;

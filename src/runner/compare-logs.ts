@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { ChaosError, errorMessage } from '../errors.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { findEventsFile, isCompressed } from './read-log-file.ts';
 import { readRunFile } from './run-directory.ts';
 import { findStoredRunChange } from './stored-run-changes.ts';

@@ -1,19 +1,19 @@
 import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { exists } from '../host/absent.ts';
-import { readTextFile } from '../host/text-file.ts';
-import type { RunEvent } from '../record/events.ts';
-import { LOG_TIMES_FILE, type LogTime } from '../record/log-times.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { readTextFile } from '../linux/fs/text-file.ts';
+import type { RunEvent } from '../events/events.ts';
+import { LOG_TIMES_FILE, type LogTime } from '../events/log-times.ts';
+import type { RunFile } from '../events/run-file.ts';
 import {
   selectLogChunks,
   toDaemonPageLines,
   toLogChunks,
   type DaemonLogChunk,
-} from '../report/daemon-lines.ts';
+} from '../report/daemon-logs.ts';
 import type { PageLine } from '../report/html/page-data.ts';
 import type { Report } from '../report/report.ts';
-import { createSecretMasker, findPasswords, collectRunSecrets } from '../report/secret-texts.ts';
+import { createSecretMasker, findPasswords, collectRunSecrets } from '../report/mask-secrets.ts';
 
 const MAX_TIMES_FILE_BYTES = 256 * 2 ** 20;
 /** larger files that a lab binds are no configuration */

@@ -1,7 +1,7 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { DockerRequest } from '../lab/containerlab/choose-docker.ts';
 import type { Topology } from '../lab/topology.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 
 /** What is asked for of the place where a lab becomes real. */
 export interface PlacementRequest extends DockerRequest {

@@ -1,5 +1,5 @@
 import { findCauses, type CauseFinding } from '../why/find-causes.ts';
-import { describeFinding, formatTrialName } from '../why/finding-text.ts';
+import { describeFinding, formatTrialName } from '../why/format-finding.ts';
 import { toTrialSample, type TrialSample } from '../why/trial.ts';
 import { describeBuildDifferences } from './compare-logs.ts';
 import type { StoredFailure } from './read/failure.ts';

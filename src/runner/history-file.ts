@@ -10,11 +10,11 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { NotRun } from '../history/page-data.ts';
+import type { NotRun } from '../history/history-data.ts';
 import type { EntryMeasure, RunEntry } from '../history/run-entry.ts';
-import { readOrDefault } from '../host/absent.ts';
-import { tryLock } from '../host/file-lock.ts';
-import { writeFileWithPathInError } from '../host/full-disk.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { tryLock } from '../linux/fs/file-lock.ts';
+import { writeFileWithPathInError } from '../linux/fs/full-disk.ts';
 
 /** Beside the runs of a directory: a line for each, so that nobody opens thousands of reports to say what they said. */
 export const HISTORY_FILE = 'history.ndjson';

@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { isDiskFull } from '../host/full-disk.ts';
-import type { HostEvent } from '../record/events.ts';
+import { isDiskFull } from '../linux/fs/full-disk.ts';
+import type { HostEvent } from '../events/events.ts';
 import { OWNER_ONLY_MODE, RESERVE_FILE } from './run-directory.ts';
 
 type WithoutWall<E> = E extends unknown ? Omit<E, 'wall'> : never;

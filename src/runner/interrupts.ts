@@ -1,4 +1,4 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 
 export type InterruptSignal = 'SIGINT' | 'SIGTERM';
 

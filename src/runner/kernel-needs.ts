@@ -1,11 +1,11 @@
-import type { KernelFeature } from '../kernel/abilities.ts';
-import type { KernelRequirements } from '../kernel/choose.ts';
+import type { KernelFeature } from '../kernel/host-features.ts';
+import type { KernelRequirements } from '../kernel/choose-kernel.ts';
 import type { KernelConfig } from '../kernel/recipe.ts';
 import type { Topology, TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { findBoundFile } from './bound/bound-entries.ts';
-import { readNormalizedText } from './bound/bound-texts.ts';
+import { readNormalizedText } from './bound/bound-files.ts';
 import { findUnsupportedFaults } from './check-faults.ts';
 import { estimateLabSize } from './lab-size.ts';
 

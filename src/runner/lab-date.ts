@@ -1,9 +1,9 @@
-import { ChaosError } from '../errors.ts';
-import { groupBy } from '../group-by.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { groupBy } from '../collections/group-by.ts';
 import { DEFAULT_LAB_DATE } from '../kernel/guest-command.ts';
 import type { IgnoredSetting } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { formatIsoSeconds, NOW } from '../scenario/lab-date.ts';
 import { readBoundCertificates, type BoundCertificate } from './bound/bound-certificates.ts';
 

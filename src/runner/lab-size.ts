@@ -1,7 +1,7 @@
 import { DEFAULT_LAB_SIZE, type LabSize } from '../kernel/limits.ts';
 import type { TopologyNode } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
-import { getNodeImageDefinition } from '../service/added-packages.ts';
+import { getNodeImageDefinition } from '../service/added-daemons.ts';
 import type { NodeFootprint } from '../service/service.ts';
 
 const MEGABYTE = 2 ** 20;

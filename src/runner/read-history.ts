@@ -1,12 +1,12 @@
 import { readdirSync, statSync, type Dirent } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { inferMeasureDirection } from '../plan/measure-direction.ts';
-import { errorMessage } from '../errors.ts';
-import type { HistoryData } from '../history/page-data.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
+import type { HistoryData } from '../history/history-data.ts';
 import { toRunEntry, toUnfinishedEntry, type RunEntry } from '../history/run-entry.ts';
-import { exists, readOrDefault } from '../host/absent.ts';
-import { toFileError } from '../host/file-error.ts';
-import { readTextFile } from '../host/text-file.ts';
+import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
+import { toFileError } from '../linux/fs/file-error.ts';
+import { readTextFile } from '../linux/fs/text-file.ts';
 import type { Plan } from '../plan/plan.ts';
 import { REPORT_SCHEMA, type Report } from '../report/report.ts';
 import { isRunDirectory } from './bound/bound-entries.ts';

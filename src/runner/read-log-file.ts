@@ -3,10 +3,10 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { createEventReader, type ParsedLog, type LogReader } from '../check/read-log.ts';
-import { exists } from '../host/absent.ts';
-import { toFileError } from '../host/file-error.ts';
-import { CorruptGzipError, gunzipChunks } from '../host/gunzip-pieces.ts';
-import type { RunEvent } from '../record/events.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { toFileError } from '../linux/fs/file-error.ts';
+import { CorruptGzipError, gunzipChunks } from '../linux/gunzip/gunzip-chunks.ts';
+import type { RunEvent } from '../events/events.ts';
 
 const CHUNK_BYTES = 8 * 1024 * 1024;
 

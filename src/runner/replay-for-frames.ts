@@ -1,8 +1,8 @@
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { FRAMES_FILE } from '../host/frame-file.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
+import type { RunFile } from '../events/run-file.ts';
 import type { Caller, RunProgress } from './caller.ts';
 import { describeReplayDifferences } from './compare-logs.ts';
 import { readReplay } from './read/replay.ts';

@@ -9,22 +9,22 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { exists, readOrDefault } from '../host/absent.ts';
-import { tryLock } from '../host/file-lock.ts';
-import { FRAMES_FILE } from '../host/frame-file.ts';
-import { writeFileWithPathInError } from '../host/full-disk.ts';
-import { serializeEngineFile } from '../record/engine-file.ts';
-import { LOG_TIMES_FILE } from '../record/log-times.ts';
-import { KEEP_LAB_FILE } from '../record/engine-message.ts';
-import type { RunFile } from '../record/run-file.ts';
-import { userRuntimePath } from '../host/runtime-directory.ts';
-import { makeDirectory } from '../host/make-directory.ts';
-import { describeFileOwner } from '../host/ownership.ts';
-import { removeTree } from '../host/remove-tree.ts';
-import { readTextFile } from '../host/text-file.ts';
-import { formatShellCommand } from '../report/figures.ts';
-import { ActiveRunRegistry } from '../undo/acting-runs.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { exists, readOrDefault } from '../linux/fs/read-or-default.ts';
+import { tryLock } from '../linux/fs/file-lock.ts';
+import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
+import { writeFileWithPathInError } from '../linux/fs/full-disk.ts';
+import { serializeEngineFile } from '../events/engine-file.ts';
+import { LOG_TIMES_FILE } from '../events/log-times.ts';
+import { KEEP_LAB_FILE } from '../events/engine-message.ts';
+import type { RunFile } from '../events/run-file.ts';
+import { userRuntimePath } from '../linux/paths/runtime-directory.ts';
+import { makeDirectory } from '../linux/fs/make-directory.ts';
+import { describeFileOwner } from '../linux/fs/ownership.ts';
+import { removeTree } from '../linux/fs/remove-tree.ts';
+import { readTextFile } from '../linux/fs/text-file.ts';
+import { formatShellCommand } from '../report/format-values.ts';
+import { ActiveRunRegistry } from '../undo/active-runs.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

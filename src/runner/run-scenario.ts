@@ -1,19 +1,19 @@
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { ChaosError, withFullMessage, errorMessage } from '../errors.ts';
-import { formatKernelChoice } from '../kernel/choice-text.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { ChaosError, withFullMessage, errorMessage } from '../errors/chaos-error.ts';
+import { formatKernelChoice } from '../kernel/format-choice.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import { resolveParams } from '../scenario/params.ts';
 import { readScenario, type Scenario } from '../scenario/read-scenario.ts';
 import { silentProgress, type Caller } from './caller.ts';
 import { checkDriver } from './driver.ts';
 import { Interrupts } from './interrupts.ts';
-import { createRunRequest, planRun } from './read/cells.ts';
+import { createRunRequest, planRun } from './read/planned-runs.ts';
 import { findScenarioFile } from './read/named-scenarios.ts';
 import { DEFAULT_SEED, readScenarioFile } from './read/read-plan.ts';
 import { toScenarioRun, type ScenarioRun } from './scenario-run.ts';
-import { Scheduler } from './turns.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-text.ts';
+import { Scheduler } from './scheduler.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Options for {@link run}. The defaults are the same as for `chaos run`. */
 export interface RunOptions {

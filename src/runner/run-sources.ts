@@ -9,9 +9,9 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { readOrDefault } from '../host/absent.ts';
-import { serializeEngineFile } from '../record/engine-file.ts';
-import type { RunFile, RunSources } from '../record/run-file.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { serializeEngineFile } from '../events/engine-file.ts';
+import type { RunFile, RunSources } from '../events/run-file.ts';
 
 /**
  * What people wrote for a run, so that whoever sees a figure change can say what else did.

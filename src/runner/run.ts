@@ -1,27 +1,27 @@
 import type { RunResult } from '../check/result.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunFile } from '../events/run-file.ts';
 import type { EvaluatedRun } from '../report/render-reports.ts';
 import type { Report } from '../report/report.ts';
 import type { Caller, ProgressFactory, ClientContext } from './caller.ts';
 import { checkFaultNeeds } from './check-faults.ts';
-import { prepareDocker } from './docker/run-docker.ts';
+import { prepareDocker } from './docker/docker-setup.ts';
 import type { PlacementRequest } from './driver.ts';
 import { runEngineInSandbox } from './engine/run-engine.ts';
 import { fillRunDirectory } from './fill-run-directory.ts';
 import { requestKeepLab } from './held-lab/run-holds.ts';
 import { HostLog } from './host-log.ts';
 import { prepareLabImages } from './images/lab-images.ts';
-import { evaluateRunDirectory, writeReports } from './judge.ts';
+import { evaluateRunDirectory, writeReports } from './evaluate-run-directory.ts';
 import { resolveLabDate } from './lab-date.ts';
-import { startLeftoverCheck } from './machine/left-behind.ts';
-import { choosePlacement, type RunPlacement } from './place.ts';
+import { startLeftoverCheck } from './machine/leftover-check.ts';
+import { choosePlacement, type RunPlacement } from './placement.ts';
 import { readProvenance } from './provenance.ts';
 import {
   requestFrameCapture,
   acquireRunDirectory,
   formatDirectoryTimestamp,
 } from './run-directory.ts';
-import { readMachineCapacity, type MachineCapacity } from './turns.ts';
+import { readMachineCapacity, type MachineCapacity } from './scheduler.ts';
 
 /** What is to be run: a plan, or an earlier run once more. */
 export interface RunRequest extends Pick<

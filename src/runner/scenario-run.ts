@@ -1,7 +1,7 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { renderFailureSummary } from '../report/terminal-details.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 import { findReportPath, shortenPath } from './run-directory.ts';
 import type { FinishedRun } from './run.ts';
 

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { readHostEvents } from '../check/read-log.ts';
-import { readOrDefault } from '../host/absent.ts';
-import type { HostEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import type { HostEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { findEventsFile, isCompressed } from './read-log-file.ts';
 import { hashRunSources } from './run-sources.ts';
 

@@ -1,10 +1,10 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { ChaosError } from '../errors.ts';
-import { makeDirectory } from '../host/make-directory.ts';
-import { removeTree } from '../host/remove-tree.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { makeDirectory } from '../linux/fs/make-directory.ts';
+import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Plan } from '../plan/plan.ts';
-import { removeFaults } from '../why/leave-out.ts';
+import { removeFaults } from '../why/remove-faults.ts';
 import { silentProgress, type Caller } from './caller.ts';
 import type { StoredFailure } from './read/failure.ts';
 import {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { LiveHistory } from '../history/latest-results.ts';
 import { renderOpenMetrics } from '../history/open-metrics.ts';
-import { exists } from '../host/absent.ts';
-import { readTextFile } from '../host/text-file.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { readTextFile } from '../linux/fs/text-file.ts';
 import { replaceFile } from './history-file.ts';
 
 /** Prometheus' textfile collector reads no other names. */

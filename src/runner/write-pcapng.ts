@@ -1,14 +1,14 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { FrameOutcomes } from '../capture/fates.ts';
+import { FrameOutcomes } from '../capture/frame-outcomes.ts';
 import { frameBlock, interfaceBlock, namesBlock, sectionBlock } from '../capture/pcapng.ts';
-import { WireFaultTimeline } from '../capture/wire-faults.ts';
-import { ChaosError } from '../errors.ts';
-import { toFileError } from '../host/file-error.ts';
-import { FRAMES_FILE, readFrameFile, type StoredFrame } from '../host/frame-file.ts';
+import { WireFaultTimeline } from '../capture/fault-timeline.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { toFileError } from '../linux/fs/file-error.ts';
+import { FRAMES_FILE, readFrameFile, type StoredFrame } from '../linux/packet/frame-file.ts';
 import type { Topology } from '../lab/topology.ts';
-import type { RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { readStartedNs } from './daemon-logs.ts';
 
 const CHUNK_BYTES = 2 ** 20;

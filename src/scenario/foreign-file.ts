@@ -1,4 +1,4 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { isMap } from './is-map.ts';
 import { readYaml, type YamlDocument } from './yaml.ts';
 

@@ -1,4 +1,4 @@
-import { suggestName } from './near-name.ts';
+import { suggestName } from './suggest-name.ts';
 
 /**
  * Keys of other tools (Chaos Mesh, Toxiproxy, Pumba, netem) and common synonyms, with the keys that mean the same here.

@@ -1,16 +1,16 @@
-import { ChaosError } from '../errors.ts';
-import { foldParams } from './expression/check.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { foldParams } from './expression/type-check.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { parseExpression } from './expression/parse.ts';
 import type { ParamValue } from './expression/scope.ts';
-import { suggestName } from './near-name.ts';
-import { ProblemCollector } from './problems.ts';
+import { suggestName } from './suggest-name.ts';
+import { ProblemCollector } from './problem-collector.ts';
 import {
   dimensionExamples,
   formatQuantity,
   convertToUnit,
   parseQuantity,
-} from './quantity-text.ts';
+} from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { ParamData } from './schema.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';

@@ -1,12 +1,12 @@
 import { rejectForeignFile } from './foreign-file.ts';
-import { ProblemCollector } from './problems.ts';
+import { ProblemCollector } from './problem-collector.ts';
 import { checkRules } from './rules.ts';
 import { scenarioSchema } from './schema.ts';
 import type { ScenarioData } from './schema.ts';
 import { addIssues } from './schema-problems.ts';
 import { readYaml } from './yaml.ts';
 import type { YamlDocument } from './yaml.ts';
-import { PLAIN_MESSAGES } from './issue-text.ts';
+import { PLAIN_MESSAGES } from './issue-messages.ts';
 
 /** A scenario file whose shape is right. What its names and expressions mean is for the plan to find out. */
 export interface Scenario {

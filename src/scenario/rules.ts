@@ -1,5 +1,5 @@
 import { findSynonym } from './foreign-keys.ts';
-import type { ProblemCollector } from './problems.ts';
+import type { ProblemCollector } from './problem-collector.ts';
 import { expectForms, measureForms } from './schema-check.ts';
 import type { ExpectData, MeasureData } from './schema-check.ts';
 import type { ScenarioData } from './schema.ts';

@@ -8,7 +8,7 @@ import {
   oneOrMore,
   onlyField,
   windowField,
-} from './schema-text.ts';
+} from './schema-fields.ts';
 
 export const measureForms = [
   'time',

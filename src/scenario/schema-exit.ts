@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { oneOrMore, windowField } from './schema-text.ts';
+import { oneOrMore, windowField } from './schema-fields.ts';
 
 /** An entry of `may-exit`: a program whose abnormal exit does not fail the run. */
 export interface MayExitData {

@@ -1,10 +1,10 @@
 import type { z } from 'zod';
 import { suggestKey } from './foreign-keys.ts';
-import { suggestName } from './near-name.ts';
-import type { ProblemDetails, ProblemCollector } from './problems.ts';
+import { suggestName } from './suggest-name.ts';
+import type { ProblemDetails, ProblemCollector } from './problem-collector.ts';
 import { getDescriptionAt, getKeysAt } from './schema-keys.ts';
 import type { YamlPath } from './yaml.ts';
-import { describeAlternatives, toYamlTypeName } from './issue-text.ts';
+import { describeAlternatives, toYamlTypeName } from './issue-messages.ts';
 
 type SchemaIssue = z.core.$ZodIssue;
 

@@ -7,7 +7,7 @@ import {
   countField,
   onlyField,
   oneOrMore,
-} from './schema-text.ts';
+} from './schema-fields.ts';
 
 /** `when: {that, hold, after, at-most}`: a step that a signal triggers. */
 export interface WhenData {

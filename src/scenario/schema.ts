@@ -12,7 +12,7 @@ import {
   durationField,
   oneOrMore,
   paramValueField,
-} from './schema-text.ts';
+} from './schema-fields.ts';
 import { size } from './units.ts';
 
 const MEGABYTE = 2 ** 20;

@@ -1,8 +1,8 @@
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import { parseRange } from './expression/parse.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import type { ParamValue } from './expression/scope.ts';
-import { suggestName } from './near-name.ts';
+import { suggestName } from './suggest-name.ts';
 import {
   getSourceText,
   formatParamValue,
@@ -10,8 +10,8 @@ import {
   resolveParams,
   type Params,
 } from './params.ts';
-import { ProblemCollector } from './problems.ts';
-import { formatQuantity } from './quantity-text.ts';
+import { ProblemCollector } from './problem-collector.ts';
+import { formatQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { YamlPath } from './yaml.ts';
 

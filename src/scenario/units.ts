@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { ChaosError } from '../errors.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
-import { dimensionExamples, formatQuantity, parseQuantity } from './quantity-text.ts';
-import { addExpected } from './schema-text.ts';
+import { dimensionExamples, formatQuantity, parseQuantity } from './quantity-format.ts';
+import { addExpected } from './schema-fields.ts';
 
 export { formatQuantity, parseQuantity };
 

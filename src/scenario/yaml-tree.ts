@@ -1,6 +1,6 @@
 import { EVENT_ID, SCALAR_STYLE, getScalarValue, parseEvents } from 'js-yaml';
 import type { Event, ScalarEvent } from 'js-yaml';
-import { getDecimalCommaHint } from './quantity-text.ts';
+import { getDecimalCommaHint } from './quantity-format.ts';
 import { resolvePlainScalar } from './yaml-node.ts';
 import type { YamlMapping, YamlNode, YamlScalar, YamlSequence, YamlNodeRef } from './yaml-node.ts';
 

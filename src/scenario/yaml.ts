@@ -1,10 +1,10 @@
 import { YAMLException } from 'js-yaml';
-import { ChaosError } from '../errors.ts';
-import type { SourcePosition } from '../errors.ts';
-import { formatQuantity } from './quantity-text.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { SourcePosition } from '../errors/chaos-error.ts';
+import { formatQuantity } from './quantity-format.ts';
 import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
 import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
-import { explainKey, explainSyntaxError, explainValue } from './yaml-traps.ts';
+import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
 
 /** Keys and indices from the root: `['timeline', 0, 'impair']`. */
 export type YamlPath = readonly PropertyKey[];

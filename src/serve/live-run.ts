@@ -3,9 +3,9 @@ import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { createEventReader, type LogReader } from '../check/read-log.ts';
-import { readOrDefault } from '../host/absent.ts';
-import type { RunEvent } from '../record/events.ts';
-import type { RunFile } from '../record/run-file.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
 import { evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
 import { readRunFile } from '../runner/run-directory.ts';
 

@@ -1,8 +1,8 @@
 // The thread that reads runs and makes their pages: a log of a million events takes seconds, in which others are served.
 import { parentPort, workerData } from 'node:worker_threads';
-import { ChaosError, errorMessage } from '../errors.ts';
-import type { RenderResponse, ServedPage, RenderRequest } from './document.ts';
-import { ServedPageRenderer } from './page-maker.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import type { RenderResponse, ServedPage, RenderRequest } from './served-page.ts';
+import { ServedPageRenderer } from './page-renderer.ts';
 
 const renderer = new ServedPageRenderer(workerData as string);
 

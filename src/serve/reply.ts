@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { escapeMarkupAndQuotes } from '../report/markup.ts';
-import { PLAIN_POLICY } from './page-policy.ts';
+import { escapeMarkupAndQuotes } from '../report/escape-markup.ts';
+import { PLAIN_POLICY } from './content-security-policy.ts';
 
 const REFRESH = '\n<meta http-equiv="refresh" content="1">';
 

@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { storedPagePolicy, PLAIN_POLICY } from './page-policy.ts';
+import { storedPagePolicy, PLAIN_POLICY } from './content-security-policy.ts';
 import { startReply } from './reply.ts';
 
 /** A page says its policy before anything else. */

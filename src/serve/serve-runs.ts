@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { isIP, type AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
-import { ChaosError, errorMessage } from '../errors.ts';
-import type { ServeListenAddress } from './listen-at.ts';
-import { RenderWorker } from './reader.ts';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import type { ServeListenAddress } from './listen-address.ts';
+import { RenderWorker } from './render-worker.ts';
 import { sendNotice, sendRedirect } from './reply.ts';
 import { parseRequestTarget } from './run-url.ts';
 import { RunSite } from './site.ts';
@@ -13,7 +13,7 @@ import {
   getCookie,
   isAllowedHostHeader,
   tokensEqual,
-} from './visitor.ts';
+} from './auth.ts';
 
 /** Who reads nothing for so long has gone. */
 const IDLE_TIMEOUT_MS = 60_000;

@@ -2,12 +2,12 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRunDirectory } from '../runner/bound/bound-entries.ts';
-import { ServedPageCache } from './fresh-document.ts';
-import { openFileWithin } from './open-below.ts';
-import type { RenderWorker } from './reader.ts';
+import { ServedPageCache } from './page-cache.ts';
+import { openFileWithin } from './open-file-within.ts';
+import type { RenderWorker } from './render-worker.ts';
 import { sendNotice, sendRedirect } from './reply.ts';
 import { toUrlPath, type RequestTarget } from './run-url.ts';
-import { sendServedPage, sendRunEnded } from './send-document.ts';
+import { sendServedPage, sendRunEnded } from './send-page.ts';
 import { sendRunFile } from './send-file.ts';
 import { SERVED_PAGE_FILES, servedContentType } from './served-files.ts';
 

@@ -1,12 +1,12 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-parts.ts';
+import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-start.ts';
 import {
   KEEPALIVED_CONFIG_PATH,
   keepalivedFiles,
   keepalivedPrograms,
   keepalivedService,
-} from './keepalived-parts.ts';
-import { FRR_CONFIG_PATH as FRR, FRR_DAEMONS_PATH } from './frr-speaks.ts';
+} from './keepalived-service.ts';
+import { FRR_CONFIG_PATH as FRR, FRR_DAEMONS_PATH } from './frr-required-daemons.ts';
 import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 

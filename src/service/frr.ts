@@ -1,4 +1,4 @@
-import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-parts.ts';
+import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-start.ts';
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 

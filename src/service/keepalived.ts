@@ -1,4 +1,4 @@
-import { keepalivedFiles, keepalivedPrograms, keepalivedService } from './keepalived-parts.ts';
+import { keepalivedFiles, keepalivedPrograms, keepalivedService } from './keepalived-service.ts';
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 

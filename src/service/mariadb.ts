@@ -1,5 +1,5 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { beforeFirstClient } from './client-lines.ts';
+import { beforeFirstClient } from './first-client-line.ts';
 import type {
   BoundFiles,
   EnvironmentProblem,

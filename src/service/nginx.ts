@@ -1,5 +1,5 @@
-import { nginxPrograms, planNginxStart } from './nginx-parts.ts';
-import { getRepository } from './reference.ts';
+import { nginxPrograms, planNginxStart } from './nginx-start.ts';
+import { getRepository } from './image-reference.ts';
 import type { ImageDefinition } from './service.ts';
 
 const DEFAULT_SERVER = '/etc/nginx/conf.d/default.conf';

@@ -1,6 +1,6 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
 import { bridge, bridgeAddress, listBridgePorts } from './bridge.ts';
-import type { WarningPatterns } from './complaints.ts';
+import type { WarningPatterns } from './log-warnings.ts';
 import type { ImageDefinition, ImageStartPlan } from './service.ts';
 
 const RUN_DIRECTORY = '/run/openvswitch';

@@ -1,5 +1,5 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { beforeFirstClient } from './client-lines.ts';
+import { beforeFirstClient } from './first-client-line.ts';
 import { OPERATOR_SCRIPT, POSTMASTER_FILE, SERVER_SCRIPT } from './postgres-scripts.ts';
 import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 import { splitVariableList } from './variable-list.ts';

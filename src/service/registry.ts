@@ -13,9 +13,9 @@ import { openvswitch } from './openvswitch.ts';
 import { qnetd } from './qnetd.ts';
 import { postgresImage } from './postgres.ts';
 import { redisImage } from './redis.ts';
-import { getRepository } from './reference.ts';
+import { getRepository } from './image-reference.ts';
 import type { ImageDefinition } from './service.ts';
-import { multitool, toolsImage } from './tool-box.ts';
+import { multitool, toolsImage } from './tool-images.ts';
 
 export { sysctlBaseline } from './sysctl.ts';
 

@@ -12,7 +12,7 @@ import {
   OFFICIAL_NAMESAKES,
 } from './public-images.ts';
 import { analyzeRedisCommand, type RedisCommand } from './redis-command.ts';
-import { parseImageRelease, getRepository } from './reference.ts';
+import { parseImageRelease, getRepository } from './image-reference.ts';
 import { findBuiltInImage, images } from './registry.ts';
 import type { ImageDefinition } from './service.ts';
 import { splitVariableList } from './variable-list.ts';

@@ -1,6 +1,6 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
 import type { NodeLevel } from '../lab/lab.ts';
-import type { WarningPatterns } from './complaints.ts';
+import type { WarningPatterns } from './log-warnings.ts';
 
 /**
  * An image of ours: what `image:` in a lab file stands for. Its file tree is made of `packages`, and what `start` says is

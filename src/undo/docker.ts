@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Dockerode from 'dockerode';
-import type { UndoActionOf } from './undo-act.ts';
+import type { UndoActionOf } from './undo-action.ts';
 
 /** Our own, or containerlab's of a lab of ours. */
 const CHAOS_DIRECTORY = /^(clab-)?chaos-./u;

@@ -1,7 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { isAlive, listProcesses, sendSignal, type ProcessInfo } from '../host/processes.ts';
+import {
+  isAlive,
+  listProcesses,
+  sendSignal,
+  type ProcessInfo,
+} from '../linux/process/processes.ts';
 import { formatProcessName } from './processes.ts';
-import type { ProcessRef } from './undo-act.ts';
+import type { ProcessRef } from './undo-action.ts';
 
 /** An engine whose runner is gone ends by itself, and at once. */
 const GRACE_MS = 5000;

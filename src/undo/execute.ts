@@ -1,12 +1,12 @@
-import { removeCgroup } from '../host/control-groups.ts';
+import { removeCgroup } from '../linux/process/cgroups.ts';
 import { restoreContainerState, removeContainers, removeDirectories } from './docker.ts';
-import { restoreFile, restoreTmpfsSize, runUndoCommand } from './in-node.ts';
+import { restoreFile, restoreTmpfsSize, runUndoCommand } from './node-actions.ts';
 import { restoreInterface, removeQdisc, removeTable, restoreRoutes } from './network.ts';
 import { startPrograms } from './programs.ts';
 import { restoreAddressSpaceLimit, resumeProcesses, detachTracers } from './processes.ts';
 import { removeRecords } from './remove-records.ts';
-import type { NodeRef, UndoAction } from './undo-act.ts';
-import type { EngineUndo, UndoNode, UndoContext } from './undo-place.ts';
+import type { NodeRef, UndoAction } from './undo-action.ts';
+import type { EngineUndo, UndoNode, UndoContext } from './undo-context.ts';
 
 /**
  * Do what undoes an act. Gives what people are told then; '' where there is nothing to tell.

@@ -7,8 +7,8 @@ import {
   readFileSync,
   writeSync,
 } from 'node:fs';
-import { tryLock } from '../host/file-lock.ts';
-import { openOwnedFile } from '../host/ownership.ts';
+import { tryLock } from '../linux/fs/file-lock.ts';
+import { openOwnedFile } from '../linux/fs/ownership.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { errorMessage } from '../errors.ts';
-import type { UndoAction } from './undo-act.ts';
-import { KeyedMutex } from './turns.ts';
-import { isRestartAction } from './started-again.ts';
-import { UndoTimeoutError, withUndoTimeout } from './within-budget.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
+import type { UndoAction } from './undo-action.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
+import { isRestartAction } from './restart-tracker.ts';
+import { UndoTimeoutError, withUndoTimeout } from './undo-timeout.ts';
 
 /** Who asked for the end of a run (follow-sandbox.ts) waits 20 s for it, and undoing is to have its share of them. */
 const ACTION_WAIT_TIMEOUT_MS = 10_000;

@@ -1,10 +1,10 @@
-import { NetlinkError, withNetlink, type NetlinkSocket } from '../host/netlink-socket.ts';
-import { NftError, Nftables } from '../host/nftables.ts';
-import { deleteQdisc } from '../host/qdisc.ts';
-import { decodeLink, dumpLinks, setLinkUp, setQueueLength } from '../host/rtnetlink-link.ts';
+import { NetlinkError, withNetlink, type NetlinkSocket } from '../linux/netlink/socket.ts';
+import { NftError, Nftables } from '../linux/nftables/nftables.ts';
+import { deleteQdisc } from '../linux/rtnetlink/qdisc.ts';
+import { decodeLink, dumpLinks, setLinkUp, setQueueLength } from '../linux/rtnetlink/link.ts';
 import { restoreNetwork } from './network-state/restore.ts';
-import type { UndoActionOf } from './undo-act.ts';
-import type { UndoNode } from './undo-place.ts';
+import type { UndoActionOf } from './undo-action.ts';
+import type { UndoNode } from './undo-context.ts';
 
 type NodeNetworkAccess = Pick<UndoNode, 'name' | 'inNet'>;
 

@@ -10,9 +10,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { readOrDefault } from '../host/absent.ts';
-import { readArgv, isAlive, readProcess, sendSignal } from '../host/processes.ts';
-import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-act.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { readArgv, isAlive, readProcess, sendSignal } from '../linux/process/processes.ts';
+import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-action.ts';
 
 const DETACH_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 2;

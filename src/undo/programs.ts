@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { markKilled } from '../host/kill-tree.ts';
+import { markKilled } from '../linux/process/kill-tree.ts';
 import {
   readArgv,
   descendants,
@@ -10,12 +10,12 @@ import {
   processesInNetns,
   sendSignal,
   type ProcessInfo,
-} from '../host/processes.ts';
-import { execOrThrow } from './in-node.ts';
+} from '../linux/process/processes.ts';
+import { execOrThrow } from './node-actions.ts';
 import { formatProcessName } from './processes.ts';
 import type { SavedProgram } from './saved-program.ts';
-import type { ProgramRef, UndoActionOf } from './undo-act.ts';
-import type { EngineUndo, UndoNode } from './undo-place.ts';
+import type { ProgramRef, UndoActionOf } from './undo-action.ts';
+import type { EngineUndo, UndoNode } from './undo-context.ts';
 
 /** TASK_COMM_LEN without its NUL, proc(5) */
 const COMM_CHARS = 15;

@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../errors.ts';
-import { toSocketAddress } from '../host/socket-address.ts';
-import { waitUntilConnected, connectTcpFrom } from '../host/stream-socket.ts';
-import { databaseKinds } from '../store/registry.ts';
-import type { DatabaseAdapter, DatabaseSession } from '../store/store.ts';
-import type { UndoActionOf } from './undo-act.ts';
-import type { UndoNode, UndoContext } from './undo-place.ts';
+import { errorMessage } from '../errors/chaos-error.ts';
+import { toSocketAddress } from '../linux/socket/socket-address.ts';
+import { waitUntilConnected, connectTcpFrom } from '../linux/socket/tcp-socket.ts';
+import { databaseKinds } from '../database/registry.ts';
+import type { DatabaseAdapter, DatabaseSession } from '../database/database.ts';
+import type { UndoActionOf } from './undo-action.ts';
+import type { UndoNode, UndoContext } from './undo-context.ts';
 
 /** Replicas need a while to hear of it. A step of the journal has 20 s. */
 const TOTAL_TIMEOUT_MS = 15_000;

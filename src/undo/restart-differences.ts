@@ -1,8 +1,8 @@
-import { readStatField, readStatusField } from '../host/process-details.ts';
-import { isAlive } from '../host/processes.ts';
+import { readStatField, readStatusField } from '../linux/process/process-details.ts';
+import { isAlive } from '../linux/process/processes.ts';
 import { findProgramInstances } from './programs.ts';
 import type { SavedProgram } from './saved-program.ts';
-import type { UndoNode } from './undo-place.ts';
+import type { UndoNode } from './undo-context.ts';
 
 const STAT_NICE = 19;
 

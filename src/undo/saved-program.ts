@@ -1,20 +1,20 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
-import { readOrDefault } from '../host/absent.ts';
-import { resolveInRoot } from '../host/path-in-root.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { resolveInRoot } from '../linux/fs/resolve-in-root.ts';
 import {
   readProcFile,
   readProcLink,
   readStatField,
   readStatusField,
-} from '../host/process-details.ts';
+} from '../linux/process/process-details.ts';
 import {
   listAncestors,
   readArgv,
   processesSharingNetns,
   type ProcessInfo,
-} from '../host/processes.ts';
-import type { ProgramRef } from './undo-act.ts';
+} from '../linux/process/processes.ts';
+import type { ProgramRef } from './undo-action.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /** Keys of the auxiliary vector, getauxval(3). */

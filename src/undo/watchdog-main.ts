@@ -1,5 +1,5 @@
-import { readActiveRun } from './acting-runs.ts';
-import { cleanUpAbandonedRun } from './undo-run.ts';
+import { readActiveRun } from './active-runs.ts';
+import { cleanUpAbandonedRun } from './clean-up-abandoned.ts';
 
 /**
  * The program `watchdog-main.js <file of the run>`: waits until the one who holds its standard input lets go of it, by

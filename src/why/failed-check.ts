@@ -1,7 +1,7 @@
 import type { CheckResult, RunResult } from '../check/result.ts';
-import { formatCount, formatList } from '../check/words.ts';
-import { ChaosError } from '../errors.ts';
-import { suggestName } from '../scenario/near-name.ts';
+import { formatCount, formatList } from '../check/format.ts';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
 
 /**
  * The check that somebody asks about.

@@ -1,9 +1,9 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../collections/group-by.ts';
 import type { CheckResult } from '../check/result.ts';
 import type { RunTimes } from '../check/run-times.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
-import type { RunEvent } from '../record/events.ts';
-import type { StepBoundaryEvent } from '../record/step-events.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { StepBoundaryEvent } from '../events/step-events.ts';
 
 /** An edge that came later than this after its moment waited for a signal that is known only afterwards. */
 const ON_TIME_NS = 1e6;

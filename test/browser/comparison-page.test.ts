@@ -6,7 +6,7 @@ import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { compareRuns } from '../../src/history/compare.ts';
 import { renderComparisonHtml } from '../../src/history/comparison-page/comparison-html.ts';
 import type { RunEntry } from '../../src/history/run-entry.ts';
-import { makeSampleHistory } from '../unit/history/made-history.ts';
+import { makeSampleHistory } from '../unit/history/sample-history.ts';
 import { startChromium } from './chromium.ts';
 import { findOverflowingElements } from './overflowing-elements.ts';
 

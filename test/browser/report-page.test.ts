@@ -9,7 +9,7 @@ import { readEvents } from '../../src/check/read-log.ts';
 import type { PageAssets } from '../../src/report/html/html-page.ts';
 import type { PageLine } from '../../src/report/html/page-data.ts';
 import { reportRenderers, evaluateLogs, renderReports } from '../../src/report/render-reports.ts';
-import { renderRunTableHtml, buildRunTable } from '../../src/report/table.ts';
+import { renderRunTableHtml, buildRunTable } from '../../src/report/run-table.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
 import { splitBrainEvents } from '../unit/ledger/split-brain.ts';

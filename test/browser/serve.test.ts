@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { lockRunDirectory } from '../../src/runner/run-directory.ts';
 import { runInProcess } from '../cli/chaos.ts';
-import { ServeProcess, writeLogs, writeRun } from '../cli/serving.ts';
+import { ServeProcess, writeLogs, writeRun } from '../cli/serve-process.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
 

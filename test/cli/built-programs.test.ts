@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { distDirectory } from '../../src/kernel/places.ts';
+import { distDirectory } from '../../src/kernel/package-paths.ts';
 
 const PROGRAMS = ['cli/dispatch.js', 'engine/engine-main.js', 'undo/watchdog-main.js'];
 

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { writeTemplate } from '../../src/cli/init/template.ts';
-import { packageRoot } from '../../src/kernel/places.ts';
+import { packageRoot } from '../../src/kernel/package-paths.ts';
 import { bundledScenarios } from '../../src/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../src/runner/read/read-plan.ts';
 import { useTempDirectory } from '../scratch.ts';

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInProcess } from './chaos.ts';
-import { ServeProcess, writeRun } from './serving.ts';
+import { ServeProcess, writeRun } from './serve-process.ts';
 
 describe('chaos serve', function () {
   this.timeout(60_000);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { getSignalName } from '../../src/observe/direction.ts';
+import { getSignalName } from '../../src/observe/signal-preference.ts';
 
 /** Every signal declares which of its values are better, in a form that fits its type. */
 export function checkDirections(kind, specs) {

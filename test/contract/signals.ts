@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { SignalSpec } from '../../src/observe/observer.ts';
-import { DIAGRAM_STYLES, type DiagramSignal } from '../../src/observe/shown.ts';
+import { DIAGRAM_STYLES, type DiagramSignal } from '../../src/observe/diagram-signals.ts';
 import type { Topology } from '../../src/lab/topology.ts';
 
 const UNITS: Readonly<Record<string, readonly string[] | RegExp>> = {

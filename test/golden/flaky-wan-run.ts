@@ -5,8 +5,8 @@ import type {
   PlannedStep,
   PlannedWindow,
 } from '../../src/plan/plan.ts';
-import type { HostEvent, RunEvent, RunEventBody, SignalType } from '../../src/record/events.ts';
-import type { RunFile } from '../../src/record/run-file.ts';
+import type { HostEvent, RunEvent, RunEventBody, SignalType } from '../../src/events/events.ts';
+import type { RunFile } from '../../src/events/run-file.ts';
 import type { SignalValue } from '../../src/scenario/expression/ast.ts';
 
 /**

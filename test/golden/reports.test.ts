@@ -5,9 +5,9 @@ import {
   renderRunTableMarkdown,
   buildRunTable,
   renderRunTableText,
-} from '../../src/report/table.ts';
+} from '../../src/report/run-table.ts';
 import { renderTerminalDetails } from '../../src/report/terminal-details.ts';
-import { renderTerminalHeader, renderTerminalSummary } from '../../src/report/terminal.ts';
+import { renderTerminalHeader, renderTerminalSummary } from '../../src/report/terminal-summary.ts';
 import { flakyWanRun } from './flaky-wan-run.ts';
 import { assertGolden } from './golden.ts';
 

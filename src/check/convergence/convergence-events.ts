@@ -1,6 +1,6 @@
-import { groupBy } from '../../group-by.ts';
-import type { RunEvent } from '../../record/events.ts';
-import type { Span } from '../truth.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import type { RunEvent } from '../../events/events.ts';
+import type { Span } from '../value-intervals.ts';
 
 /** RFC 6413: what has converged stays so for at least this long (the sustained convergence validation time). */
 export const SUSTAINED_NS = 5e9;

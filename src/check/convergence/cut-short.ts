@@ -1,4 +1,4 @@
-import type { Span } from '../truth.ts';
+import type { Span } from '../value-intervals.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 
 /** Changes that go on for longer than this without a quiet period are an oscillation. */

@@ -1,7 +1,7 @@
-import { coveringPrefixes } from '../../ip-prefix.ts';
+import { coveringPrefixes } from '../../net/ip-prefix.ts';
 import type { CheckContext } from '../check-context.ts';
 import { valueAt } from '../signal-history.ts';
-import { spansWhere, getSignalIntervals, type Span } from '../truth.ts';
+import { spansWhere, getSignalIntervals, type Span } from '../value-intervals.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 import { isCutShort } from './cut-short.ts';
 import {

@@ -1,9 +1,9 @@
-import { partitionPoint } from '../../first-where.ts';
-import { groupBy } from '../../group-by.ts';
+import { partitionPoint } from '../../collections/partition-point.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { RunEvent } from '../../record/events.ts';
-import type { RoutingStage } from '../../record/routing-events.ts';
-import type { Span } from '../truth.ts';
+import type { RunEvent } from '../../events/events.ts';
+import type { RoutingStage } from '../../events/routing-events.ts';
+import type { Span } from '../value-intervals.ts';
 import { findConvergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
 
 type RoutingLogEvent<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;

@@ -1,4 +1,4 @@
-import { longestNs, totalNs, type Span } from '../truth.ts';
+import { longestNs, totalNs, type Span } from '../value-intervals.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 
 /** A flow that loses more than this is as good as dead. */

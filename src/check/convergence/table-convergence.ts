@@ -1,7 +1,7 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import type { CheckContext } from '../check-context.ts';
 import { valueAt } from '../signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type Span } from '../truth.ts';
+import { spansWhere, getSignalIntervals, totalNs, type Span } from '../value-intervals.ts';
 import { SUSTAINED_NS, type ConvergenceEvent } from './convergence-events.ts';
 import { isCutShort } from './cut-short.ts';
 import type { ConvergenceOutcome } from './flow-convergence.ts';

@@ -1,23 +1,23 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatCount } from '../../check/words.ts';
-import { ChaosError } from '../../errors.ts';
-import { readOrDefault } from '../../host/absent.ts';
+import { formatCount } from '../../check/format.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { JobRunSpec } from '../../remote/calls.ts';
-import type { LabHostConnection } from '../../remote/home/connection.ts';
-import { DetachedJob } from '../../remote/home/detached-job.ts';
+import type { LabHostConnection } from '../../remote/client/connection.ts';
+import { DetachedJob } from '../../remote/client/detached-job.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
-import type { PlannedRun } from '../../runner/read/cells.ts';
+import type { PlannedRun } from '../../runner/read/planned-runs.ts';
 import type { OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
-import { RESULT_OPTIONS, type PlannedRunNote } from '../run/detach.ts';
-import type { RejectedScenario } from '../run/not-run.ts';
-import { removeStaleJunit, runBatch } from '../run/run-asked.ts';
+import { RESULT_OPTIONS, type PlannedRunNote } from '../run/batch/detach.ts';
+import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
+import { removeStaleJunit, runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
-import { prepareSummary } from '../run/summary-of-all.ts';
-import { prepareJunit } from '../run/tell-outcomes.ts';
+import { prepareSummary } from '../run/output/markdown-summary.ts';
+import { prepareJunit } from '../run/output/report-outcomes.ts';
 
 const OPTION_NAMES = [...RESULT_OPTIONS, 'quiet'] as const;
 const options = Object.fromEntries(OPTION_NAMES.map((name) => [name, runOptions[name]])) as Pick<

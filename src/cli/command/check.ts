@@ -1,11 +1,11 @@
-import { toSafeJson } from '../../errors.ts';
-import { renderTerminalHeader } from '../../report/terminal.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
+import { renderTerminalHeader } from '../../report/terminal-summary.ts';
 import { combineExitCodes } from '../exit-code.ts';
 import { defineCommand } from '../command.ts';
-import { evaluateRunDirectory } from '../../runner/judge.ts';
+import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
 import { exitCodeForOutcome } from '../exit-code.ts';
 import { join } from 'node:path';
-import { printReport } from '../run/say-report.ts';
+import { printReport } from '../run/output/print-report.ts';
 
 export const command = defineCommand({
   name: 'check',

@@ -1,6 +1,6 @@
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { isLocked } from '../../host/file-lock.ts';
+import { isLocked } from '../../linux/fs/file-lock.ts';
 import { scratchLockPath, listScratchDirectories, sweepScratch } from '../../remote/scratch.ts';
 import { listHeldLabs, removeStaleLab } from '../../runner/held-lab/lab-directory.ts';
 import { findDeadRuns, undoDeadRun, describePendingUndo } from '../lab/undo-dead-runs.ts';

@@ -1,20 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { ChaosError, toSafeJson } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { compareRuns } from '../../history/compare.ts';
 import type { ComparedScenario, RunComparison } from '../../history/comparison.ts';
 import { findAbsentRuns, type RunSet } from '../../history/gate.ts';
 import { variantKey } from '../../history/latest-results.ts';
 import { findChangedInputs } from '../../runner/changed-inputs.ts';
-import { renderComparisonText } from '../../history/compare-text.ts';
+import { renderComparisonText } from '../../history/format-comparison.ts';
 import {
   renderComparisonHtml,
   type ComparedLocation,
 } from '../../history/comparison-page/comparison-html.ts';
-import { makeDirectory } from '../../host/make-directory.ts';
-import { readPageAssets } from '../../runner/judge.ts';
+import { makeDirectory } from '../../linux/fs/make-directory.ts';
+import { readPageAssets } from '../../runner/evaluate-run-directory.ts';
 import { defineCommand } from '../command.ts';
-import { parseRunSelector, selectRuns, parseTolerance } from '../runs-to-compare.ts';
+import { parseRunSelector, selectRuns, parseTolerance } from '../select-runs.ts';
 
 export const command = defineCommand({
   name: 'compare',

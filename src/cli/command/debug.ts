@@ -1,9 +1,9 @@
-import { formatShellCommand } from '../../report/figures.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
 import { toPrintableLine } from '../../report/paint.ts';
 import { checkNodeExists, chooseDefaultNode } from '../../runner/debug/choose-node.ts';
 import { readDebugTarget, withHeldReplay } from '../../runner/debug/debug-run.ts';
 import { defineCommand } from '../command.ts';
-import { formatDebugSummary, formatDebugMoment } from '../debug-lines.ts';
+import { formatDebugSummary, formatDebugMoment } from '../debug-output.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 import { findRun } from '../open/find-report.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';

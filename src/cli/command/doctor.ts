@@ -1,12 +1,12 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
 import { defineCommand } from '../command.ts';
-import { runRemoteCommand } from '../errand.ts';
-import { runDoctor } from '../examine.ts';
+import { runRemoteCommand } from '../remote-command.ts';
+import { runDoctor } from '../run-doctor.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
-import { findScenarios } from '../run/find-scenarios.ts';
+import { findScenarios } from '../run/batch/find-scenarios.ts';
 
 export const command = defineCommand({
   name: 'doctor',

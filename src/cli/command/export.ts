@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { exportRun } from '../../archive/export-run.ts';
 import { formatArchiveSize } from '../../archive/format.ts';
-import { formatShellCommand } from '../../report/figures.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';

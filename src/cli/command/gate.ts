@@ -1,9 +1,9 @@
-import { ChaosError, toSafeJson } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { evaluateGate, type GateResult } from '../../history/gate.ts';
-import { formatComparedSets, renderGateText } from '../../history/gate-text.ts';
+import { formatComparedSets, renderGateText } from '../../history/format-gate.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
-import { selectRuns, parseTolerance } from '../runs-to-compare.ts';
+import { selectRuns, parseTolerance } from '../select-runs.ts';
 
 export const command = defineCommand({
   name: 'gate',

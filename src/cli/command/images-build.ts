@@ -34,7 +34,7 @@ export const command = defineCommand({
   ],
   onLabHost: 'whole',
   async run({ names = [], release = DEFAULT_RELEASE }, io) {
-    const { ensureBuiltInImages: ensureTrees } = await import('../../image/ensure.ts');
+    const { ensureBuiltInImages: ensureTrees } = await import('../../image/ensure-images.ts');
     const imageNames = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);
     const images = await withImages(io, (options) => ensureTrees(imageNames, options));
     for (const { name, layers } of images) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);

@@ -21,7 +21,7 @@ export const command = defineCommand({
     ],
   ],
   async run({ file, names = [] }, io) {
-    const { exportImages } = await import('../../image/manage.ts');
+    const { exportImages } = await import('../../image/manage-images.ts');
     await withImages(io, (options) => exportImages(file, names, options));
     return 0;
   },

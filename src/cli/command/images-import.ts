@@ -28,7 +28,7 @@ export const command = defineCommand({
     ],
   ],
   async run({ file, as }, io) {
-    const { importImages } = await import('../../image/manage.ts');
+    const { importImages } = await import('../../image/manage-images.ts');
     await withImages(io, (options) => importImages(file, as, options));
     return 0;
   },

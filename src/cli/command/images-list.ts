@@ -10,7 +10,7 @@ export const command = defineCommand({
   examples: [],
   onLabHost: 'whole',
   async run({ json }, io) {
-    const { listStoredImages: listTrees } = await import('../../image/manage.ts');
+    const { listStoredImages: listTrees } = await import('../../image/manage-images.ts');
     const images = listTrees(io.env);
     if (json) {
       const list = images.map(({ manifest: tree, store }) => ({ ...tree, store }));

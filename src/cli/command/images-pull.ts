@@ -23,7 +23,7 @@ export const command = defineCommand({
   ],
   onLabHost: 'whole',
   async run({ references }, io) {
-    const { pullImages } = await import('../../image/manage.ts');
+    const { pullImages } = await import('../../image/manage-images.ts');
     await withImages(io, (options) => pullImages(references, options));
     return 0;
   },

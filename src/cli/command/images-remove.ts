@@ -9,7 +9,7 @@ export const command = defineCommand({
   examples: [['chaos images remove frr@trixie', 'remove the trixie build of frr']],
   onLabHost: 'whole',
   async run({ names }, io) {
-    const { removeImages } = await import('../../image/manage.ts');
+    const { removeImages } = await import('../../image/manage-images.ts');
     await withImages(io, (options) => removeImages(names, options));
     return 0;
   },

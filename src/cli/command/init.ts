@@ -1,14 +1,14 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
-import { readOrDefault } from '../../host/absent.ts';
-import { formatShellCommand } from '../../report/figures.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
 import {
   bundledScenarios,
   hasYamlExtension,
   shortName,
 } from '../../runner/read/named-scenarios.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { loadBundledTemplate } from '../init/bundled-template.ts';

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { KERNEL_SERIES, requireSeries } from '../../kernel/series.ts';
 import { defineCommand } from '../command.ts';
-import { createBuildProgress } from '../build-bar.ts';
-import { formatFallbackNotice, formatEmbeddedKernel } from '../kernel-text.ts';
+import { createBuildProgress } from '../build-progress.ts';
+import { formatFallbackNotice, formatEmbeddedKernel } from '../format-kernel.ts';
 
 export const command = defineCommand({
   name: 'build',

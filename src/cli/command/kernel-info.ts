@@ -1,6 +1,6 @@
-import { ChaosError, toSafeJson } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { formatFallbackNotice, formatEmbeddedKernel } from '../kernel-text.ts';
+import { formatFallbackNotice, formatEmbeddedKernel } from '../format-kernel.ts';
 
 export const command = defineCommand({
   name: 'info',

@@ -1,4 +1,4 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { GRAPH_FORMATS, formatGraph } from '../lab/graph-text.ts';
+import { GRAPH_FORMATS, formatGraph } from '../lab/format-graph.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 
 export const command = defineCommand({

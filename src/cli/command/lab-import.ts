@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { readDocument } from '../../lab/clab/read-topology.ts';
 import { writeDocument } from '../../lab/clab/write-document.ts';
 import { defineCommand } from '../command.ts';

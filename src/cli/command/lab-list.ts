@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { toSafeJson } from '../../errors.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import type { LabNodeState } from '../../record/lab-control.ts';
+import type { LabNodeState } from '../../events/lab-control.ts';
 import type { Io } from '../io.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
 import { listHeldLabs, type HeldLab } from '../../runner/held-lab/lab-directory.ts';

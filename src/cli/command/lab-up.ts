@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { runRemoteCommand } from '../errand.ts';
+import { runRemoteCommand } from '../remote-command.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { createLabRunRequest } from '../../runner/held-lab/prepare-lab.ts';
-import { runLabUp } from '../lab/bring-up.ts';
+import { runLabUp } from '../lab/run-lab-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';
 import {

@@ -1,7 +1,7 @@
-import { ChaosError, toSafeJson } from '../../errors.ts';
+import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
-import type { ListItem } from '../list/listed.ts';
+import type { ListItem } from '../list/list-item.ts';
 import { formatTableRows } from '../table.ts';
 
 const CATEGORIES = [

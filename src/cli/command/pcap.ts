@@ -1,21 +1,21 @@
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
-import { exists } from '../../host/absent.ts';
-import { FRAMES_FILE } from '../../host/frame-file.ts';
-import type { RunFile } from '../../record/run-file.ts';
-import { evaluateRunDirectory } from '../../runner/judge.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
+import type { RunFile } from '../../events/run-file.ts';
+import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
 import { replayForFrames } from '../../runner/replay-for-frames.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import { writePcapng, type PcapRequest } from '../../runner/write-pcapng.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
-import { startProgress } from '../run/progress.ts';
-import { checkWritable } from '../run/writable-file.ts';
+import { startProgress } from '../run/progress/progress.ts';
+import { checkWritable } from '../run/output/check-writable.ts';
 
 /** What led to a moment, and what came of it. */
 const CONTEXT_NS = 3e9;

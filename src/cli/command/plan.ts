@@ -1,6 +1,6 @@
-import { toSafeJson } from '../../errors.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
-import { resolveScenario } from '../named-scenario.ts';
+import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';

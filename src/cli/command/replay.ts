@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
-import { ChaosError } from '../../errors.ts';
-import { exists } from '../../host/absent.ts';
-import type { RunFile } from '../../record/run-file.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import type { RunFile } from '../../events/run-file.ts';
 import { isFile } from '../../runner/archive-signature.ts';
 import type { RunProgress } from '../../runner/caller.ts';
 import { describeReplayDifferences } from '../../runner/compare-logs.ts';
@@ -11,8 +11,8 @@ import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
-import { updateDashboard } from '../run/index-of-all.ts';
-import { startProgress } from '../run/progress.ts';
+import { updateDashboard } from '../run/output/update-dashboard.ts';
+import { startProgress } from '../run/progress/progress.ts';
 import { checkTrusted, replayExportedRun, printReplayResult } from '../run/replay-exported-run.ts';
 
 export const command = defineCommand({

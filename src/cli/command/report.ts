@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
-import { exists } from '../../host/absent.ts';
-import { makeDirectory } from '../../host/make-directory.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { isFile } from '../../runner/archive-signature.ts';
-import { evaluateRunDirectory, writeReports } from '../../runner/judge.ts';
+import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-directory.ts';
 import { readHistory } from '../../runner/read-history.ts';
-import { writeDashboard } from '../../runner/write-index.ts';
+import { writeDashboard } from '../../runner/write-dashboard.ts';
 
 /** Not a run itself, but a place where runs are. */
 function isDirectoryOfRuns(directory: string): boolean {

@@ -1,18 +1,18 @@
-import { ChaosError } from '../../errors.ts';
-import type { LabHost } from '../../remote/home/lab-host.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { LabHost } from '../../remote/client/lab-host.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
-import { planBatch } from '../run/asked-cells.ts';
-import { checkDetach, detach } from '../run/detach.ts';
+import { planBatch } from '../run/batch/plan-batch.ts';
+import { checkDetach, detach } from '../run/batch/detach.ts';
 import { checkHoldOptions } from '../run/hold-options.ts';
-import { planLastFailed } from '../run/last-failed.ts';
-import { runBatch } from '../run/run-asked.ts';
+import { planLastFailed } from '../run/batch/last-failed.ts';
+import { runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
-import { prepareSummary } from '../run/summary-of-all.ts';
-import { prepareJunit } from '../run/tell-outcomes.ts';
-import { printError } from '../say-error.ts';
+import { prepareSummary } from '../run/output/markdown-summary.ts';
+import { prepareJunit } from '../run/output/report-outcomes.ts';
+import { printError } from '../print-error.ts';
 
 export const command = defineCommand({
   name: 'run',

@@ -1,4 +1,4 @@
-import { toSafeJson } from '../../errors.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 
 const SCHEMAS = ['scenario', 'report'] as const;

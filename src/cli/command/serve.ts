@@ -1,11 +1,11 @@
 import { accessSync, constants, statSync } from 'node:fs';
-import { ChaosError } from '../../errors.ts';
-import { exists } from '../../host/absent.ts';
-import { toFileError } from '../../host/file-error.ts';
-import { parseServeListenAddress } from '../../serve/listen-at.ts';
-import { isWorldReadableDirectory } from '../../serve/others-may-read.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { toFileError } from '../../linux/fs/file-error.ts';
+import { parseServeListenAddress } from '../../serve/listen-address.ts';
+import { isWorldReadableDirectory } from '../../serve/world-readable.ts';
 import { serveRuns } from '../../serve/serve-runs.ts';
-import { generateServeToken } from '../../serve/visitor.ts';
+import { generateServeToken } from '../../serve/auth.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { ProcessSignals } from '../process-signals.ts';

@@ -6,15 +6,15 @@ import { isLabFile } from '../lab/lab-or-scenario.ts';
 import { readLab } from '../../runner/read/read-lab.ts';
 import { mergeEqualNotices, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { findPitfalls } from '../../plan/traps.ts';
+import { findPitfalls } from '../../plan/pitfalls.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepOptions } from '../../scenario/sweep.ts';
 import { checkFaultNeeds } from '../../runner/check-faults.ts';
-import { findScenarios } from '../run/find-scenarios.ts';
+import { findScenarios } from '../run/batch/find-scenarios.ts';
 import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
 import { setOption, driverOption, imageOption, parseAssignments } from '../run/run-settings.ts';
-import { printError } from '../say-error.ts';
+import { printError } from '../print-error.ts';
 
 export const command = defineCommand({
   name: 'validate',

@@ -1,12 +1,16 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { toSafeJson } from '../../errors.ts';
+import { toSafeJson } from '../../errors/chaos-error.ts';
 import { toPrintableLine } from '../../report/paint.ts';
 import { explainFailure, type FailureExplanation } from '../../runner/explain-failure.ts';
 import { readFailure, type StoredFailure } from '../../runner/read/failure.ts';
 import { localRunner } from '../../runner/run.ts';
 import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
-import { TRIAL_OUTCOME_LABELS, formatTrialTally, formatTrialName } from '../../why/finding-text.ts';
+import {
+  TRIAL_OUTCOME_LABELS,
+  formatTrialTally,
+  formatTrialName,
+} from '../../why/format-finding.ts';
 import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';

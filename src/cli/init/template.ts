@@ -10,9 +10,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ChaosError, toSafeJson } from '../../errors.ts';
-import { readOrDefault } from '../../host/absent.ts';
-import { makeDirectory } from '../../host/make-directory.ts';
+import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { makeDirectory } from '../../linux/fs/make-directory.ts';
 import { scenarioJsonSchema } from '../../plan/scenario-json-schema.ts';
 
 const SCHEMA_FILE = 'chaos.schema.json';

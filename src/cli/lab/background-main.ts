@@ -1,6 +1,6 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { createProcessIo } from '../io.ts';
-import { printError } from '../say-error.ts';
+import { printError } from '../print-error.ts';
 import { holdInForeground } from './hold-in-foreground.ts';
 
 /** The program of `chaos lab up -d`: holds the lab in the directory that is its only argument. */

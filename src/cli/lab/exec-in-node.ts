@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { findHeldLab } from '../../runner/held-lab/lab-directory.ts';
 import { connectToLab, type LabConnection } from '../../runner/held-lab/lab-client.ts';
-import type { LabHost } from '../../remote/home/lab-host.ts';
+import type { LabHost } from '../../remote/client/lab-host.ts';
 import type { Io } from '../io.ts';
 
 export interface ExecInNodeOptions {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readLab, readUserFile, type LoadedLab } from '../../runner/read/read-lab.ts';
 import type { Io } from '../io.ts';
-import { resolveScenario } from '../named-scenario.ts';
+import { resolveScenario } from '../resolve-scenario.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';

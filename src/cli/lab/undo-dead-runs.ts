@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { isRunActive, type ActiveRun } from '../../undo/acting-runs.ts';
-import { readRemainingSteps } from '../../undo/replay.ts';
-import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../undo/undo-run.ts';
+import { isRunActive, type ActiveRun } from '../../undo/active-runs.ts';
+import { readRemainingSteps } from '../../undo/replay-journal.ts';
+import { UNDO_JOURNAL_FILE, cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
 import type { Io } from '../io.ts';
 import { openUndoRegistry } from '../../runner/run-directory.ts';
 

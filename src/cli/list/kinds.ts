@@ -3,7 +3,7 @@ import { faultKinds } from '../../fault/registry.ts';
 import { observerKinds } from '../../observe/registry.ts';
 import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
-import { parameterSchema, type ListItem } from './listed.ts';
+import { parameterSchema, type ListItem } from './list-item.ts';
 
 /** Straight from the registries: what is listed is what works. */
 export function listFaults(): ListItem[] {

@@ -1,9 +1,9 @@
 import { listSignals } from '../../observe/signals.ts';
-import { formatElapsedMs } from '../duration-text.ts';
+import { formatElapsedMs } from '../format-time.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
 import type { Io } from '../io.ts';
-import { resolveScenario } from '../named-scenario.ts';
-import type { ListItem } from './listed.ts';
+import { resolveScenario } from '../resolve-scenario.ts';
+import type { ListItem } from './list-item.ts';
 
 /** The signals of one scenario: what its checks and measures can name. */
 export async function listScenarioSignals(file: string, io: Io): Promise<ListItem[]> {

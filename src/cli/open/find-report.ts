@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { RunEntry } from '../../history/run-entry.ts';
-import { exists, readOrDefault } from '../../host/absent.ts';
-import { formatShellCommand } from '../../report/figures.ts';
+import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
 import { isRunDirectory } from '../../runner/bound/bound-entries.ts';
 import { findHistory } from '../../runner/read-history.ts';
 import { isRunDirectoryLocked } from '../../runner/run-directory.ts';

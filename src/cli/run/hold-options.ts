@@ -1,7 +1,7 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { findPauseTimeNs } from '../../plan/pause-time.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { getTimeReferenceHint } from '../../plan/time-text.ts';
+import { getTimeReferenceHint } from '../../plan/time-reference.ts';
 import type { RunSettings } from './run-settings.ts';
 
 export type HoldSettings = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;

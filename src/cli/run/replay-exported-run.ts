@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { replayArchive } from '../../archive/replay-archive.ts';
 import { requireArchive } from '../../archive/unpack.ts';
 import { UnpackedArchive } from '../../archive/unpacked-archive.ts';
-import { ChaosError } from '../../errors.ts';
-import { formatShellCommand } from '../../report/figures.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
 import {
   createUniqueDirectory,
   readRunFile,
@@ -13,7 +13,7 @@ import {
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
-import { updateDashboard } from './index-of-all.ts';
+import { updateDashboard } from './output/update-dashboard.ts';
 
 interface ArchiveReplayOptions {
   readonly out?: string | undefined;

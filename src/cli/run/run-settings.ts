@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { OptionSpec, OptionSpecs, OptionValues } from '../arguments.ts';
 
 export const wholeNumber = z

@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { readOrDefault } from '../../host/absent.ts';
-import { getBackgroundOutput } from '../../host/background-output.ts';
-import { resolveInRoot } from '../../host/path-in-root.ts';
-import { readProcLink } from '../../host/process-details.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { getBackgroundOutput } from '../../linux/process/background-output.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+import { readProcLink } from '../../linux/process/process-details.ts';
 
 const TAIL_BYTES = 4096;
 const MAX_LINES = 5;

@@ -4,7 +4,7 @@ import {
   readProcLink,
   readStatField,
   readStatusField,
-} from '../../host/process-details.ts';
+} from '../../linux/process/process-details.ts';
 import {
   isAlive,
   lastPid,
@@ -12,10 +12,10 @@ import {
   processesBetween,
   readProcess,
   type ProcessInfo,
-} from '../../host/processes.ts';
+} from '../../linux/process/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
-import type { ProgramRole } from '../../record/exit-events.ts';
+import type { ProgramRole } from '../../events/exit-events.ts';
 import { findOutputSources, type OutputSource } from './last-output.ts';
 
 /** SIGINT and SIGQUIT in a signal mask of /proc/<pid>/status. */

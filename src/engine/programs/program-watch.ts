@@ -1,11 +1,16 @@
 import { join } from 'node:path';
-import { crashSignal, type ExitStatus } from '../../exit-status.ts';
-import { ExitMonitor, type MonitoredExit } from '../../host/exit-monitor.ts';
-import { wasKilled } from '../../host/kill-tree.ts';
-import { isAlive, isExiting, readProcess, type ProcessInfo } from '../../host/processes.ts';
+import { crashSignal, type ExitStatus } from '../../errors/exit-status.ts';
+import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
+import { wasKilled } from '../../linux/process/kill-tree.ts';
+import {
+  isAlive,
+  isExiting,
+  readProcess,
+  type ProcessInfo,
+} from '../../linux/process/processes.ts';
 import type { LabEvent, StartedLab, StartedNode } from '../../lab/lab.ts';
 import { COMMAND_SERVICE } from '../../lab/node-command.ts';
-import { formatProgramExit, type ProgramExited } from '../../record/exit-events.ts';
+import { formatProgramExit, type ProgramExited } from '../../events/exit-events.ts';
 import { readLastOutputLines, logFileSource, type OutputSource } from './last-output.ts';
 import { ProgramFinder, type FoundProgram } from './program-finder.ts';
 

@@ -1,9 +1,9 @@
 import { parseFaultName } from '../../fault/fault-name.ts';
-import type { NodeChange, TimelineBoundary } from './edges.ts';
+import type { NodeChange, TimelineBoundary } from './boundaries.ts';
 import type { PlannedCondition, PlannedGuard, PlannedStep } from '../../plan/plan.ts';
 import { ConditionWatch } from './condition-watch.ts';
 import { areAllConditionsTrue, getConditionStates } from '../conditions.ts';
-import type { ConditionState } from '../../record/events.ts';
+import type { ConditionState } from '../../events/events.ts';
 import { placeSteps, MIN_STEP_NS } from './place-steps.ts';
 import type { PlacedStep, TimelinePlacement, SkippedStepInfo, GuardStop } from './place-steps.ts';
 import type { SignalBoard } from '../signal-board.ts';

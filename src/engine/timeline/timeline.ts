@@ -1,25 +1,25 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { computeBoundaries } from './edges.ts';
+import { computeBoundaries } from './boundaries.ts';
 import type { StartedLab } from '../../lab/lab.ts';
 import type { ControlFrame } from '../../observe/decode/frame.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
 import { getPauseTimeNs } from '../../plan/pause-time.ts';
-import { getObservationEndNs } from '../../plan/watch-until.ts';
-import type { LinkNamespace, LinkNamespaceReport } from '../../wire/room.ts';
-import { VerificationCollector } from './dose-book.ts';
-import { BoundarySender, warmUpDesiredStates } from './edge-sender.ts';
+import { getObservationEndNs } from '../../plan/observation-end.ts';
+import type { LinkNamespace, LinkNamespaceReport } from '../../wire/link-namespace.ts';
+import { VerificationCollector } from './verification-collector.ts';
+import { BoundarySender, warmUpDesiredStates } from './boundary-sender.ts';
 import type { EventLog } from '../event-log.ts';
-import { ReactionMonitor } from './heeding.ts';
+import { ReactionMonitor } from './reaction-monitor.ts';
 import { guardSignals } from '../../observe/signals.ts';
 import { StepTracker } from './step-tracker.ts';
-import { NodeChangeRunner } from './node-acts.ts';
+import { NodeChangeRunner } from './node-change-runner.ts';
 import type { NodeFaultInjector } from '../node-faults.ts';
-import { ActionRunner } from './operator-acts.ts';
+import { ActionRunner } from './action-runner.ts';
 import { toPlannedNs, shiftByPause, toActualNs, type TimelinePause } from './pause.ts';
 import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
-import type { EngineFile } from '../../record/engine-file.ts';
+import type { EngineFile } from '../../events/engine-file.ts';
 import type { SignalBoard } from '../signal-board.ts';
-import { TimelineRecorder } from './timeline-record.ts';
+import { TimelineRecorder } from './timeline-recorder.ts';
 
 export interface TimelinePlayerContext {
   readonly file: EngineFile;

@@ -16,5 +16,5 @@ export const adminDown: NodeFaultKind<Record<string, never>> = {
   example: 'admin-down: { end: "leaf1:eth1" }',
   knownBy: 'chaos reads the interface state at the start and at the end of the fault',
   describe: () => 'interface shut down in the node',
-  load: async () => (await import('./admin-down-run.ts')).injectAdminDown,
+  load: async () => (await import('./admin-down-runtime.ts')).injectAdminDown,
 };

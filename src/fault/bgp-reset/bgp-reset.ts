@@ -25,5 +25,5 @@ export const bgpReset: NodeFaultKind<BgpResetParams> = {
     'the daemon must report that every established session went down. If no session was established, the run is inconclusive',
   describe: ({ neighbor }) => (neighbor === '*' ? 'all sessions' : `the session with ${neighbor}`),
   services: () => [['bgpd', 'bird']],
-  load: async () => (await import('./bgp-reset-run.ts')).injectBgpReset,
+  load: async () => (await import('./bgp-reset-runtime.ts')).injectBgpReset,
 };

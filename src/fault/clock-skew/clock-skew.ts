@@ -50,7 +50,7 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   },
   environmentOf: (params, service) => (params.service === service ? skewEnvironment(service) : {}),
   needs: () => [{ path: faketimeLibraryPath(), package: 'libfaketime', inNode: true }],
-  load: async () => (await import('./clock-skew-run.ts')).injectClockSkew,
+  load: async () => (await import('./clock-skew-runtime.ts')).injectClockSkew,
 };
 
 /** The one for programs with threads, where Debian puts it: /usr/lib/<multiarch triplet>/faketime */

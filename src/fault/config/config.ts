@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import { nodePathSchema } from '../node/path-in-node.ts';
 
@@ -76,5 +76,5 @@ export const config: NodeFaultKind<ConfigParams> = {
     ...(reload === undefined ? [] : [reload]),
     ...(vtysh === undefined ? [] : ['zebra']),
   ],
-  load: async () => (await import('./config-run.ts')).injectConfig,
+  load: async () => (await import('./config-runtime.ts')).injectConfig,
 };

@@ -34,5 +34,5 @@ export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
     return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${periodLabel}`;
   },
   services: ({ service }) => (service === undefined ? [] : [service]),
-  load: async () => (await import('./cpu-pressure-run.ts')).injectCpuPressure,
+  load: async () => (await import('./cpu-pressure-runtime.ts')).injectCpuPressure,
 };

@@ -29,5 +29,5 @@ export const diskFull: NodeFaultKind<DiskFullParams> = {
     driver === 'attach'
       ? 'is not supported, because the containers of an existing lab share one filesystem'
       : undefined,
-  load: async () => (await import('./disk-full-run.ts')).injectDiskFull,
+  load: async () => (await import('./disk-full-runtime.ts')).injectDiskFull,
 };

@@ -32,5 +32,5 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   needs: () => [
     { path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] },
   ],
-  load: async () => (await import('./disk-slow-run.ts')).injectDiskSlow,
+  load: async () => (await import('./disk-slow-runtime.ts')).injectDiskSlow,
 };

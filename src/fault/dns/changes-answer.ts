@@ -1,4 +1,4 @@
-import { addressBytes } from '../../ip-address.ts';
+import { addressBytes } from '../../net/ip-address.ts';
 import {
   readAnswerData,
   RCODE,

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import { duration, formatQuantity } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
@@ -89,5 +89,5 @@ export const dns: NodeFaultKind<DnsFaultParams> = {
     }
   },
   refuse: validateParams,
-  load: async () => (await import('./dns-run.ts')).injectDns,
+  load: async () => (await import('./dns-runtime.ts')).injectDns,
 };

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import { formatQuantity, ratio } from '../../scenario/units.ts';
-import type { FrameClass } from '../../want/want.ts';
+import type { FrameClass } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import {
   describeFrameClass,

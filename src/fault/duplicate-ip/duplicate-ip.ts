@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { normalizeMac } from '../../mac-address.ts';
+import { normalizeMac } from '../../net/mac-address.ts';
 import { duration } from '../../scenario/units.ts';
-import type { CraftedFrame } from '../../want/want.ts';
+import type { CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../wire/frames/arp.ts';
 import { buildNeighborAdvert } from '../wire/frames/neighbor-advert.ts';
@@ -47,7 +47,7 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   heeded: {
     ignored:
       'no node accepted the announcement: no other node has the address in its ARP cache, or the entry is static',
-    load: async () => (await import('./duplicate-ip-run.ts')).verifyDuplicateIp,
+    load: async () => (await import('./duplicate-ip-runtime.ts')).verifyDuplicateIp,
   },
   asks: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
   wants: (params, at, fault) => {

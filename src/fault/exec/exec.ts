@@ -27,5 +27,5 @@ export const exec: NodeFaultKind<ExecParams> = {
   undo: [ip, link, set, eth1, mtu, '1500']`,
   knownBy: 'chaos checks the exit code. It does not verify what the command changed',
   describe: ({ argv }) => argv.join(' '),
-  load: async () => (await import('./exec-run.ts')).injectExec,
+  load: async () => (await import('./exec-runtime.ts')).injectExec,
 };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { bitRate, count, duration, formatQuantity, ratio } from '../../scenario/units.ts';
-import type { FrameClass, Impairment } from '../../want/want.ts';
+import type { FrameClass, Impairment } from '../../desired-state/desired-effect.ts';
 import { frameMatchSchema } from '../wire/frame-class.ts';
 import { LOSS_CORRELATION_MESSAGE, lossSchema, type ImpairLoss } from './loss.ts';
 import { impairProfiles } from './profiles.ts';

@@ -1,5 +1,9 @@
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../want/want.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import type {
+  ExpectedEffect,
+  WireDirection,
+  DesiredEffect,
+} from '../../desired-state/desired-effect.ts';
 import type { FaultPhase, FaultSpan, ResolvedFaultParams, FaultResolveContext } from '../fault.ts';
 import type { ImpairParams } from './impair-schema.ts';
 import {

@@ -1,12 +1,17 @@
 import { formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
-import type { ExpectedEffect, Impairment, WireDirection, DesiredEffect } from '../../want/want.ts';
+import type {
+  ExpectedEffect,
+  Impairment,
+  WireDirection,
+  DesiredEffect,
+} from '../../desired-state/desired-effect.ts';
 import { generateBursts } from './burst.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { ExpandedFaultInput, WireFaultKind } from '../fault.ts';
 import { describeFrameClass, isEmptyFrameClass } from '../wire/frame-class.ts';
 import { impairSchema, type ImpairParams } from './impair-schema.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import { impairProfiles } from './profiles.ts';
 import {
   traceExpectedEffects,

@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import { duration, formatQuantity, ratio } from '../../scenario/units.ts';
-import type { FourStateLoss, GilbertElliott, LossDependence } from '../../want/want.ts';
+import type {
+  FourStateLoss,
+  GilbertElliott,
+  LossDependence,
+} from '../../desired-state/desired-effect.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 
 /** How frames get lost. Each kind is another question; `docs` of impair say which is which. */

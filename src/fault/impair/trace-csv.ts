@@ -1,12 +1,12 @@
-import { ChaosError } from '../../errors.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import { findCanonicalUnit } from '../../scenario/quantity-text.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import { findCanonicalUnit } from '../../scenario/quantity-format.ts';
 import { formatQuantity, parseQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
-import { detectDecimalMark, parseCsvNumber } from './trace-figure.ts';
-import type { DecimalMark, CsvNumber } from './trace-figure.ts';
-import { parseCsvTable } from './trace-table.ts';
-import type { CsvCell, CsvTable } from './trace-table.ts';
+import { detectDecimalMark, parseCsvNumber } from './csv-number.ts';
+import type { DecimalMark, CsvNumber } from './csv-number.ts';
+import { parseCsvTable } from './csv-table.ts';
+import type { CsvCell, CsvTable } from './csv-table.ts';
 import type { TraceRow } from './trace.ts';
 
 /** Something is wrong in the file. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
-import type { Impairment } from '../../want/want.ts';
+import type { Impairment } from '../../desired-state/desired-effect.ts';
 import type { FaultSpan } from '../fault.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 

@@ -54,5 +54,5 @@ export const kill: NodeFaultKind<KillParams> = {
     `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', no restart'}`,
   refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
-  load: async () => (await import('./kill-run.ts')).injectKill,
+  load: async () => (await import('./kill-runtime.ts')).injectKill,
 };

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { endpointName, isBridge, type Topology, type TopologyLink } from '../../lab/topology.ts';
-import { rejectUnknownName, type ParamRejection } from '../../scenario/refusal.ts';
+import { rejectUnknownName, type ParamRejection } from '../../scenario/rejection.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { WireDirection } from '../../want/want.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, WireFaultKind } from '../fault.ts';
-import { validateLoopRates, findRingLinks } from '../wire/layer-two.ts';
+import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 export interface LoopParams {
   readonly join?: readonly [string, string];

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { normalizeMac } from '../../mac-address.ts';
+import { normalizeMac } from '../../net/mac-address.ts';
 import { endpointName } from '../../lab/topology.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import { duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
@@ -46,7 +46,7 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
   heeded: {
     ignored:
       'the MAC address did not move: it was already on that port, learning is off on the port, or the node is not a switch',
-    load: async () => (await import('./mac-flapping-run.ts')).verifyMacFlapping,
+    load: async () => (await import('./mac-flapping-runtime.ts')).verifyMacFlapping,
   },
   asks: ({ everyNs }) => expectedSendRate(everyNs),
   wants: ({ of, everyNs }, at, fault) => {

@@ -33,5 +33,5 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   needs: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],
-  load: async () => (await import('./memory-pressure-run.ts')).injectMemoryPressure,
+  load: async () => (await import('./memory-pressure-runtime.ts')).injectMemoryPressure,
 };

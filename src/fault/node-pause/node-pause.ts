@@ -16,5 +16,5 @@ export const nodePause: NodeFaultKind<Record<string, never>> = {
   // its kernel would go on answering and forwarding: on its wires it is silent
   asks: () => [{ quantity: 'cut' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
-  load: async () => (await import('./node-pause-run.ts')).injectNodePause,
+  load: async () => (await import('./node-pause-runtime.ts')).injectNodePause,
 };

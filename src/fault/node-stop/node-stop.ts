@@ -19,5 +19,5 @@ export const nodeStop: NodeFaultKind<Record<string, never>> = {
     driver === 'attach'
       ? 'is not supported, because a restarted container loses its links and chaos did not create the links of this lab. Use node-pause instead'
       : undefined,
-  load: async () => (await import('./node-stop-run.ts')).injectNodeStop,
+  load: async () => (await import('./node-stop-runtime.ts')).injectNodeStop,
 };

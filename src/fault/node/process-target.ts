@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 
 /** Which processes of a node: of one of its daemons, or by name. */
 export interface ProcessTarget {

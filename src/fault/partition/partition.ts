@@ -1,6 +1,10 @@
 import { z } from 'zod';
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../want/want.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import type {
+  ExpectedEffect,
+  WireDirection,
+  DesiredEffect,
+} from '../../desired-state/desired-effect.ts';
 import type { ResolvedFaultParams, FaultResolveContext, WireFaultKind } from '../fault.ts';
 import {
   isolateSides,
@@ -11,7 +15,7 @@ import {
   shuffleNodes,
 } from './partition-sides.ts';
 import type { BlockedSenders, PartitionShape } from './partition-sides.ts';
-import { findPartitionCuts, type PartitionCut } from './partition-wires.ts';
+import { findPartitionCuts, type PartitionCut } from './partition-links.ts';
 
 export interface PartitionParams {
   readonly groups?: readonly (readonly string[])[];

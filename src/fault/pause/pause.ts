@@ -21,5 +21,5 @@ export const pause: NodeFaultKind<ProcessTarget> = {
   describe: (params) => `${formatProcessTarget(params)} paused`,
   refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
-  load: async () => (await import('./pause-run.ts')).injectPause,
+  load: async () => (await import('./pause-runtime.ts')).injectPause,
 };

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { formatQuantity, ratio } from '../../scenario/units.ts';
-import { REJECT_REPLIES } from '../../want/want.ts';
-import type { FrameClass, ProtocolClass, RejectReply } from '../../want/want.ts';
+import { REJECT_REPLIES } from '../../desired-state/desired-effect.ts';
+import type { FrameClass, ProtocolClass, RejectReply } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import {
   describeFrameClass,

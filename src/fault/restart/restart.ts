@@ -18,5 +18,5 @@ export const restart: NodeFaultKind<RestartParams> = {
   knownBy: 'chaos checks that the old process exits and that the new process becomes ready',
   describe: ({ service }) => `${service} is restarted`,
   services: ({ service }) => [service],
-  load: async () => (await import('./restart-run.ts')).injectRestart,
+  load: async () => (await import('./restart-runtime.ts')).injectRestart,
 };

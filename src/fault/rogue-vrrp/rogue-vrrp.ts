@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { getIpFamily } from '../../ip-address.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
 import { count, duration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { PASSWORD_BYTES, buildVrrpAdvert, type VrrpAdvert } from '../wire/frames/vrrp.ts';
@@ -99,7 +99,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
       'the VRRP master did not step down: it discards advertisements with a different version, interval, authentication or address list',
     unheard:
       'no VRRP router with this VRID was seen on the LAN: check the VRID, the link and the IP version',
-    load: async () => (await import('./rogue-vrrp-run.ts')).verifyRogueVrrp,
+    load: async () => (await import('./rogue-vrrp-runtime.ts')).verifyRogueVrrp,
   },
   asks: ({ intervalNs }) => expectedSendRate(intervalNs),
   wants: (params, at, fault) => [

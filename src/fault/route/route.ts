@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { toHostAddress, toNetworkPrefix } from '../../ip-prefix.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import { toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
 const anyPrefix = z.union([z.cidrv4(), z.cidrv6()]);
@@ -59,5 +59,5 @@ export const route: NodeFaultKind<RouteParams> = {
         : `leaks ${leak}`,
   refuse: validateParams,
   services: ({ leak }) => (leak === undefined ? [] : ['bgpd']),
-  load: async () => (await import('./route-run.ts')).injectRoute,
+  load: async () => (await import('./route-runtime.ts')).injectRoute,
 };

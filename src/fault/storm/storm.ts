@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
-import { STORM_SOURCE, type CraftedFrame } from '../../want/want.ts';
+import { STORM_SOURCE, type CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../wire/frames/arp.ts';
 import {
@@ -10,7 +10,7 @@ import {
   MAX_ETHERNET_FRAME_BYTES,
   MIN_ETHERNET_FRAME_BYTES,
 } from '../wire/frames/ethernet.ts';
-import { validateLoopRates, findRingLinks } from '../wire/layer-two.ts';
+import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
 
@@ -72,7 +72,7 @@ export const storm: WireFaultKind<StormParams> = {
   }),
   heeded: {
     ignored: 'the storm did not spread, because spanning tree blocked the port where it entered',
-    load: async () => (await import('./storm-run.ts')).verifyStorm,
+    load: async () => (await import('./storm-runtime.ts')).verifyStorm,
   },
   asks: ({ perSecond }) => [{ quantity: 'sent', perSecond }],
   wants: (params, { link, direction }, fault) => [

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { normalizeMac } from '../../mac-address.ts';
+import { normalizeMac } from '../../net/mac-address.ts';
 import { count, duration, formatQuantity } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildConfigBpdu, type ConfigBpdu } from '../wire/frames/bpdu.ts';
@@ -89,7 +89,7 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
     ignored:
       'the switch kept its root bridge: that root has a better bridge ID, or the port has a guard enabled',
     unheard: 'no switch in the lab runs spanning tree',
-    load: async () => (await import('./superior-bpdu-run.ts')).verifySuperiorBpdu,
+    load: async () => (await import('./superior-bpdu-runtime.ts')).verifySuperiorBpdu,
   },
   asks: ({ helloNs }) => expectedSendRate(helloNs),
   wants: (params, at, fault) => [

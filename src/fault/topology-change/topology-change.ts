@@ -33,7 +33,7 @@ export const topologyChange: WireFaultKind<TopologyChangeParams> = {
     ignored:
       'the switch ignored the notifications: it accepts them only on a designated port, not on a port toward the root',
     unheard: 'no switch in the lab runs spanning tree',
-    load: async () => (await import('./topology-change-run.ts')).verifyTopologyChange,
+    load: async () => (await import('./topology-change-runtime.ts')).verifyTopologyChange,
   },
   asks: ({ everyNs }) => expectedSendRate(everyNs),
   wants: ({ everyNs }, at, fault) => [

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import { count, formatQuantity, size } from '../../scenario/units.ts';
 import {
   isArp,
@@ -7,7 +7,7 @@ import {
   type FlowClass,
   type FrameClass,
   type ProtocolClass,
-} from '../../want/want.ts';
+} from '../../desired-state/desired-effect.ts';
 import { textOrMap } from './text-or-map.ts';
 
 const protocol: z.ZodType<ProtocolClass> = z

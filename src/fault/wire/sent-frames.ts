@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { macToBytes, normalizeMac } from '../../mac-address.ts';
+import { macToBytes, normalizeMac } from '../../net/mac-address.ts';
 import { formatQuantity } from '../../scenario/units.ts';
 import type {
   ExpectedEffect,
   CraftedFrame,
   WireDirection,
   DesiredEffect,
-} from '../../want/want.ts';
+} from '../../desired-state/desired-effect.ts';
 
 /** Frames that a fault says over and over, all alike. */
 export interface RepeatedFrames {

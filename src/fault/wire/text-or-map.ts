@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isMap } from '../../scenario/is-map.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
 
 /**
  * A value that is written either as text (`loss: 30%`) or as a map (`loss: {burst: ...}`). zod's own union would say

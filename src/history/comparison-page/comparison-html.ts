@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import { formatCount, formatPercent } from '../../check/words.ts';
-import { escapeMarkupAndQuotes as text } from '../../report/markup.ts';
-import { sanitizeStrings } from '../../report/visible-texts.ts';
+import { formatCount, formatPercent } from '../../check/format.ts';
+import { escapeMarkupAndQuotes as text } from '../../report/escape-markup.ts';
+import { sanitizeStrings } from '../../report/sanitize-strings.ts';
 import type {
   ComparedMeasure,
   ComparedRuns,
   ComparedScenario,
   RunComparison,
 } from '../comparison.ts';
-import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../compare-text.ts';
+import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../format-comparison.ts';
 import {
   formatSignedDifference,
   formatCheckChange,
@@ -26,8 +26,8 @@ import {
   classifyMeasureChange,
   type ClassifiedResults,
   type ChangeDirection,
-} from '../compare-words.ts';
-import { renderDotPlot } from './spread-picture.ts';
+} from '../comparison-summary.ts';
+import { renderDotPlot } from './dot-plot.ts';
 
 /** What was compared, for people, and where its runs are from the page: '../monday'. */
 export interface ComparedLocation {

@@ -1,13 +1,13 @@
 import { signal, type Signal } from '@preact/signals';
-import { formatCount } from '../../check/words.ts';
-import { groupBy } from '../../group-by.ts';
+import { formatCount } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import { getRunState, type BoardCell } from '../board.ts';
-import { currentFilter, formatFilterHash } from './address.ts';
+import { currentFilter, formatFilterHash } from './filter-state.ts';
 import { dashboard, presentStates } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
-import { visibleBatches, visibleRows, type VisibleRow } from './shown.ts';
+import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 import { describeBoardCell, rowHref } from './summary.tsx';
-import { formatBatchName, formatBatchDay, formatRowName, STATE_LABELS } from './words.ts';
+import { formatBatchName, formatBatchDay, formatRowName, STATE_LABELS } from './labels.ts';
 
 /** Rows that are drawn at once; others follow when somebody asks for them. */
 const INITIAL_ROWS = 60;

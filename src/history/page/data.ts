@@ -1,5 +1,5 @@
 import { computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import {
   buildBoard,
   getRunState,
@@ -8,7 +8,7 @@ import {
   type BoardState,
 } from '../board.ts';
 import { latestCells, type DashboardData } from '../dashboard-data.ts';
-import { unpackRuns, type DashboardRun } from '../packed.ts';
+import { unpackRuns, type DashboardRun } from '../packed-history.ts';
 
 const element = document.getElementById('data');
 const packed: Signal<DashboardData> = signal(parseEmbeddedData());

@@ -5,9 +5,9 @@ import {
   NO_PARAMETERS,
   applyFilter,
   replaceFilter,
-} from './address.ts';
+} from './filter-state.ts';
 import { dashboard, presentStates } from './data.ts';
-import { formatBatchName, STATE_LABELS } from './words.ts';
+import { formatBatchName, STATE_LABELS } from './labels.ts';
 
 const RANGES = [7, 30, 100];
 

@@ -1,17 +1,17 @@
 import { signal, type Signal } from '@preact/signals';
-import { formatCount, formatList } from '../../check/words.ts';
-import { formatMeasure } from '../../report/figures.ts';
+import { formatCount, formatList } from '../../check/format.ts';
+import { formatMeasure } from '../../report/format-values.ts';
 import type { TrendChange } from '../trends.ts';
-import { formatInputChange, inputLabel } from '../what-changed.ts';
-import { currentFilter } from './address.ts';
+import { formatInputChange, inputLabel } from '../input-changes.ts';
+import { currentFilter } from './filter-state.ts';
 import { dashboard } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
-import { visibleBatches, visibleRows, type VisibleRow } from './shown.ts';
+import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 import { rowHref } from './summary.tsx';
-import { SeedSpread, TrendChart } from './trend-picture.tsx';
+import { SeedSpread, TrendChart } from './trend-chart.tsx';
 import { TrendTable } from './trend-table.tsx';
-import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './trends-shown.ts';
-import { formatBatchName, formatRowName } from './words.ts';
+import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
+import { formatBatchName, formatRowName } from './labels.ts';
 
 /** Sets of parameters whose figures are drawn at once. */
 const ROWS_PER_PAGE = 3;

@@ -1,15 +1,15 @@
 import { signal, useSignal, type Signal } from '@preact/signals';
-import { formatCount } from '../../check/words.ts';
-import { groupBy } from '../../group-by.ts';
-import { formatMs } from '../../report/figures.ts';
+import { formatCount } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { formatMs } from '../../report/format-values.ts';
 import { getRunState } from '../board.ts';
-import { encodePathAsUrl, type DashboardRun } from '../packed.ts';
+import { encodePathAsUrl, type DashboardRun } from '../packed-history.ts';
 import { groupRuns, type RunGroup } from '../run-groups.ts';
-import { currentFilter } from './address.ts';
+import { currentFilter } from './filter-state.ts';
 import { dashboard, dashboardRuns } from './data.ts';
-import { visibleBatches, visibleRuns } from './shown.ts';
+import { visibleBatches, visibleRuns } from './filtered-data.ts';
 import { describeDashboardRun } from './summary.tsx';
-import { formatBatchName, formatRowName, formatShortDateTime, STATE_LABELS } from './words.ts';
+import { formatBatchName, formatRowName, formatShortDateTime, STATE_LABELS } from './labels.ts';
 
 const INITIAL_ROWS = 40;
 const rowLimit: Signal<number> = signal(INITIAL_ROWS);

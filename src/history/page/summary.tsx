@@ -1,4 +1,4 @@
-import { formatCount, formatList, toSentence } from '../../check/words.ts';
+import { formatCount, formatList, toSentence } from '../../check/format.ts';
 import {
   getRowStatus,
   getRunState,
@@ -7,11 +7,11 @@ import {
   type RowStatusKind,
 } from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
-import type { DashboardRun, DashboardRow } from '../packed.ts';
-import { currentFilter, formatFilterHash, NO_PARAMETERS } from './address.ts';
+import type { DashboardRun, DashboardRow } from '../packed-history.ts';
+import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
 import { boardCells, dashboard, latestCellByRow, dashboardRuns as allRuns } from './data.ts';
-import { visibleBatches, visibleRows } from './shown.ts';
-import { formatBatchName, formatBatchDateTime, formatRowName, STATE_LABELS } from './words.ts';
+import { visibleBatches, visibleRows } from './filtered-data.ts';
+import { formatBatchName, formatBatchDateTime, formatRowName, STATE_LABELS } from './labels.ts';
 
 /** What somebody wants to know first: of a night, or of the scenario that was chosen. */
 export function DashboardSummary() {

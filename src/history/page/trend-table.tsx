@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
-import { formatMeasure } from '../../report/figures.ts';
-import type { MeasureTrend } from './trends-shown.ts';
-import { formatBatchName } from './words.ts';
+import { formatMeasure } from '../../report/format-values.ts';
+import type { MeasureTrend } from './visible-trends.ts';
+import { formatBatchName } from './labels.ts';
 
 const COLUMNS = ['Median', 'Lowest', 'Highest', 'Runs'];
 

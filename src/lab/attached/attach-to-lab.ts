@@ -1,15 +1,15 @@
-import { ChaosError } from '../../errors.ts';
-import { processesInNetns } from '../../host/processes.ts';
-import { TC_ROOT, classId } from '../../host/qdisc.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { processesInNetns } from '../../linux/process/processes.ts';
+import { TC_ROOT, classId } from '../../linux/rtnetlink/qdisc.ts';
 import { createDockerClient } from '../../undo/docker.ts';
-import { toNodeRef } from '../../undo/mark.ts';
+import { toNodeRef } from '../../undo/refs.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
 import { ContainerEvents } from '../containerlab/container-events.ts';
 import { ContainerNode } from '../containerlab/container-node.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
 import { endpointName, type AttachedLab, type Topology } from '../topology.ts';
-import { requireInterface } from '../../wire/links/take-pairs.ts';
-import { TREE_HANDLE } from '../../wire/queue/tree.ts';
+import { requireInterface } from '../../wire/links/adopt-veth-pairs.ts';
+import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import { AttachedService } from './attached-service.ts';
 

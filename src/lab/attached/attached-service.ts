@@ -1,8 +1,8 @@
-import { processesInNetns, readProcess, type ProcessInfo } from '../../host/processes.ts';
-import { toNodeRef } from '../../undo/mark.ts';
+import { processesInNetns, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
+import { toNodeRef } from '../../undo/refs.ts';
 import { formatCannotRestart, buildProgramStartCommand } from '../../undo/programs.ts';
 import { saveProgram, type SavedProgram } from '../../undo/saved-program.ts';
-import type { UndoAction } from '../../undo/undo-act.ts';
+import type { UndoAction } from '../../undo/undo-action.ts';
 import type { NodeService } from '../lab.ts';
 import type { ContainerNode } from '../containerlab/container-node.ts';
 

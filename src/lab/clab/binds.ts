@@ -1,5 +1,5 @@
 import { basename, posix, resolve } from 'node:path';
-import type { LocatedString } from './definition.ts';
+import type { LocatedString } from './node-definition.ts';
 import type { LabFile } from './lab-file.ts';
 import type { TopologyBind } from '../topology.ts';
 

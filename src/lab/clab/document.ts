@@ -1,6 +1,6 @@
 import type { YamlMapping, YamlNode, YamlScalar } from '../../scenario/yaml-node.ts';
-import { parseGoBoolean, parseGoInteger, parseGoNumber } from './go-number.ts';
-import { labFields } from './keys.ts';
+import { parseGoBoolean, parseGoInteger, parseGoNumber } from './go-scalars.ts';
+import { labFields } from './lab-fields.ts';
 import { getElementShape, getShapeFields } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 

@@ -1,5 +1,5 @@
-import type { LocatedString } from './definition.ts';
-import type { InheritedNode } from './inherit.ts';
+import type { LocatedString } from './node-definition.ts';
+import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 import { UnclosedQuoteError, splitCommand } from './shlex.ts';
 

@@ -1,5 +1,5 @@
 import type { ForeignImageSettings } from '../topology.ts';
-import type { InheritedNode } from './inherit.ts';
+import type { InheritedNode } from './inherited-node.ts';
 
 const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
 

@@ -3,7 +3,7 @@ import { isMap } from '../../scenario/is-map.ts';
 import { bitRate, count } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LabFile } from './lab-file.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-text.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
 
 /** What `vars: {chaos: {…}}` of a link says; stock containerlab carries `vars` along and ignores them. */
 export interface ChaosVars {

@@ -1,15 +1,15 @@
 import { isMap } from '../../scenario/is-map.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { IgnoredSetting, TopologyEndpoint, TopologyLink } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
 import { readChaosVars } from './link-vars.ts';
-import { EndpointReader } from './link-end.ts';
-import type { LinkNodes } from './link-end.ts';
+import { EndpointReader } from './endpoint-reader.ts';
+import type { LinkNodes } from './endpoint-reader.ts';
 import { OneEndedLinks } from './one-ended-link.ts';
 import type { ExternalLan, ParsedLooseEnd, OneEndedLink } from './one-ended-link.ts';
 import { parseLinkType, linkTypes } from './shape.ts';
-import { checkStrictly } from './strict.ts';
+import { checkStrictly } from './strict-check.ts';
 
 /** containerlab's default for links between nodes */
 export const DEFAULT_MTU = 9500;

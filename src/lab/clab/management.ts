@@ -1,7 +1,7 @@
 import type { ManagementInterface } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
 import { deriveMac } from './mac.ts';
-import type { ParsedNode } from './node.ts';
+import type { ParsedNode } from './read-node.ts';
 
 /** containerlab's own; the first address is the bridge's */
 const DEFAULT_SUBNET = '172.20.20.0/24';

@@ -1,4 +1,4 @@
-import type { SourcePosition } from '../../errors.ts';
+import type { SourcePosition } from '../../errors/chaos-error.ts';
 
 /** A text that was made from another one, and where each of its characters came from. */
 export interface MappedText {

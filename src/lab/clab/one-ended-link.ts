@@ -2,7 +2,7 @@ import { isMap } from '../../scenario/is-map.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { IgnoredSetting, TopologyEndpoint } from '../topology.ts';
 import type { LabFile } from './lab-file.ts';
-import type { EndpointReader } from './link-end.ts';
+import type { EndpointReader } from './endpoint-reader.ts';
 import type { ChaosVars } from './link-vars.ts';
 import type { LinkType } from './shape.ts';
 

@@ -1,7 +1,7 @@
 import { isMap } from '../../scenario/is-map.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { InheritedNode } from './inherit.ts';
+import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 
 /** Names of Debian's packages; undefined where nobody has read the archive's lists. */

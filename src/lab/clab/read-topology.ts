@@ -1,21 +1,21 @@
 import { dirname, resolve } from 'node:path';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import { rejectForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { endpointName, isBridge } from '../topology.ts';
 import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import type { LabDocument } from './document.ts';
-import { InheritedNode } from './inherit.ts';
+import { InheritedNode } from './inherited-node.ts';
 import { altNameCommands } from './interface-name.ts';
 import { LabFile } from './lab-file.ts';
 import { readLinks } from './links.ts';
 import type { ParsedLinks } from './links.ts';
-import { readNode } from './node.ts';
-import type { ParsedNode } from './node.ts';
+import { readNode } from './read-node.ts';
+import type { ParsedNode } from './read-node.ts';
 import type { PackageNames } from './packages.ts';
 import { readManagement } from './management.ts';
 import { createLanSwitch } from './lan-switch.ts';
-import { checkLabShape, checkLinkShape } from './strict.ts';
+import { checkLabShape, checkLinkShape } from './strict-check.ts';
 import type { Environment } from './substitute.ts';
 import type { TemplateValue } from './template-functions.ts';
 

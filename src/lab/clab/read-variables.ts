@@ -1,7 +1,7 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { YamlNode } from '../../scenario/yaml-node.ts';
 import { readYaml } from '../../scenario/yaml.ts';
-import { parseGoNumber } from './go-number.ts';
+import { parseGoNumber } from './go-scalars.ts';
 import type { TemplateValue } from './template-functions.ts';
 
 /**

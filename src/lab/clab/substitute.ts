@@ -1,5 +1,5 @@
-import { ChaosError } from '../../errors.ts';
-import type { SourcePosition } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { SourcePosition } from '../../errors/chaos-error.ts';
 import { TextLines, MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
 import { lexVariables } from './substitute-lexer.ts';

@@ -1,4 +1,4 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { TextLines, MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
 import {
@@ -8,14 +8,14 @@ import {
   templateFunctions,
 } from './template-functions.ts';
 import type { TemplateValue } from './template-functions.ts';
-import { parseTemplate } from './template-tree.ts';
+import { parseTemplate } from './template-parser.ts';
 import type {
   TemplateCommand,
   TemplateOperand,
   TemplatePipeline,
   TemplateNode,
-} from './template-tree.ts';
-import { TemplateError } from './template-words.ts';
+} from './template-parser.ts';
+import { TemplateError } from './template-lexer.ts';
 
 /**
  * Render a lab file as the Go template that containerlab takes every file for: variables, fields of the variables file,

@@ -1,6 +1,6 @@
-import type { Problem } from '../../errors.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import { isImageReference, getRepository } from '../../service/reference.ts';
+import type { Problem } from '../../errors/chaos-error.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import { isImageReference, getRepository } from '../../service/image-reference.ts';
 import { listKnownImageNames, images } from '../../service/registry.ts';
 import { RELEASES } from '../../service/release.ts';
 

@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ChaosError } from '../../errors.ts';
-import { userCacheDirectory } from '../../host/cache-directory.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { userCacheDirectory } from '../../linux/paths/cache-directory.ts';
 
 /** XDG_CACHE_HOME, and what Go itself wants (PATH, HOME, GOPROXY, ...). */
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -1,13 +1,13 @@
 import { mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { removeCgroup } from '../../host/control-groups.ts';
-import { libc } from '../../host/libc.ts';
+import { removeCgroup } from '../../linux/process/cgroups.ts';
+import { libc } from '../../linux/syscall/libc.ts';
 import type { ContainerImagesRequest } from './container-images.ts';
-import { isolateNewEntries, coverWithOverlay } from './cover.ts';
+import { isolateNewEntries, coverWithOverlay } from './cover-mounts.ts';
 import { writeImageArchive } from './image-archive.ts';
 import { loadImages } from './load-images.ts';
-import { startPrivateDocker } from './own-docker.ts';
+import { startPrivateDocker } from './private-docker.ts';
 
 /**
  * The program inside the sandbox of src/runner/docker/container-images.ts: `node build-images-main.js <order>`. A line of standard

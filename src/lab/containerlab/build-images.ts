@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { ChaosError } from '../../errors.ts';
-import { withSystemPath } from '../../host/system-path.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { withSystemPath } from '../../linux/paths/system-path.ts';
 import type { ContainerImagesRequest } from './container-images.ts';
 
 const PACKAGE_BY_PROGRAM = {

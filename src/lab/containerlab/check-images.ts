@@ -1,9 +1,9 @@
 import type Docker from 'dockerode';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { TopologyNode } from '../topology.ts';
 import { imageSetBuildCommand, listContainerImages } from './image-sets.ts';
 import type { LabDocker } from './lab-docker.ts';
-import { dockerImageName } from './lab-document.ts';
+import { dockerImageName } from './deploy-document.ts';
 
 /**
  * Before anything is deployed: what the daemon has not is never pulled, but where the lab file asks for it.

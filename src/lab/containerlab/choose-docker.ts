@@ -1,5 +1,5 @@
-import { ChaosError } from '../../errors.ts';
-import type { DockerLocationName } from './docker-place.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { DockerLocationName } from './docker-location.ts';
 
 export interface DockerRequest {
   readonly docker: 'own' | 'host' | 'auto';

@@ -1,8 +1,8 @@
 import { makeLooseEnds } from '../loose-end.ts';
 import { images } from '../../service/registry.ts';
-import type { WireSpec } from '../../wire/room.ts';
+import type { WireSpec } from '../../wire/link-namespace.ts';
 import type { LabContext } from '../lab.ts';
-import { startNodeServices } from '../serve-node.ts';
+import { startNodeServices } from '../start-node.ts';
 import { toSysctlNode, hasSysctl, isNetworkSysctl, setSysctl } from '../set-sysctl.ts';
 import type { Topology } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
@@ -16,7 +16,7 @@ import {
 import { streamContainerLog } from './container-log.ts';
 import type { ContainerNode } from './container-node.ts';
 import { ContainerPower } from './container-power.ts';
-import { hostDeviceName, containerSysctls } from './lab-document.ts';
+import { hostDeviceName, containerSysctls } from './deploy-document.ts';
 
 /** What of a deployed lab is to be connected. */
 export interface DeployedNodes {

@@ -1,8 +1,8 @@
 import { createWriteStream } from 'node:fs';
 import { Writable } from 'node:stream';
 import type Docker from 'dockerode';
-import { BoundedOutput, killOnTimeoutOrAbort } from '../../host/commands.ts';
-import { killTree } from '../../host/kill-tree.ts';
+import { BoundedOutput, killOnTimeoutOrAbort } from '../../linux/process/spawn.ts';
+import { killTree } from '../../linux/process/kill-tree.ts';
 import type { CommandResult, NodeExecOptions } from '../lab.ts';
 import type { DaemonProcess, DaemonEnd, DaemonOptions } from '../node-services.ts';
 import { decodeDockerExitCode, type ContainerEvents } from './container-events.ts';

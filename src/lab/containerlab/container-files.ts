@@ -1,15 +1,15 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { foreignImage, images } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import type { LabContext } from '../lab.ts';
 import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { makeOwnedDirectories } from '../owned-directory.ts';
-import { createDnsFiles } from '../serve-node.ts';
+import { createDnsFiles } from '../start-node.ts';
 import type { Topology, TopologyNode } from '../topology.ts';
 import type { ContainerNode } from './container-node.ts';
-import { bindCopyPath } from './lab-document.ts';
+import { bindCopyPath } from './deploy-document.ts';
 
 /** Beside the logs of its services. */
 export function containerLogPath({ name }: ContainerNode, { runDirectory }: LabContext): string {

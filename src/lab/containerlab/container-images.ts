@@ -1,4 +1,4 @@
-import type { ImageConfig } from '../../image/tree.ts';
+import type { ImageConfig } from '../../image/manifest.ts';
 
 /** Images as a Docker has them: ours as chaos/<name>:latest, those of other people under their own names. */
 export interface ContainerImages {

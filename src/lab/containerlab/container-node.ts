@@ -1,14 +1,14 @@
 import type { ChildProcess } from 'node:child_process';
 import { openSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import {
   closeNamespaces,
   inNamespaces,
   inNetns,
   replaceDescriptor,
   type NamespaceFds,
-} from '../../host/namespaces.ts';
+} from '../../linux/syscall/namespaces.ts';
 import type {
   CommandResult,
   NodeExecOptions,
@@ -21,9 +21,9 @@ import {
   collectCommandResult,
   resolveProcessOwner,
   spawnInNamespaces,
-} from '../../host/commands.ts';
+} from '../../linux/process/spawn.ts';
 import type { DaemonProcess, DaemonEnd, DaemonOptions, ServiceNode } from '../node-services.ts';
-import type { ContainerRef } from '../../undo/undo-act.ts';
+import type { ContainerRef } from '../../undo/undo-action.ts';
 import type { TopologyNode } from '../topology.ts';
 import type { ContainerEvents } from './container-events.ts';
 import { execInContainer, startInContainer } from './container-exec.ts';

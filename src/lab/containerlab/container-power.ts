@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { errorMessage } from '../../errors.ts';
-import type { LinkSettings } from '../../host/link-settings.ts';
-import { closeNamespaces, inNetns, createNamespaces } from '../../host/namespaces.ts';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodeInitExit, NodePower } from '../lab.ts';
 import { emptyNamespace, moveWires, setWiresUp, recordLinks, resetLinks } from '../park-wires.ts';
 import type { ContainerEvents } from './container-events.ts';

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { libc } from '../../host/libc.ts';
-import { MOUNT_FLAG } from '../../host/mount.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 
 /**
  * A data root of dockerd in memory whose images are those of another one that nobody writes to: its few small files are

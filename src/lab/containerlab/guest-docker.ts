@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LabContext } from '../lab.ts';
 import { mountDataRoot } from './data-root.ts';
 import type { LabDocker } from './lab-docker.ts';
-import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './own-docker.ts';
-import { createContainerlabHost } from './stock-host.ts';
+import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './private-docker.ts';
+import { createContainerlabHost } from './containerlab-host.ts';
 
 /** Where guest-init.sh mounts the disk with images, and the programs that come in from outside. */
 const IMAGE_DISK = '/chaos/images';

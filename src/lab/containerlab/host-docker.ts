@@ -1,11 +1,11 @@
 import { chmodSync, mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { createDockerClient } from '../../undo/docker.ts';
 import type { LabContext } from '../lab.ts';
-import { HOST_DIRECTORY, RUN_LABEL, type DockerLocation } from './docker-place.ts';
+import { HOST_DIRECTORY, RUN_LABEL, type DockerLocation } from './docker-location.ts';
 import type { LabDocker } from './lab-docker.ts';
-import { createContainerlabHost } from './stock-host.ts';
+import { createContainerlabHost } from './containerlab-host.ts';
 
 /**
  * The daemon of the machine. What is ours in it are containers with the run's id in their names and labels; the machine

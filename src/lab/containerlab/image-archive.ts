@@ -3,10 +3,10 @@ import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
-import { libc } from '../../host/libc.ts';
-import { MOUNT_FLAG } from '../../host/mount.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import { formatLowerdirOption, makeAttributeLayer } from '../../image/attribute-layer.ts';
-import type { ImageConfig } from '../../image/tree.ts';
+import type { ImageConfig } from '../../image/manifest.ts';
 import type { ContainerImageLayers } from './container-images.ts';
 
 /** Programs are found there, as in nodes of every other driver (commands.ts). */

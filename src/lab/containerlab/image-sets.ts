@@ -1,4 +1,4 @@
-import { parseImageRelease } from '../../service/reference.ts';
+import { parseImageRelease } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
 import { DEFAULT_RELEASE } from '../../service/release.ts';
 import type { Topology } from '../topology.ts';

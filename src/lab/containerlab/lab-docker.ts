@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { NamespaceFds } from '../../host/namespaces.ts';
+import type { NamespaceFds } from '../../linux/syscall/namespaces.ts';
 
 /** The Docker that a lab's containers run in, whoever's it is. */
 export interface LabDocker {

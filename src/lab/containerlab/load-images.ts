@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import type Docker from 'dockerode';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Environment } from './binary.ts';
 import { waitForDockerOperation } from './docker-progress.ts';
 import type { ContainerImages } from './container-images.ts';
-import { queryHostDocker } from './machine-docker.ts';
+import { queryHostDocker } from './query-host-docker.ts';
 
 /** `docker load`: no registry has a part in it. */
 export async function loadImages(

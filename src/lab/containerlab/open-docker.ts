@@ -1,5 +1,5 @@
 import type { LabContext } from '../lab.ts';
-import type { DockerLocation } from './docker-place.ts';
+import type { DockerLocation } from './docker-location.ts';
 import type { LabDocker } from './lab-docker.ts';
 
 /** One of three, by where it is. */

@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { libc } from '../../host/libc.ts';
-import { MOUNT_FLAG } from '../../host/mount.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import type { LabContext } from '../lab.ts';
-import { isolateNewEntries, coverWithTmpfs, coverWithOverlay } from './cover.ts';
-import type { DockerLocation } from './docker-place.ts';
+import { isolateNewEntries, coverWithTmpfs, coverWithOverlay } from './cover-mounts.ts';
+import type { DockerLocation } from './docker-location.ts';
 import type { LabDocker } from './lab-docker.ts';
 import { loadImages } from './load-images.ts';
-import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './own-docker.ts';
-import { createContainerlabHost } from './stock-host.ts';
+import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './private-docker.ts';
+import { createContainerlabHost } from './containerlab-host.ts';
 
 const LAB_DIRECTORY = '/run/chaos-lab';
 const OVERLAY_DIRECTORY = '/run/chaos-covers';

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { writeDocument } from '../clab/write-document.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
-import { LabStages, startNodeInStages } from '../serve-node.ts';
+import { LabStages, startNodeInStages } from '../start-node.ts';
 import type { Topology, TopologyNode } from '../topology.ts';
 import { connectNodes } from './connect-nodes.ts';
 import { ContainerEvents } from './container-events.ts';
@@ -11,16 +11,16 @@ import { copyBinds, containerLogPath, prepareContainerFiles } from './container-
 import { streamContainerLog } from './container-log.ts';
 import { ContainerNode } from './container-node.ts';
 import { ContainerPower } from './container-power.ts';
-import { readDockerLocation } from './docker-place.ts';
+import { readDockerLocation } from './docker-location.ts';
 import type { LabDocker } from './lab-docker.ts';
 import { checkDockerImages } from './check-images.ts';
 import { openDocker } from './open-docker.ts';
-import { bindCopyPath, createDeployDocument } from './lab-document.ts';
+import { bindCopyPath, createDeployDocument } from './deploy-document.ts';
 import {
   containerlabDeploy,
   containerlabDestroy,
   type ContainerlabCli,
-} from './stock-containerlab.ts';
+} from './containerlab-cli.ts';
 
 /** containerlab's own prefix of container names. */
 const CONTAINER_PREFIX = 'clab';

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { libc } from '../../host/libc.ts';
+import { libc } from '../../linux/syscall/libc.ts';
 import {
   detectAttributeLayerMode,
   formatLowerdirOption,

@@ -1,6 +1,6 @@
-import { ChaosError } from '../../errors.ts';
-import type { ImageManifest } from '../../image/tree.ts';
-import { getNodeImageDefinition } from '../../service/added-packages.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { ImageManifest } from '../../image/manifest.ts';
+import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import { sysctlBaseline } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../clab/container-environment.ts';
@@ -8,11 +8,11 @@ import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
-import { createForeignImage } from './image-as-is.ts';
+import { createForeignImage } from './foreign-image.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import { createDnsFiles, LabStages, startNodeInStages, startNodeServices } from '../serve-node.ts';
+import { createDnsFiles, LabStages, startNodeInStages, startNodeServices } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 
 /** Linux namespaces: every node raised only as far as it needs, every link through the wire room. */

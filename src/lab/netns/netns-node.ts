@@ -4,20 +4,20 @@ import {
   collectCommandResult,
   resolveProcessOwner,
   spawnInNamespaces,
-} from '../../host/commands.ts';
-import { libcUnchecked, ERRNO, lastErrno, libc, O } from '../../host/libc.ts';
+} from '../../linux/process/spawn.ts';
+import { libcUnchecked, ERRNO, lastErrno, libc, O } from '../../linux/syscall/libc.ts';
 import {
   closeNamespaces,
   inNamespaces,
   inNetns,
   createNamespaces,
   type NamespaceFds,
-} from '../../host/namespaces.ts';
-import { withNetlink } from '../../host/netlink-socket.ts';
-import { setLinkUp } from '../../host/rtnetlink-link.ts';
-import { VforkProcess, type ProcessExitStatus } from '../../host/vfork.ts';
+} from '../../linux/syscall/namespaces.ts';
+import { withNetlink } from '../../linux/netlink/socket.ts';
+import { setLinkUp } from '../../linux/rtnetlink/link.ts';
+import { VforkProcess, type ProcessExitStatus } from '../../linux/process/vfork.ts';
 import type { PrivateDirectory } from '../../service/service.ts';
-import { hasBusyboxShell } from '../../service/shell.ts';
+import { hasBusyboxShell } from '../../service/busybox-shell.ts';
 import type {
   CommandResult,
   NodeInitExit,
@@ -32,7 +32,7 @@ import type { DaemonProcess, DaemonEnd, DaemonOptions, ServiceNode } from '../no
 import { makeLooseEnds } from '../loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
 import { getInitPath } from './init-program.ts';
-import { protectHostSettings } from './machine-kernel.ts';
+import { protectHostSettings } from './protect-host.ts';
 import {
   configuredTmpfsDirectories,
   makeDisks,

@@ -1,12 +1,12 @@
-import type { LinkSettings } from '../../host/link-settings.ts';
-import { processesInNetns } from '../../host/processes.ts';
-import { closeNamespaces, inNetns, createNamespaces } from '../../host/namespaces.ts';
+import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
+import { processesInNetns } from '../../linux/process/processes.ts';
+import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodePower } from '../lab.ts';
 import {
   collectCommandResult,
   spawnInNamespaces,
   type CommandResult,
-} from '../../host/commands.ts';
+} from '../../linux/process/spawn.ts';
 import {
   emptyNamespace,
   missingLinks,

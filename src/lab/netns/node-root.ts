@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, openSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { libc, SystemCallError } from '../../host/libc.ts';
-import { MOUNT_FLAG } from '../../host/mount.ts';
+import { libc, SystemCallError } from '../../linux/syscall/libc.ts';
+import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import type { PrivateDirectory } from '../../service/service.ts';
 import { setDirectoryOwner, lookUpId } from '../owned-directory.ts';
 import type { TopologyNode } from '../topology.ts';

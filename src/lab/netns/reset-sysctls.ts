@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readSync, writeFileSync } from 'node:fs';
-import { errorMessage } from '../../errors.ts';
-import { inNetns } from '../../host/namespaces.ts';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { inNetns } from '../../linux/syscall/namespaces.ts';
 
 const SKIPPED_SYSCTLS = [
   // Deprecated aliases of the `_ms` sysctls. The kernel logs a warning when they are read.

@@ -1,14 +1,14 @@
 import type { Topology } from '../../lab/topology.ts';
 import { getAddressNodes, type AddressParams } from './address.ts';
 import { BroadcastDomains, type LanIndex } from './broadcast-domains.ts';
-import { canonicalAddress } from '../../ip-address.ts';
-import { groupBySharedKeys } from '../joined.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
+import { groupBySharedKeys } from '../union-find.ts';
 import {
   withMonotonicTime,
   type AddressObservation,
   type LinkObservation,
   type SetSignal,
-} from '../seen.ts';
+} from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
 interface NodeAddressState {

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { validateNodeNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import { validateNodeNames } from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
-import { toNodeDiagramSignals } from '../shown.ts';
+import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { addressChain } from './address-chain.ts';
 
@@ -62,7 +62,7 @@ export const address: ObserverKind<AddressParams> = {
     ),
   refuse: ({ nodes }, topology) => validateNodeNames(nodes, topology, ['nodes']),
   chain: addressChain,
-  load: async () => (await import('./address-run.ts')).startAddress,
+  load: async () => (await import('./address-runtime.ts')).startAddress,
 };
 
 export function getAddressNodes({ nodes }: AddressParams, topology: Topology): readonly string[] {

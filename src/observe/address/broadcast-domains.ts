@@ -1,8 +1,8 @@
 import type { Topology } from '../../lab/topology.ts';
-import { buildUnionFind } from '../joined.ts';
-import { getNodeEndpoints } from '../lab-view.ts';
-import { LanLocator } from '../places.ts';
-import type { LinkObservation } from '../seen.ts';
+import { buildUnionFind } from '../union-find.ts';
+import { getNodeEndpoints } from '../topology-queries.ts';
+import { LanLocator } from '../lan-locator.ts';
+import type { LinkObservation } from '../observations.ts';
 
 /** A LAN of the lab, by its number. */
 export type LanIndex = number;

@@ -5,11 +5,16 @@ import {
   type Topology,
   type TopologyEndpoint,
 } from '../../lab/topology.ts';
-import { normalizeMac } from '../../mac-address.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import { normalizeMac } from '../../net/mac-address.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import {
+  getBridgeNames,
+  getNodeEndpoints,
+  isBridge,
+  validateNodeNames,
+} from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
@@ -59,7 +64,7 @@ export const arp: ObserverKind<ArpParams> = {
     validateMac(params, topology) ??
     validateHasTargets(params, topology),
   chain: arpChain,
-  load: async () => (await import('./arp-run.ts')).startArp,
+  load: async () => (await import('./arp-runtime.ts')).startArp,
 };
 
 export function getArpHosts({ address, nodes }: ArpParams, topology: Topology): readonly string[] {

@@ -1,10 +1,10 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
-import { getNodeEndpoints } from '../lab-view.ts';
-import { withMonotonicTime, type LinkObservation, type SetSignal } from '../seen.ts';
+import { getNodeEndpoints } from '../topology-queries.ts';
+import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { resolveTrackedMac, getArpSwitches, type ArpParams } from './arp.ts';
-import { summarizeNames, type BridgeEntry, type ArpEntry } from './neighbor-seen.ts';
+import { summarizeNames, type BridgeEntry, type ArpEntry } from './arp-entries.ts';
 
 interface SwitchMacState {
   readonly node: string;

@@ -1,8 +1,8 @@
-import { getIpFamily } from '../../ip-address.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { getRouterNodes } from '../ask/router-nodes.ts';
-import { PeerResolver } from '../peers.ts';
-import type { AddressObservation, LinkObservation, SetSignal } from '../seen.ts';
+import { getRouterNodes } from '../clients/router-nodes.ts';
+import { PeerResolver } from '../peer-resolver.ts';
+import type { AddressObservation, LinkObservation, SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import {

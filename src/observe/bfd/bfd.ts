@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { getRouterNodes, validateRouterNodes } from '../ask/router-nodes.ts';
+import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { getSessionPairs } from '../peers.ts';
+import { getSessionPairs } from '../peer-resolver.ts';
 import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
-import { toNeighborDiagramSignals } from '../shown.ts';
+import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
 
@@ -88,7 +88,7 @@ export const bfd: ObserverKind<BfdParams> = {
     }),
   refuse: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   chain: bfdChain,
-  load: async () => (await import('./bfd-run.ts')).startBfd,
+  load: async () => (await import('./bfd-runtime.ts')).startBfd,
 };
 
 export function getBfdPairs(

@@ -1,6 +1,6 @@
-import { parseInstanceRows, isSameSinceTime, type BirdDialect } from '../ask/bird-dialect.ts';
-import { NS_PER_SECOND, type NeighborStateChange } from '../ask/dialect.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
+import { parseInstanceRows, isSameSinceTime, type BirdDialect } from '../clients/bird-dialect.ts';
+import { NS_PER_SECOND, type NeighborStateChange } from '../clients/dialect.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState } from './bfd.ts';

@@ -5,10 +5,10 @@ import {
   NS_PER_MILLISECOND,
   NS_PER_SECOND,
   type NeighborStateChange,
-} from '../ask/dialect.ts';
-import { BIRD_SPEAKER, type FrrDialect } from '../ask/frr-dialect.ts';
-import { parseDaemonJson } from '../ask/json.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
+} from '../clients/dialect.ts';
+import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
+import { parseDaemonJson } from '../clients/parse-json.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';

@@ -1,13 +1,13 @@
 import type { Topology } from '../../lab/topology.ts';
-import { hasResponseData, type DaemonResponse } from '../ask/daemon-session.ts';
-import { getRouterNodes, runsBird } from '../ask/router-nodes.ts';
-import { PeerResolver, type NeighborRef } from '../peers.ts';
+import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
+import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
+import { PeerResolver, type NeighborRef } from '../peer-resolver.ts';
 import {
   withMonotonicTime,
   type AddressObservation,
   type LinkObservation,
   type SetSignal,
-} from '../seen.ts';
+} from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';

@@ -1,4 +1,4 @@
-import type { NeighborRef } from '../peers.ts';
+import type { NeighborRef } from '../peer-resolver.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 
 /** A router's paths to one prefix. */

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../ip-prefix.ts';
+import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import { getRouterNodes, validateRouterNodes } from '../ask/router-nodes.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { getSessionPairs } from '../peers.ts';
+import { getSessionPairs } from '../peer-resolver.ts';
 import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
-import { toNeighborDiagramSignals } from '../shown.ts';
+import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { bgpChain } from './bgp-chain.ts';
 
@@ -111,7 +111,7 @@ export const bgp: ObserverKind<BgpParams> = {
     validatePrefix(params) ??
     validateVrf(params, topology),
   chain: bgpChain,
-  load: async () => (await import('./bgp-run.ts')).startBgp,
+  load: async () => (await import('./bgp-runtime.ts')).startBgp,
 };
 
 export function getBgpPairs(

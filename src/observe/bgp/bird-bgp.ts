@@ -1,4 +1,4 @@
-import { toNetworkPrefix } from '../../ip-prefix.ts';
+import { toNetworkPrefix } from '../../net/ip-prefix.ts';
 import {
   readBirdField,
   isSameSinceTime,
@@ -6,10 +6,14 @@ import {
   SHOW_PROTOCOLS,
   type BirdDialect,
   type BirdInstance,
-} from '../ask/bird-dialect.ts';
-import { NS_PER_SECOND, createTextTimerRule, type NeighborStateChange } from '../ask/dialect.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
-import { DEFAULT_VRF_NAME, type NeighborRef } from '../peers.ts';
+} from '../clients/bird-dialect.ts';
+import {
+  NS_PER_SECOND,
+  createTextTimerRule,
+  type NeighborStateChange,
+} from '../clients/dialect.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
+import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import type { BgpState } from './bgp.ts';

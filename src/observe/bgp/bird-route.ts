@@ -1,12 +1,12 @@
-import { getIpFamily } from '../../ip-address.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
 import {
   readBirdField,
   parseBirdInstances,
   SHOW_PROTOCOLS,
   type BirdInstance,
-} from '../ask/bird-dialect.ts';
-import type { DaemonQuery } from '../ask/daemon-session.ts';
-import { DEFAULT_VRF_NAME, type NeighborRef } from '../peers.ts';
+} from '../clients/bird-dialect.ts';
+import type { DaemonQuery } from '../clients/daemon-session.ts';
+import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
 import {
   NO_BGP_ROUTE,

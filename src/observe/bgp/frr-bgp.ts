@@ -5,10 +5,10 @@ import {
   NS_PER_SECOND,
   createTextTimerRule,
   type NeighborStateChange,
-} from '../ask/dialect.ts';
-import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../ask/frr-dialect.ts';
-import { parseDaemonJson } from '../ask/json.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
+} from '../clients/dialect.ts';
+import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr-dialect.ts';
+import { parseDaemonJson } from '../clients/parse-json.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES, type BgpState } from './bgp.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { getIpFamily } from '../../ip-address.ts';
-import type { SendDaemonCommand, DaemonQuery } from '../ask/daemon-session.ts';
-import { parseDaemonJson } from '../ask/json.ts';
-import { DEFAULT_VRF_NAME, type NeighborRef } from '../peers.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import type { SendDaemonCommand, DaemonQuery } from '../clients/daemon-session.ts';
+import { parseDaemonJson } from '../clients/parse-json.ts';
+import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { createUnknownFormatError, UnsupportedStateError } from '../unknown-reasons.ts';
 import {
   NO_BGP_ROUTE,

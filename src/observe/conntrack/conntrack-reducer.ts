@@ -1,10 +1,10 @@
-import { toHostAddress, isHostPrefix, isInPrefix } from '../../ip-prefix.ts';
+import { toHostAddress, isHostPrefix, isInPrefix } from '../../net/ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { withMonotonicTime, type AddressObservation, type SetSignal } from '../seen.ts';
+import { withMonotonicTime, type AddressObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import { TCP_STATE, type TrackedConnection, type EgressSample } from './connection-seen.ts';
+import { TCP_STATE, type TrackedConnection, type EgressSample } from './tracked-connection.ts';
 import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
 import { PairSessions } from './pair-sessions.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import { validateNodeNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import { validateNodeNames } from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
@@ -60,7 +60,7 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     validateNodeNames(params.pair, topology, ['pair']) ??
     validateNodeCount(params, topology),
   chain: conntrackChain,
-  load: async () => (await import('./conntrack-run.ts')).startConntrack,
+  load: async () => (await import('./conntrack-runtime.ts')).startConntrack,
 };
 
 export function getConntrackNodes(

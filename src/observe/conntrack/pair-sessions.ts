@@ -4,7 +4,7 @@ import {
   type TrackedConnection,
   type EgressSample,
   type ConnectionPhase,
-} from './connection-seen.ts';
+} from './tracked-connection.ts';
 
 /** A TCP connection as one of the pair has it. */
 interface FirewallSessionState {

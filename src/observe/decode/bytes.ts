@@ -1,4 +1,4 @@
-import { canonicalAddress } from '../../ip-address.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
 
 /** Reading of big-endian fields; the callers have checked that they are there. */
 

@@ -1,4 +1,4 @@
-import type { Direction } from '../../want/want.ts';
+import type { Direction } from '../../desired-state/desired-effect.ts';
 import { decodeArp } from './arp.ts';
 import { decodeBpdu } from './bpdu.ts';
 import { readMacAddress, readUint16Be } from './bytes.ts';

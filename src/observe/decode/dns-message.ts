@@ -1,4 +1,4 @@
-import { addressBytes } from '../../ip-address.ts';
+import { addressBytes } from '../../net/ip-address.ts';
 import { readIpv4Address, readIpv6Address } from './bytes.ts';
 
 /* DNS messages as far as the fault and the probe `dns` need them: RFC 1035, 4.1. */

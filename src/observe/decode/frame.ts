@@ -1,5 +1,5 @@
-import type { Direction } from '../../want/want.ts';
-import type { IpFamily } from '../../ip-address.ts';
+import type { Direction } from '../../desired-state/desired-effect.ts';
+import type { IpFamily } from '../../net/ip-address.ts';
 
 /** A decoded control frame, on the wire that it was seen on. `in`: before any fault; `out`: after drop and delay. */
 export interface ControlFrame {

@@ -1,4 +1,4 @@
-import type { IpFamily } from '../../ip-address.ts';
+import type { IpFamily } from '../../net/ip-address.ts';
 import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
 
 /** What a packet of either version of IP carries. */

@@ -5,9 +5,9 @@ import {
   createTextTimerRule,
   type NeighborStateChange,
   type RoutingTimerRule,
-} from '../ask/dialect.ts';
-import type { FrrDialect } from '../ask/frr-dialect.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
+} from '../clients/dialect.ts';
+import type { FrrDialect } from '../clients/frr-dialect.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 

@@ -1,9 +1,9 @@
 import type { Topology } from '../../lab/topology.ts';
-import { getFrrNodes } from '../ask/frr-nodes.ts';
-import { findConnectedPairs } from '../lab-view.ts';
-import { PeerResolver } from '../peers.ts';
-import { stripVlanTags, LanLocator } from '../places.ts';
-import type { LinkObservation, SetSignal } from '../seen.ts';
+import { getFrrNodes } from '../clients/frr-nodes.ts';
+import { findConnectedPairs } from '../topology-queries.ts';
+import { PeerResolver } from '../peer-resolver.ts';
+import { stripVlanTags, LanLocator } from '../lan-locator.ts';
+import type { LinkObservation, SetSignal } from '../observations.ts';
 import { SessionReducer, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { ADJACENCY_STATES, type AdjacencyState, type IsisParams } from './isis.ts';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { getFrrNodes, validateFrrNodes } from '../ask/frr-nodes.ts';
-import { findConnectedPairs } from '../lab-view.ts';
+import { getFrrNodes, validateFrrNodes } from '../clients/frr-nodes.ts';
+import { findConnectedPairs } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
-import { toNeighborDiagramSignals } from '../shown.ts';
+import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { isisChain } from './isis-chain.ts';
 
 /** In order; 'none': the daemon has no such adjacency. */
@@ -52,5 +52,5 @@ export const isis: ObserverKind<IsisParams> = {
     ),
   refuse: ({ nodes }, topology) => validateFrrNodes(nodes, topology),
   chain: isisChain,
-  load: async () => (await import('./isis-run.ts')).startIsis,
+  load: async () => (await import('./isis-runtime.ts')).startIsis,
 };

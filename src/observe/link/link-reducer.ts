@@ -1,6 +1,11 @@
 import { endpointName, type Topology, type TopologyLink } from '../../lab/topology.ts';
 import { getObservedLinks, type LinkParams } from './link.ts';
-import { withMonotonicTime, isLinkUp, type LinkObservation, type SetSignal } from '../seen.ts';
+import {
+  withMonotonicTime,
+  isLinkUp,
+  type LinkObservation,
+  type SetSignal,
+} from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
 /** Link reports in, `<id>.carrier[..]`, `<id>.up[..]` and `<id>.up` out. What was never reported stays unknown. */

@@ -5,10 +5,10 @@ import {
   type Topology,
   type TopologyLink,
 } from '../../lab/topology.ts';
-import { validateLinkNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import { validateLinkNames } from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind } from '../observer.ts';
-import type { DiagramSignal } from '../shown.ts';
+import type { DiagramSignal } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { linkChain } from './link-chain.ts';
 
@@ -59,7 +59,7 @@ export const link: ObserverKind<LinkParams> = {
     return validateLinkNames(params.link, topology, ['link']);
   },
   chain: linkChain,
-  load: async () => (await import('./link-run.ts')).startLink,
+  load: async () => (await import('./link-runtime.ts')).startLink,
 };
 
 export function getObservedLinks(params: LinkParams, topology: Topology): readonly TopologyLink[] {

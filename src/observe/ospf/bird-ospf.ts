@@ -1,7 +1,11 @@
-import { getIpFamily } from '../../ip-address.ts';
-import { parseInstanceRows, type BirdDialect } from '../ask/bird-dialect.ts';
-import { NS_PER_SECOND, createTextTimerRule, type NeighborStateChange } from '../ask/dialect.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import { parseInstanceRows, type BirdDialect } from '../clients/bird-dialect.ts';
+import {
+  NS_PER_SECOND,
+  createTextTimerRule,
+  type NeighborStateChange,
+} from '../clients/dialect.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import type { OspfNeighborState } from './ospf.ts';
 

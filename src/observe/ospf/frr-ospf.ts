@@ -4,8 +4,8 @@ import {
   NS_PER_MILLISECOND,
   NS_PER_SECOND,
   type NeighborStateChange,
-} from '../ask/dialect.ts';
-import { BIRD_SPEAKER, type FrrDialect } from '../ask/frr-dialect.ts';
+} from '../clients/dialect.ts';
+import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
 import {
   FRR_OSPF_STATES,
   parseOspf6Neighbors,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { parseJsonDocuments, parseDaemonJson } from '../ask/json.ts';
-import { parseNeighborState } from '../ask/state-names.ts';
+import { parseJsonDocuments, parseDaemonJson } from '../clients/parse-json.ts';
+import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { OspfNeighborState } from './ospf.ts';
 
 /** One line of a daemon's neighbour table. */

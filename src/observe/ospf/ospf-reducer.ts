@@ -1,25 +1,30 @@
-import { groupBy } from '../../group-by.ts';
-import { toHostAddress } from '../../ip-prefix.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import type { DaemonResponse } from '../ask/daemon-session.ts';
-import { getRouterNodes } from '../ask/router-nodes.ts';
+import type { DaemonResponse } from '../clients/daemon-session.ts';
+import { getRouterNodes } from '../clients/router-nodes.ts';
 import type { ControlFrame, FrameBody, OspfAdjacencyParams } from '../decode/frame.ts';
 import {
   findConnectedPairs,
   findLayer2Segments,
   createLinkEndsLookup,
   type LinkEndsLookup,
-} from '../lab-view.ts';
-import { REPORT_DELAY_NS } from '../lateness.ts';
+} from '../topology-queries.ts';
+import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import { OSPF_NEIGHBOR_STATES, type OspfNeighborState, type OspfParams } from './ospf.ts';
-import { stripVlanTags, LanLocator, type LanLocation, type UnderlyingPort } from '../places.ts';
+import {
+  stripVlanTags,
+  LanLocator,
+  type LanLocation,
+  type UnderlyingPort,
+} from '../lan-locator.ts';
 import {
   withMonotonicTime,
   type AddressObservation,
   type LinkObservation,
   type SetSignal,
-} from '../seen.ts';
+} from '../observations.ts';
 import { SessionTally, type RouterContribution } from '../session-tally.ts';
 import { instancePath } from '../signal-path.ts';
 

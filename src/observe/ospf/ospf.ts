@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { getRouterNodes, validateRouterNodes } from '../ask/router-nodes.ts';
-import { findConnectedPairs } from '../lab-view.ts';
+import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts';
+import { findConnectedPairs } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { ROUTING_LOG_SIGNAL } from '../session-signals.ts';
-import { toNeighborDiagramSignals } from '../shown.ts';
+import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
 
@@ -86,5 +86,5 @@ export const ospf: ObserverKind<OspfParams> = {
     ),
   refuse: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
   chain: ospfChain,
-  load: async () => (await import('./ospf-run.ts')).startOspf,
+  load: async () => (await import('./ospf-runtime.ts')).startOspf,
 };

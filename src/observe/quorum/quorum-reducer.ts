@@ -1,8 +1,8 @@
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import { hasResponseData, type DaemonResponse } from '../ask/daemon-session.ts';
+import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import type { MemberRole } from './quorum.ts';
-import { describeClusterMismatch, type ClusterMembership } from '../ask/one-cluster.ts';
-import { withMonotonicTime, type SetSignal } from '../seen.ts';
+import { describeClusterMismatch, type ClusterMembership } from '../clients/cluster-membership.ts';
+import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
 /** A membership, as one of its members knows it. */

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { validateNodeNames } from '../lab-view.ts';
+import { validateNodeNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { validateSingleCluster, type ClusterMembership } from '../ask/one-cluster.ts';
+import { validateSingleCluster, type ClusterMembership } from '../clients/cluster-membership.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { toNodeDiagramSignals } from '../shown.ts';
+import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { quorumChain } from './quorum-chain.ts';
 
@@ -105,7 +105,7 @@ export const quorum: ObserverKind<QuorumParams> = {
     );
   },
   chain: quorumChain,
-  load: async () => (await import('./quorum-run.ts')).startQuorum,
+  load: async () => (await import('./quorum-runtime.ts')).startQuorum,
 };
 
 /** Whom its environment names as members of its cluster, or as the master that its sentinel watches. */

@@ -1,4 +1,4 @@
-import type { ReplicationStatus } from './server-seen.ts';
+import type { ReplicationStatus } from './replication-status.ts';
 
 /** Which histories came from which: a server may know the last one before its own only. */
 export class ReplicationHistories {

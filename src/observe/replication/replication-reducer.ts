@@ -1,10 +1,10 @@
-import { partitionPoint } from '../../first-where.ts';
+import { partitionPoint } from '../../collections/partition-point.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import { DatabaseGroups } from './databases.ts';
+import { DatabaseGroups } from './database-groups.ts';
 import { ReplicationHistories, findSharedPosition } from './histories.ts';
-import { hasResponseData, type DaemonResponse } from '../ask/daemon-session.ts';
-import { withMonotonicTime, type SetSignal } from '../seen.ts';
-import type { ReplicationStatus } from './server-seen.ts';
+import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
+import { withMonotonicTime, type SetSignal } from '../observations.ts';
+import type { ReplicationStatus } from './replication-status.ts';
 import { instancePath } from '../signal-path.ts';
 import { WrittenData } from './written-data.ts';
 

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { validateNodeNames } from '../lab-view.ts';
+import { validateNodeNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
-import { validateSingleCluster } from '../ask/one-cluster.ts';
+import { validateSingleCluster } from '../clients/cluster-membership.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { toNodeDiagramSignals } from '../shown.ts';
+import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { replicationChain } from './replication-chain.ts';
 
@@ -111,7 +111,7 @@ export const replication: ObserverKind<ReplicationParams> = {
     return validateSingleCluster(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
   chain: replicationChain,
-  load: async () => (await import('./replication-run.ts')).startReplication,
+  load: async () => (await import('./replication-runtime.ts')).startReplication,
 };
 
 function serverSignals(

@@ -1,4 +1,4 @@
-import type { ReplicationStatus } from './server-seen.ts';
+import type { ReplicationStatus } from './replication-status.ts';
 
 interface LogPositionRange {
   readonly from: number;

@@ -1,4 +1,4 @@
-import type { BridgeVlan, NetworkDevice } from '../../node-network.ts';
+import type { BridgeVlan, NetworkDevice } from '../../net/node-network.ts';
 
 /** How a bridge with VLAN filtering tags frames: bridge-vlan(8). */
 

@@ -1,7 +1,7 @@
-import type { IpFamily } from '../../ip-address.ts';
-import { toNetworkPrefix } from '../../ip-prefix.ts';
-import type { NetworkDevice } from '../../node-network.ts';
-import { ROUTE_TABLE, type NextHop } from '../../route.ts';
+import type { IpFamily } from '../../net/ip-address.ts';
+import { toNetworkPrefix } from '../../net/ip-prefix.ts';
+import type { NetworkDevice } from '../../net/node-network.ts';
+import { ROUTE_TABLE, type NextHop } from '../../net/route.ts';
 import { PATH_PROBLEM, NO_ROUTE_FORWARDING, type Forwarding } from './forwarding-graph.ts';
 import type { LabNetwork, NodeKernelState, DevicePort } from './lab-network.ts';
 import { findNextNodes } from './next-nodes.ts';

@@ -1,5 +1,5 @@
-import { getIpFamily, type IpFamily } from '../../ip-address.ts';
-import type { FrameClass } from '../../want/want.ts';
+import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
+import type { FrameClass } from '../../desired-state/desired-effect.ts';
 
 /** The frames that a trace follows: packets to a next hop, or the ARP or NDP exchange that finds its MAC address. */
 export interface TracedFrame {

@@ -1,5 +1,5 @@
 import { endpointName } from '../../lab/topology.ts';
-import type { Bond, NetworkDevice } from '../../node-network.ts';
+import type { Bond, NetworkDevice } from '../../net/node-network.ts';
 import { enterVlan, leaveVlan } from './bridge-vlans.ts';
 import { matchTracedFrames, type TracedFrame } from './frame-match.ts';
 import type { LabNetwork, NodeKernelState, DevicePort, DirectedLink } from './lab-network.ts';
@@ -11,7 +11,7 @@ import {
   mergeBalancedPaths,
   untraceable,
   type FrameDelivery,
-} from './passage.ts';
+} from './frame-delivery.ts';
 
 export interface TraceOptions {
   readonly lab: LabNetwork;

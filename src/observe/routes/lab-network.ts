@@ -5,11 +5,11 @@ import {
   type TopologyNode,
   type TopologyEndpoint,
 } from '../../lab/topology.ts';
-import type { NetworkDevice, NodeNetwork } from '../../node-network.ts';
-import { ROUTE_TABLE } from '../../route.ts';
-import { directionKey } from '../../want/direction-state.ts';
-import type { Obstacle } from '../../want/obstacle.ts';
-import type { WireDirection } from '../../want/want.ts';
+import type { NetworkDevice, NodeNetwork } from '../../net/node-network.ts';
+import { ROUTE_TABLE } from '../../net/route.ts';
+import { directionKey } from '../../desired-state/direction-state.ts';
+import type { Obstacle } from '../../desired-state/obstacle.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { NeighborTables } from './neighbor-tables.ts';
 import { RouteTables } from './route-tables.ts';
 

@@ -1,5 +1,5 @@
-import type { IpFamily } from '../../ip-address.ts';
-import { toHostAddress } from '../../ip-prefix.ts';
+import type { IpFamily } from '../../net/ip-address.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
 import type { TracedFrame } from './frame-match.ts';
 import { formatDevicePort, traceFrame, type TraceOptions } from './frame-trace.ts';
 import type { LabNetwork, DevicePort } from './lab-network.ts';
@@ -11,7 +11,7 @@ import {
   mergeBalancedPaths,
   untraceable,
   type FrameDelivery,
-} from './passage.ts';
+} from './frame-delivery.ts';
 import type { TraceDestination } from './route-tables.ts';
 
 /** Where the packets for a next hop go. */

@@ -1,5 +1,5 @@
-import type { RoutesChanged } from '../../record/routing-events.ts';
-import { ROUTE_TABLE, type Route, type RouteChange } from '../../route.ts';
+import type { RoutesChanged } from '../../events/routing-events.ts';
+import { ROUTE_TABLE, type Route, type RouteChange } from '../../net/route.ts';
 import type { NodeKernelState } from './lab-network.ts';
 
 /** Whether a route belongs in the event log. Routes for a node's own addresses do not. */

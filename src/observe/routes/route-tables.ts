@@ -1,7 +1,7 @@
-import { getIpFamily, type IpFamily } from '../../ip-address.ts';
-import { coveringPrefixes, toHostAddress, isHostPrefix } from '../../ip-prefix.ts';
-import type { RoutingRule } from '../../node-network.ts';
-import { ROUTE_TABLE, type Route } from '../../route.ts';
+import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
+import { coveringPrefixes, toHostAddress, isHostPrefix } from '../../net/ip-prefix.ts';
+import type { RoutingRule } from '../../net/node-network.ts';
+import { ROUTE_TABLE, type Route } from '../../net/route.ts';
 
 /** An address or prefix that packets are followed to. */
 export interface TraceDestination {

@@ -1,12 +1,12 @@
-import { getIpFamily } from '../../ip-address.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
 import type { Topology } from '../../lab/topology.ts';
-import type { RoutesChanged } from '../../record/routing-events.ts';
-import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../route.ts';
-import type { Obstacle } from '../../want/obstacle.ts';
-import { withMonotonicTime, type SetSignal } from '../seen.ts';
+import type { RoutesChanged } from '../../events/routing-events.ts';
+import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../net/route.ts';
+import type { Obstacle } from '../../desired-state/obstacle.ts';
+import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
-import { TrackedPrefixes, type TrackedPrefix, type TracedPrefix } from './followed-prefixes.ts';
+import { TrackedPrefixes, type TrackedPrefix, type TracedPrefix } from './tracked-prefixes.ts';
 import type { ForwardingGraph } from './forwarding-graph.ts';
 import { ForwardingTable, getVertexNode, toVertexKey } from './forwarding-table.ts';
 import { LabNetwork, type NodeKernelState } from './lab-network.ts';

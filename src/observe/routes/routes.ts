@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../ip-prefix.ts';
+import { hasHostBits, toHostAddress, toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { Topology } from '../../lab/topology.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import { isBridge, validateNodeNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import { isBridge, validateNodeNames } from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
@@ -134,7 +134,7 @@ export const routes: ObserverKind<RoutesParams> = {
   refuse: ({ nodes, prefixes = [] }, topology) =>
     validateNodeNames(nodes, topology, ['nodes']) ?? validatePrefixes(prefixes),
   chain: routesChain,
-  load: async () => (await import('./routes-run.ts')).startRoutes,
+  load: async () => (await import('./routes-runtime.ts')).startRoutes,
 };
 
 export function getSourceNodes({ nodes }: RoutesParams, topology: Topology): readonly string[] {

@@ -1,15 +1,15 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
-import type { DaemonResponse } from '../ask/daemon-session.ts';
+import type { DaemonResponse } from '../clients/daemon-session.ts';
 import type { ControlFrame, FrameBody } from '../decode/frame.ts';
-import { createLinkEndsLookup, type LinkEndsLookup } from '../lab-view.ts';
-import { REPORT_DELAY_NS } from '../lateness.ts';
-import { LanLocator, type LanLocation } from '../places.ts';
-import { AggregateSignal } from '../joint-signal.ts';
-import { withMonotonicTime, type LinkObservation, type SetSignal } from '../seen.ts';
+import { createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
+import { REPORT_DELAY_NS } from '../time-resolution.ts';
+import { LanLocator, type LanLocation } from '../lan-locator.ts';
+import { AggregateSignal } from '../aggregate-signal.ts';
+import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { DISABLED_PORT, UNKNOWN_PORT, type OvsStpStatus } from './ovs-tables.ts';
-import { inferRootPort, type StpPortInfo, type RootVector } from './stp-path.ts';
+import { inferRootPort, type StpPortInfo, type RootVector } from './root-port.ts';
 import {
   getOvsBridges,
   PORT_STATES,

@@ -1,10 +1,15 @@
 import { z } from 'zod';
 import type { Topology, TopologyNode } from '../../lab/topology.ts';
-import { getBridgeNames, getNodeEndpoints, isBridge, validateNodeNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import {
+  getBridgeNames,
+  getNodeEndpoints,
+  isBridge,
+  validateNodeNames,
+} from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
-import type { DiagramSignal, DiagramSignalState } from '../shown.ts';
+import type { DiagramSignal, DiagramSignalState } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { stpChain } from './stp-chain.ts';
 
@@ -137,7 +142,7 @@ export const stp: ObserverKind<StpParams> = {
     );
   },
   chain: stpChain,
-  load: async () => (await import('./stp-run.ts')).startStp,
+  load: async () => (await import('./stp-runtime.ts')).startStp,
 };
 
 /** What a port does that does not forward. */

@@ -1,5 +1,5 @@
 import { instancePath } from '../signal-path.ts';
-import type { SetSignal } from '../seen.ts';
+import type { SetSignal } from '../observations.ts';
 
 /** What the reducer is fed with; a room's report of type 'traffic' is of this shape. Counters only grow. */
 export interface TrafficSample {

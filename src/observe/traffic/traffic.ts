@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { duration } from '../../scenario/units.ts';
 import { findLinksByName, type Topology } from '../../lab/topology.ts';
-import { validateLinkNames } from '../lab-view.ts';
+import { validateLinkNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
@@ -83,7 +83,7 @@ export const traffic: ObserverKind<TrafficParams> = {
   },
   refuse: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
   chain: trafficChain,
-  load: async () => (await import('./traffic-run.ts')).startTraffic,
+  load: async () => (await import('./traffic-runtime.ts')).startTraffic,
 };
 
 /** The ids of the links that are watched. */

@@ -1,6 +1,6 @@
 import type { ControlFrame, FrameBody } from '../decode/frame.ts';
-import { getIpFamily, type IpFamily } from '../../ip-address.ts';
-import type { LanLocation } from '../places.ts';
+import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
+import type { LanLocation } from '../lan-locator.ts';
 
 type VrrpAdvertisement = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 

@@ -1,17 +1,21 @@
 import { findLinksByName, type Topology } from '../../lab/topology.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { ControlFrame, FrameBody } from '../decode/frame.ts';
-import { canonicalAddress } from '../../ip-address.ts';
-import { toHostAddress } from '../../ip-prefix.ts';
-import { getLanIndexByLink, createLinkEndsLookup, type LinkEndsLookup } from '../lab-view.ts';
-import { REPORT_DELAY_NS } from '../lateness.ts';
-import { LanLocator, type LanLocation } from '../places.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
+import {
+  getLanIndexByLink,
+  createLinkEndsLookup,
+  type LinkEndsLookup,
+} from '../topology-queries.ts';
+import { REPORT_DELAY_NS } from '../time-resolution.ts';
+import { LanLocator, type LanLocation } from '../lan-locator.ts';
 import {
   withMonotonicTime,
   type AddressObservation,
   type LinkObservation,
   type SetSignal,
-} from '../seen.ts';
+} from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { VrrpGroups, type VrrpGroup } from './vrrp-groups.ts';

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
 import { count } from '../../scenario/units.ts';
-import { getIpFamily } from '../../ip-address.ts';
-import { isBridge, validateLinkNames, validateNodeNames } from '../lab-view.ts';
-import { EVENT_RESOLUTION_NS } from '../lateness.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import { isBridge, validateLinkNames, validateNodeNames } from '../topology-queries.ts';
+import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
-import { toNodeDiagramSignals } from '../shown.ts';
+import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
 
@@ -120,7 +120,7 @@ export const vrrp: ObserverKind<VrrpParams> = {
       : undefined;
   },
   chain: vrrpChain,
-  load: async () => (await import('./vrrp-run.ts')).startVrrp,
+  load: async () => (await import('./vrrp-runtime.ts')).startVrrp,
 };
 
 /** The nodes that are watched: as given, else those that are set up for keepalived, else all that are no bridges. */

@@ -1,8 +1,12 @@
 import type { FaultKind } from '../../fault/fault.ts';
 import type { FaultTarget, PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
-import { oppositeDirection, type Direction, type DesiredEffect } from '../../want/want.ts';
-import { iterateActiveSteps, findConcurrentSets } from '../steps/in-force-together.ts';
+import {
+  oppositeDirection,
+  type Direction,
+  type DesiredEffect,
+} from '../../desired-state/desired-effect.ts';
+import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-steps.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
 import { Reachability, type BlockedDirection, type SeveredGroup } from './reachability.ts';

@@ -3,7 +3,7 @@ import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { endpointName } from '../../lab/topology.ts';
 import type { Topology, TopologyLink } from '../../lab/topology.ts';
 import { formatQuantity } from '../../scenario/units.ts';
-import type { WireDirection } from '../../want/want.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** 'impair dci (sw-a ↔ sw-b): delay 20ms ±5ms' */
 export function describeFault(

@@ -1,9 +1,9 @@
 import { formatParamValue } from '../../scenario/params.ts';
-import { formatQuantity } from '../../scenario/quantity-text.ts';
+import { formatQuantity } from '../../scenario/quantity-format.ts';
 import { describeAttachedLab } from './describe-attached.ts';
 import { computeBlastRadius } from './blast-radius.ts';
-import { describeBlastRadius } from './describe-radius.ts';
-import { formatWindowBoundary } from './window-edge-text.ts';
+import { describeBlastRadius } from './describe-blast-radius.ts';
+import { formatWindowBoundary } from './format-window-boundary.ts';
 import { allKinds } from '../kinds.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { Plan, PlannedCheck, PlannedCondition, PlannedStep } from '../plan.ts';

@@ -1,5 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
-import type { WireDirection } from '../../want/want.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** A direction of a wire that nothing passes; with `sources`, nothing of these Ethernet addresses. */
 export type BlockedDirection = WireDirection & { readonly sources?: readonly string[] };

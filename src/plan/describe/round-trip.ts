@@ -1,5 +1,5 @@
-import { formatQuantity } from '../../scenario/quantity-text.ts';
-import type { WireDirection } from '../../want/want.ts';
+import { formatQuantity } from '../../scenario/quantity-format.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
 

@@ -1,6 +1,6 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import { exponential, uniform } from '../../fault/random.ts';
-import { foldParams } from '../../scenario/expression/check.ts';
+import { foldParams } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import { evaluateDuration } from '../../scenario/expression/time.ts';

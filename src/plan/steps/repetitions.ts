@@ -1,4 +1,4 @@
-import { foldParams } from '../../scenario/expression/check.ts';
+import { foldParams } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { Params } from '../../scenario/params.ts';

@@ -1,10 +1,10 @@
 import { endpointName, isEndpoint } from '../../lab/topology.ts';
 import type { Topology, TopologyEndpoint, TopologyLink } from '../../lab/topology.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import type { ProblemCollector } from '../../scenario/problems.ts';
-import { formatChoices } from '../../scenario/refusal.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import type { ProblemCollector } from '../../scenario/problem-collector.ts';
+import { formatChoices } from '../../scenario/rejection.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
-import type { Direction, WireDirection } from '../../want/want.ts';
+import type { Direction, WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PlanContext } from '../plan-context.ts';
 
 /** An end by its endpoint; where the link is known, by its node too. */

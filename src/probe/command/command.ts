@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { validateNodeNames } from '../../observe/lab-view.ts';
+import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { count } from '../../scenario/units.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
@@ -35,5 +35,5 @@ export const command: ProbeKind<CommandParams> = {
   signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),
   refuse: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
   chain: requestsChain,
-  load: async () => (await import('./command-run.ts')).startCommandProbe,
+  load: async () => (await import('./command-runtime.ts')).startCommandProbe,
 };

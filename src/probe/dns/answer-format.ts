@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { canonicalAddress } from '../../ip-address.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 
 /** The signal `answer` is 'none' or an address of the record type, in its canonical spelling. */
 export function createAnswerFormat(

@@ -1,8 +1,13 @@
 import { z } from 'zod';
-import { getIpFamily } from '../../ip-address.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { probeAddressSchema, endpointsShape, validateEndpoints, getFlowDisplay } from '../ends.ts';
+import {
+  probeAddressSchema,
+  endpointsShape,
+  validateEndpoints,
+  getFlowDisplay,
+} from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { REQUEST_DIRECTIONS, requestShape, requestSignals } from '../requests/requests.ts';
 import { createAnswerFormat } from './answer-format.ts';
@@ -98,5 +103,5 @@ export const dns: ProbeKind<DnsProbeParams> = {
     return validateEndpoints(params, topology);
   },
   chain: dnsChain,
-  load: async () => (await import('./dns-run.ts')).startDns,
+  load: async () => (await import('./dns-runtime.ts')).startDns,
 };

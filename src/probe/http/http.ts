@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endpointsShape, validateEndpoints, getFlowDisplay } from '../ends.ts';
+import { endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_DIRECTIONS,
@@ -46,5 +46,5 @@ export const http: ProbeKind<HttpParams> = {
   shows: getFlowDisplay,
   refuse: validateEndpoints,
   chain: requestsChain,
-  load: async () => (await import('./http-run.ts')).startHttp,
+  load: async () => (await import('./http-runtime.ts')).startHttp,
 };

@@ -6,7 +6,7 @@ import {
   validatePacketParams,
   type PacketProbeParams,
 } from '../packets/packets.ts';
-import { getFlowDisplay } from '../ends.ts';
+import { getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 
 export type IcmpParams = PacketProbeParams;
@@ -21,5 +21,5 @@ export const icmp: ProbeKind<IcmpParams> = {
   signals: (id, params) => packetSignals(id, params, 'rtt', 'round-trip time'),
   shows: getFlowDisplay,
   refuse: validatePacketParams,
-  load: async () => (await import('./icmp-run.ts')).startIcmp,
+  load: async () => (await import('./icmp-runtime.ts')).startIcmp,
 };

@@ -1,10 +1,10 @@
-import { findReorderedRecords } from '../../ledger/account.ts';
+import { findReorderedRecords } from '../../ledger/ledger-stats.ts';
 import { extractLedgerLogs, type LedgerLog } from '../../ledger/ledger-log.ts';
 import {
   parseMemberContents,
   classifyRecords,
   type RecordOutcome,
-} from '../../ledger/record-fates.ts';
+} from '../../ledger/record-outcomes.ts';
 import {
   formatRegisterOperation,
   type RegisterOperation,
@@ -12,7 +12,7 @@ import {
 import { computeRegisterStats, extractRegisterOperations } from '../../ledger/registers.ts';
 import { findStaleReads } from '../../ledger/stale-reads.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
-import type { RunEvent } from '../../record/events.ts';
+import type { RunEvent } from '../../events/events.ts';
 
 /** Finds the requests behind a signal that is only known at the end of the run. */
 export function findLedgerOrigin(

@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import { validateNodeNames } from '../../observe/lab-view.ts';
+import { validateNodeNames } from '../../observe/topology-queries.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
-import type { DiagramSignal } from '../../observe/shown.ts';
+import type { DiagramSignal } from '../../observe/diagram-signals.ts';
 import { instancePath } from '../../observe/signal-path.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
-import { oneOrMore } from '../../scenario/schema-text.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
+import { oneOrMore } from '../../scenario/schema-fields.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
-import { databaseKinds, type DatabaseName } from '../../store/registry.ts';
-import { isAddress } from '../ends.ts';
+import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
+import { isAddress } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { responseSignals, requestShape, type RequestParams } from '../requests/requests.ts';
 import { ledgerChain } from './ledger-chain.ts';
@@ -138,7 +138,7 @@ export const ledger: ProbeKind<LedgerParams> = {
   refuse: (params, topology) => validateLedger(params, topology) ?? validateReadOnly(params),
   chain: ledgerChain,
   origin: findLedgerOrigin,
-  load: async () => (await import('./ledger-run.ts')).startLedger,
+  load: async () => (await import('./ledger-runtime.ts')).startLedger,
 };
 
 export function getClientTargets({ to }: LedgerParams, client: string): readonly string[] {

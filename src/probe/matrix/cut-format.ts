@@ -1,6 +1,6 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import type { ReachSignal } from '../probe.ts';
 
 type NodePair = Pick<ReachSignal, 'from' | 'to'>;

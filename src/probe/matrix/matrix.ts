@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { validateNodeNames } from '../../observe/lab-view.ts';
+import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { instancePath } from '../../observe/signal-path.ts';
-import { rejectUnknownName } from '../../scenario/refusal.ts';
+import { rejectUnknownName } from '../../scenario/rejection.ts';
 import { NS_PER_S, rate } from '../../scenario/units.ts';
-import { probeAddressSchema } from '../ends.ts';
+import { probeAddressSchema } from '../endpoints.ts';
 import {
   packetProbeShape,
   validatePacketParams,
@@ -129,5 +129,5 @@ export const matrix: ProbeKind<MatrixParams> = {
     return undefined;
   },
   chain: matrixChain,
-  load: async () => (await import('./matrix-run.ts')).startMatrix,
+  load: async () => (await import('./matrix-runtime.ts')).startMatrix,
 };

@@ -1,5 +1,5 @@
-import type { FlowDisordered } from '../../record/routing-events.ts';
-import type { PacketBatch } from './packet-account.ts';
+import type { FlowDisordered } from '../../events/routing-events.ts';
+import type { PacketBatch } from './packet-tracker.ts';
 
 type PacketDisorder = Pick<FlowDisordered, 'count' | 'from' | 'to'>;
 

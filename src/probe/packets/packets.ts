@@ -1,10 +1,10 @@
 import type { z } from 'zod';
 import type { Topology } from '../../lab/topology.ts';
-import type { SignalPreferences } from '../../observe/direction.ts';
+import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
-import type { ParamRejection } from '../../scenario/refusal.ts';
+import type { ParamRejection } from '../../scenario/rejection.ts';
 import { NS_PER_S, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
-import { endpointsShape, getRequestedFamily, validateEndpoints } from '../ends.ts';
+import { endpointsShape, getRequestedFamily, validateEndpoints } from '../endpoints.ts';
 
 /** What the packet probes (icmp, udp) have in common. */
 /** IP header, ICMP or UDP header (8), our sequence number (4) */

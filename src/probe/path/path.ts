@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { validateLinkNames, validateNodeNames } from '../../observe/lab-view.ts';
+import { validateLinkNames, validateNodeNames } from '../../observe/topology-queries.ts';
 import { nameListParam } from '../../observe/parameters.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { NS_PER_S, rate } from '../../scenario/units.ts';
-import { getFlowDisplay } from '../ends.ts';
+import { getFlowDisplay } from '../endpoints.ts';
 import { PACKET_DIRECTIONS, packetSignals } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 import { udp, udpShape, type UdpParams } from '../udp/udp.ts';
 import { pathChain } from './path-chain.ts';
-import { createPathFormat } from './way-format.ts';
+import { createPathFormat } from './path-format.ts';
 
 export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
   /** several: they all hold `address`, or may come to hold it */
@@ -133,5 +133,5 @@ export const path: ProbeKind<PathParams> = {
     );
   },
   chain: pathChain,
-  load: async () => (await import('./path-run.ts')).startPath,
+  load: async () => (await import('./path-runtime.ts')).startPath,
 };

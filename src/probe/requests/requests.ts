@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { SignalPreferences } from '../../observe/direction.ts';
+import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../scenario/units.ts';
 import {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { endpointsShape, isAddress, validateEndpoints, getFlowDisplay } from '../ends.ts';
+import { endpointsShape, isAddress, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_DIRECTIONS,
@@ -57,5 +57,5 @@ export const tcp: ProbeKind<TcpParams> = {
     return validateEndpoints(params, topology);
   },
   chain: requestsChain,
-  load: async () => (await import('./tcp-run.ts')).startTcp,
+  load: async () => (await import('./tcp-runtime.ts')).startTcp,
 };

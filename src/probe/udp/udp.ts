@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
-import { isAddress, getFlowDisplay } from '../ends.ts';
+import { isAddress, getFlowDisplay } from '../endpoints.ts';
 import {
   PACKET_DIRECTIONS,
   packetProbeShape,
@@ -39,5 +39,5 @@ export const udp: ProbeKind<UdpParams> = {
     }
     return validatePacketParams(params, topology);
   },
-  load: async () => (await import('./udp-run.ts')).startUdp,
+  load: async () => (await import('./udp-runtime.ts')).startUdp,
 };

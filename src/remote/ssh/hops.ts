@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { isIPv6 } from 'node:net';
 import { userInfo } from 'node:os';
-import { ChaosError } from '../../errors.ts';
-import { groupBy } from '../../group-by.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { groupBy } from '../../collections/group-by.ts';
 
 /** Where a user wants to go. */
 export interface SshDestination {

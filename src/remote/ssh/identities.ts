@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import ssh2, { type AnyAuthMethod, type IdentityCallback, type ParsedKey } from 'ssh2';
-import { readOrDefault } from '../../host/absent.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { expandSshTokens, type SshHop } from './hops.ts';
 
 /** The keys that OpenSSH would offer to a host, as far as nobody has to be asked for anything: the agent's, then files. */

@@ -1,6 +1,6 @@
 import { lastStepAt, type SignalHistory } from '../../check/signal-history.ts';
-import type { Span } from '../../check/truth.ts';
-import { formatNs } from '../../check/words.ts';
+import type { Span } from '../../check/value-intervals.ts';
+import { formatNs } from '../../check/format.ts';
 import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';
 import { findLostFrames } from './lost-frames.ts';

@@ -1,8 +1,8 @@
 import type { CheckContext } from '../../check/check-context.ts';
 import type { RunResult } from '../../check/result.ts';
-import type { RunEvent } from '../../record/events.ts';
-import type { RunFile } from '../../record/run-file.ts';
-import type { FrameTransit } from '../frames.ts';
+import type { RunEvent } from '../../events/events.ts';
+import type { RunFile } from '../../events/run-file.ts';
+import type { FrameTransit } from '../frame-transits.ts';
 
 /** What chains of events are made from. */
 export interface ChainSource {

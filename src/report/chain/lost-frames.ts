@@ -1,11 +1,11 @@
-import type { Span } from '../../check/truth.ts';
-import { formatNs } from '../../check/words.ts';
-import { groupBy } from '../../group-by.ts';
+import type { Span } from '../../check/value-intervals.ts';
+import { formatNs } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
-import { createLinkEndsLookup } from '../../observe/lab-view.ts';
-import type { RunEvent } from '../../record/events.ts';
-import type { WireDirection } from '../../want/want.ts';
-import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../frames.ts';
+import { createLinkEndsLookup } from '../../observe/topology-queries.ts';
+import type { RunEvent } from '../../events/events.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../frame-transits.ts';
 import type { ChainSource } from './chain-source.ts';
 
 /** Protocols are made to bear the loss of one frame. */

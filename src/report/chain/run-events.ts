@@ -1,4 +1,4 @@
-import type { Span } from '../../check/truth.ts';
+import type { Span } from '../../check/value-intervals.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
 import { formatStepSummary } from '../excerpt.ts';
 import type { ChainSource } from './chain-source.ts';

@@ -1,4 +1,4 @@
-import type { SignalPreference } from '../../observe/direction.ts';
+import type { SignalPreference } from '../../observe/signal-preference.ts';
 import { getSignalDirection } from '../../plan/measure-direction.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Expression, SignalValue } from '../../scenario/expression/ast.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { escapeMarkupAndQuotes } from '../markup.ts';
+import { escapeMarkupAndQuotes } from '../escape-markup.ts';
 
 /** What the build made of a folder `page`: main.tsx and page.css. */
 export interface PageAssets {

@@ -3,7 +3,7 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import type { Span } from '../../check/truth.ts';
+import type { Span } from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';

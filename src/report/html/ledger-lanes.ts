@@ -1,8 +1,8 @@
-import type { Span } from '../../check/truth.ts';
-import type { LedgerStats } from '../../ledger/account.ts';
-import type { RecordOutcome } from '../../ledger/record-fates.ts';
+import type { Span } from '../../check/value-intervals.ts';
+import type { LedgerStats } from '../../ledger/ledger-stats.ts';
+import type { RecordOutcome } from '../../ledger/record-outcomes.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
-import { formatThousands } from '../ledger-words.ts';
+import { formatThousands } from '../format-ledger.ts';
 import { limitSteps } from './lanes.ts';
 import type { PageLane } from './page-data.ts';
 

@@ -1,5 +1,5 @@
 import type { SignalHistories } from '../../check/signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type Span } from '../../check/truth.ts';
+import { spansWhere, getSignalIntervals, totalNs, type Span } from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findProbeKind } from '../../probe/registry.ts';
 import { limitSteps, laneSteps } from './lanes.ts';

@@ -4,14 +4,14 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import type { Span } from '../../check/truth.ts';
-import { formatDecimal } from '../../check/words.ts';
+import type { Span } from '../../check/value-intervals.ts';
+import { formatDecimal } from '../../check/format.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { ProbeSecond, RunEvent } from '../../record/events.ts';
+import type { ProbeSecond, RunEvent } from '../../events/events.ts';
 import { getSignalDisplayUnit } from '../signal-summary.ts';
 import { referencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
-import { delayIntervals, lossIntervals } from './probe-parts.ts';
+import { delayIntervals, lossIntervals } from './probe-intervals.ts';
 
 /** More points than a screen has columns are joined: means of neighbours, with the lowest low and the highest high. */
 const MAX_POINTS = 2400;

@@ -3,7 +3,7 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import { getSignalName } from '../../observe/direction.ts';
+import { getSignalName } from '../../observe/signal-preference.ts';
 import type { Plan } from '../../plan/plan.ts';
 
 /** A probe signal with more changes than this would fill the event list. */

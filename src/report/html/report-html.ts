@@ -1,9 +1,9 @@
-import { formatKernelAndClock, OUTCOME_LABELS, formatRunSpeed } from '../figures.ts';
-import { escapeMarkupAndQuotes } from '../markup.ts';
+import { formatKernelAndClock, OUTCOME_LABELS, formatRunSpeed } from '../format-values.ts';
+import { escapeMarkupAndQuotes } from '../escape-markup.ts';
 import { renderHtmlPage, type PageAssets } from './html-page.ts';
 import { packPageData } from './packed-data.ts';
 import type { PageData } from './page-data.ts';
-import { formatResultLabel } from './verdict-word.ts';
+import { formatResultLabel } from './result-label.ts';
 
 /** report.html */
 export function renderReportHtml(data: PageData, assets: PageAssets): string {

@@ -1,8 +1,8 @@
-import { formatCount } from '../../check/words.ts';
-import { groupBy } from '../../group-by.ts';
+import { formatCount } from '../../check/format.ts';
+import { groupBy } from '../../collections/group-by.ts';
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { FrameTransit } from '../frames.ts';
+import type { FrameTransit } from '../frame-transits.ts';
 import type { PageTrack } from './page-data.ts';
 
 /** more than this, and only a part of the frames that passed are drawn; what was lost always is */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AttachedLab } from '../../lab/topology.ts';
-import { diffLabSnapshots, readLabSnapshot, type LabSnapshot } from './node-state.ts';
+import { diffLabSnapshots, readLabSnapshot, type LabSnapshot } from './node-snapshot.ts';
 
 const GRACE_MS = 3000;
 const POLL_INTERVAL_MS = 200;

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { TopologyNode } from '../../lab/topology.ts';
-import { readBoundContents } from './bound-texts.ts';
+import { readBoundContents } from './bound-files.ts';
 
 export interface BoundCertificate {
   /** of its file, in the node */

@@ -1,6 +1,6 @@
 import type { IgnoredSetting, Topology } from '../../lab/topology.ts';
 import { findIgnoredByBuiltIn, type BoundTexts } from '../../service/replacement.ts';
-import { readBoundContents } from './bound-texts.ts';
+import { readBoundContents } from './bound-files.ts';
 
 /** Reports the variables and bound files that built-in images ignore. */
 export function replacementNotices({ nodes }: Topology): readonly IgnoredSetting[] {

@@ -4,7 +4,7 @@ import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.
 import type { Plan } from '../../plan/plan.ts';
 import { images } from '../../service/registry.ts';
 import { findBoundFile } from './bound-entries.ts';
-import { createBoundFileReader } from './bound-texts.ts';
+import { createBoundFileReader } from './bound-files.ts';
 
 const ANY_EXECUTE = 0o111;
 /** Where images have their programs. */

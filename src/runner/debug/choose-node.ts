@@ -1,6 +1,6 @@
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 
 /** Images without daemons or routes, where there is little to look at. */
 const PLAIN_IMAGES = ['', 'bridge', 'linux'];

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RunEvent } from '../../record/events.ts';
+import type { RunEvent } from '../../events/events.ts';
 
 /** The result of comparing a replay with its stored run up to a moment. */
 export interface EventComparison {

@@ -1,10 +1,10 @@
-import { labOutlivesRun } from '../../check/not-back.ts';
-import { ChaosError } from '../../errors.ts';
-import type { EngineMessage } from '../../record/engine-message.ts';
-import type { RunEvent } from '../../record/events.ts';
-import type { RunFile } from '../../record/run-file.ts';
+import { labOutlivesRun } from '../../check/restart-failures.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { EngineMessage } from '../../events/engine-message.ts';
+import type { RunEvent } from '../../events/events.ts';
+import type { RunFile } from '../../events/run-file.ts';
 import { silentProgress, type Caller, type ProgressFactory } from '../caller.ts';
-import { evaluateRunDirectory } from '../judge.ts';
+import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { findEventsFile, readEventsFile } from '../read-log-file.ts';
 import { readRerunRequest, type RerunRequest } from '../read/replay.ts';
 import { describeBuildDifferences } from '../compare-logs.ts';
@@ -13,7 +13,7 @@ import { executeRun } from '../run.ts';
 import { hasChangedLog } from '../stored-run-changes.ts';
 import { compareEvents, type EventComparison } from './compare-events.ts';
 import { chooseMoment, type DebugMoment } from './moment.ts';
-import { findUnfinishedSteps, type UnfinishedStep } from './open-steps.ts';
+import { findUnfinishedSteps, type UnfinishedStep } from './running-steps.ts';
 import { createScratchDirectory } from './scratch-directory.ts';
 
 /** A stored run, and the moment at which its replay stops. */

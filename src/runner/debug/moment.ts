@@ -1,7 +1,7 @@
-import { formatNs } from '../../check/words.ts';
-import { ChaosError } from '../../errors.ts';
-import { parseTimeReference, getTimeReferenceHint } from '../../plan/time-text.ts';
-import type { RunEvent } from '../../record/events.ts';
+import { formatNs } from '../../check/format.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { parseTimeReference, getTimeReferenceHint } from '../../plan/time-reference.ts';
+import type { RunEvent } from '../../events/events.ts';
 import type { ReportCheck } from '../../report/report.ts';
 
 /** Where `chaos debug` stops a replay. */

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { removeTree } from '../../host/remove-tree.ts';
-import { distDirectory } from '../../kernel/places.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import { distDirectory } from '../../kernel/package-paths.ts';
 import type { Caller } from '../caller.ts';
 import { openUndoRegistry } from '../run-directory.ts';
 

@@ -1,17 +1,21 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
-import { cacheDirectory, makeCacheDirectory, SHARED_CACHE } from '../../host/cache-directory.ts';
-import { snapshotServer } from '../../host/debian-mirror.ts';
-import { ensureBuiltInImages } from '../../image/ensure.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import {
+  cacheDirectory,
+  makeCacheDirectory,
+  SHARED_CACHE,
+} from '../../linux/paths/cache-directory.ts';
+import { snapshotServer } from '../../linux/debian/debian-mirror.ts';
+import { ensureBuiltInImages } from '../../image/ensure-images.ts';
 import { findPulledImage } from '../../image/known-images.ts';
 import { imageRecipeDigest } from '../../image/recipe-digest.ts';
 import { getPackageLock } from '../../image/package-lock.ts';
 import { parseBuiltInName, RECIPES } from '../../image/recipes.ts';
 import { resolveContainerImage } from '../../image/resolve.ts';
 import { layerDirectory, formatImageName, listUsableImages } from '../../image/store.ts';
-import { canonicalReference, parseImageReference } from '../../service/reference.ts';
+import { canonicalReference, parseImageReference } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
 import {
   buildImagesInSandbox,
@@ -26,7 +30,7 @@ import {
   listContainerImages,
   imageSetFor,
 } from '../../lab/containerlab/image-sets.ts';
-import { builtInDockerTag } from '../../lab/containerlab/lab-document.ts';
+import { builtInDockerTag } from '../../lab/containerlab/deploy-document.ts';
 import type { Topology } from '../../lab/topology.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { OutOfMemory } from '../../record/events.ts';
-import type { SandboxEnd } from './follow-sandbox.ts';
+import type { OutOfMemory } from '../../events/events.ts';
+import type { SandboxEnd } from './supervise-sandbox.ts';
 
 /** How often a kernel of this machine has ended a process to get memory, for itself or a control group: proc(5), vmstat. */
 export function readOomKillCount(): number {

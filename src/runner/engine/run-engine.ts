@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isExternalSignal } from '../../check/why-truncated.ts';
-import { isDiskFull } from '../../host/full-disk.ts';
+import { isExternalSignal } from '../../check/unlogged-end.ts';
+import { isDiskFull } from '../../linux/fs/full-disk.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { Caller, RunProgress } from '../caller.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
@@ -9,7 +9,7 @@ import type { HostLog } from '../host-log.ts';
 import { estimateLabSize } from '../lab-size.ts';
 import { Footprint, namespacesInUse } from '../machine/fingerprint.ts';
 import { OWNER_ONLY_MODE } from '../run-directory.ts';
-import { superviseSandbox, type SandboxEnd } from './follow-sandbox.ts';
+import { superviseSandbox, type SandboxEnd } from './supervise-sandbox.ts';
 import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
 import { startEngine } from './start-engine.ts';
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { exists } from '../../host/absent.ts';
-import { FRAMES_FILE } from '../../host/frame-file.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
-import type { JournalReplayResult } from '../../undo/replay.ts';
-import { resolveDockerSetup } from '../docker/run-docker.ts';
+import type { JournalReplayResult } from '../../undo/replay-journal.ts';
+import { resolveDockerSetup } from '../docker/docker-setup.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import { holdImages } from '../images/lab-images.ts';
 import { estimateLabSize } from '../lab-size.ts';

@@ -2,14 +2,14 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ChaosError } from '../../errors.ts';
-import { readProcess } from '../../host/processes.ts';
-import { distDirectory } from '../../kernel/places.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readProcess } from '../../linux/process/processes.ts';
+import { distDirectory } from '../../kernel/package-paths.ts';
 import { SYSTEM_PATH } from '../../kernel/find-program.ts';
-import { writeActiveRun, type ActiveRun, type ActiveRunRegistry } from '../../undo/acting-runs.ts';
-import { toProcessRef } from '../../undo/mark.ts';
-import type { JournalReplayResult } from '../../undo/replay.ts';
-import { cleanUpAbandonedRun } from '../../undo/undo-run.ts';
+import { writeActiveRun, type ActiveRun, type ActiveRunRegistry } from '../../undo/active-runs.ts';
+import { toProcessRef } from '../../undo/refs.ts';
+import type { JournalReplayResult } from '../../undo/replay-journal.ts';
+import { cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
 
 /** Of a run that acts outside a sandbox: it undoes what is left of it when this process or the engine is no more. */
 export interface Watchdog {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError, errorMessage } from '../../errors.ts';
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
-import type { EngineMessage } from '../../record/engine-message.ts';
+import type { EngineMessage } from '../../events/engine-message.ts';
 import type { Caller } from '../caller.ts';
 import { startEngine } from '../engine/start-engine.ts';
 import { readRunFile } from '../run-directory.ts';

@@ -1,8 +1,8 @@
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { ChaosError } from '../../errors.ts';
-import { shortSocketPath } from '../../host/socket-path.ts';
-import type { LabReply, LabRequest } from '../../record/lab-control.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { shortSocketPath } from '../../linux/socket/socket-path.ts';
+import type { LabReply, LabRequest } from '../../events/lab-control.ts';
 import type { HeldLab } from './lab-directory.ts';
 
 /** One request to a lab that is up. */

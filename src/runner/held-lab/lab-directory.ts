@@ -1,13 +1,13 @@
 import { closeSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
-import { isResourceExhausted } from '../../host/absent.ts';
-import { isLocked, acquireLockFile } from '../../host/file-lock.ts';
-import { makePrivateDirectory, listOwnedEntries } from '../../host/ownership.ts';
-import { removeTree } from '../../host/remove-tree.ts';
-import { userRuntimePath } from '../../host/runtime-directory.ts';
-import type { RunFile } from '../../record/run-file.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
+import { isLocked, acquireLockFile } from '../../linux/fs/file-lock.ts';
+import { makePrivateDirectory, listOwnedEntries } from '../../linux/fs/ownership.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import { userRuntimePath } from '../../linux/paths/runtime-directory.ts';
+import type { RunFile } from '../../events/run-file.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
-import { removeTree } from '../../host/remove-tree.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Caller } from '../caller.ts';
-import { prepareDocker } from '../docker/run-docker.ts';
+import { prepareDocker } from '../docker/docker-setup.ts';
 import type { PlacementRequest } from '../driver.ts';
 import { fillRunDirectory, type PreparedRun } from '../fill-run-directory.ts';
 import type { LoadedLab } from '../read/read-lab.ts';

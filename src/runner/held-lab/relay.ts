@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { shortSocketPath } from '../../host/socket-path.ts';
+import { shortSocketPath } from '../../linux/socket/socket-path.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
-import type { EngineMessage } from '../../record/engine-message.ts';
-import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../record/relay-line.ts';
+import type { EngineMessage } from '../../events/engine-message.ts';
+import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../events/relay-line.ts';
 
 /** Joins whoever connects to a lab's socket with the lab, through the standard streams of its engine. */
 export class LabSocketRelay {

@@ -1,14 +1,14 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage } from '../../errors.ts';
+import { errorMessage } from '../../errors/chaos-error.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
-import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../record/engine-message.ts';
-import type { LabRequest } from '../../record/lab-control.ts';
-import type { RunFile } from '../../record/run-file.ts';
+import { KEEP_LAB_FILE, type EngineMessage, type HoldCause } from '../../events/engine-message.ts';
+import type { LabRequest } from '../../events/lab-control.ts';
+import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, RunProgress } from '../caller.ts';
 import type { HostLog } from '../host-log.ts';
-import { evaluateRunDirectory } from '../judge.ts';
-import { registerHeldRun } from './list-run.ts';
+import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
+import { registerHeldRun } from './register-run.ts';
 import { LabSocketRelay } from './relay.ts';
 
 /** Input reaches a node only after an `exec` request, which is recorded. */

@@ -1,6 +1,6 @@
 import { packagesNotInImage } from '../../image/added-packages.ts';
 import { ensureImageWithPackages, storedAtMs } from '../../image/ensure-packages.ts';
-import type { StoreOptions } from '../../image/in-store.ts';
+import type { StoreOptions } from '../../image/update-store.ts';
 import {
   getLockedPackages,
   addToLabLock,
@@ -8,7 +8,7 @@ import {
   writeLabLock,
   type LabLock,
 } from '../../image/lab-lock.ts';
-import type { ImageManifest } from '../../image/tree.ts';
+import type { ImageManifest } from '../../image/manifest.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 
 /** A node and the tree of its image. */

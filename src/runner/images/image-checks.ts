@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
-import { errorMessage } from '../../errors.ts';
-import { SYSTEM_PATH, withSystemPath } from '../../host/system-path.ts';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { SYSTEM_PATH, withSystemPath } from '../../linux/paths/system-path.ts';
 import { findStoreSandboxProblem } from '../../image/store-sandbox.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
@@ -13,10 +13,10 @@ import {
 import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
 import { formatImageName } from '../../image/store.ts';
-import type { ImageManifest } from '../../image/tree.ts';
+import type { ImageManifest } from '../../image/manifest.ts';
 import type { DoctorCheck } from '../../kernel/doctor.ts';
-import { checkPrograms } from '../../kernel/doctor-tries.ts';
-import { packageRoot } from '../../kernel/places.ts';
+import { checkPrograms } from '../../kernel/doctor-checks.ts';
+import { packageRoot } from '../../kernel/package-paths.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { images } from '../../service/registry.ts';
 

@@ -1,13 +1,13 @@
 import { dirname, join } from 'node:path';
-import { ChaosError } from '../../errors.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import { extendedImageName, packagesNotInImage } from '../../image/added-packages.ts';
-import { ensureBuiltInImages } from '../../image/ensure.ts';
-import type { StoreOptions } from '../../image/in-store.ts';
-import { holdLayers } from '../../image/in-use.ts';
+import { ensureBuiltInImages } from '../../image/ensure-images.ts';
+import type { StoreOptions } from '../../image/update-store.ts';
+import { holdLayers } from '../../image/layer-locks.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
 import { lockFromManifests, readLabLock, type LabLock } from '../../image/lab-lock.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../../image/recipes.ts';
-import { canonicalReference } from '../../service/reference.ts';
+import { canonicalReference } from '../../service/image-reference.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
 import {
   layerDirectory,
@@ -15,10 +15,10 @@ import {
   listUsableImages,
   type ImageKernel,
 } from '../../image/store.ts';
-import type { ImageManifest, LabImages } from '../../image/tree.ts';
+import type { ImageManifest, LabImages } from '../../image/manifest.ts';
 import type { SandboxOptions } from '../../kernel/sandbox.ts';
 import type { Topology } from '../../lab/topology.ts';
-import type { RunFile } from '../../record/run-file.ts';
+import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, ClientContext } from '../caller.ts';
 import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorMessage } from '../../errors.ts';
+import { errorMessage } from '../../errors/chaos-error.ts';
 import { formatImageName, listUsableImages } from '../../image/store.ts';
 import type { NodeTrial, NodeTrialOptions } from '../../kernel/doctor.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';

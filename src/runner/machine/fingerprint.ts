@@ -7,16 +7,16 @@ import {
   CHAOS_INTERFACE,
   readHostSettings,
   type HostSettings,
-} from './host-facts.ts';
-import { listDirectory } from '../../host/names-in.ts';
-import { isOwnedEntry } from '../../host/ownership.ts';
+} from './host-settings.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
+import { isOwnedEntry } from '../../linux/fs/ownership.ts';
 import {
   descendants,
   isExiting,
   listProcesses,
   readNamespaceId,
   type ProcessInfo,
-} from '../../host/processes.ts';
+} from '../../linux/process/processes.ts';
 
 const GRACE_MS = 2000;
 /** A process that has been killed ends when it gets to run: on a busy machine hundreds of them take their time. */

@@ -1,9 +1,9 @@
-import { labOutlivesRun } from '../../check/not-back.ts';
-import { ChaosError } from '../../errors.ts';
+import { labOutlivesRun } from '../../check/restart-failures.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findFailedCheck } from '../../why/failed-check.ts';
 import { toPinnedPlan } from '../../why/pinned-plan.ts';
-import { evaluateRunDirectory } from '../judge.ts';
+import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { readRerunRequest, type RerunRequest } from './replay.ts';
 
 /** A check that failed in a stored run, with what it takes to run that again. */

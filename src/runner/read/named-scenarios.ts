@@ -1,10 +1,10 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { ChaosError } from '../../errors.ts';
-import { readOrDefault } from '../../host/absent.ts';
-import { readTextFile } from '../../host/text-file.ts';
-import { packageRoot } from '../../kernel/places.ts';
-import { suggestName } from '../../scenario/near-name.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readTextFile } from '../../linux/fs/text-file.ts';
+import { packageRoot } from '../../kernel/package-paths.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 import { readScenario } from '../../scenario/read-scenario.ts';
 import { findScenariosUnder } from './scenarios-under.ts';
 

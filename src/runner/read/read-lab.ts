@@ -1,23 +1,23 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { homedir } from 'node:os';
-import { ChaosError } from '../../errors.ts';
-import { exists } from '../../host/absent.ts';
-import { readTextFile, readTextFileIfExists } from '../../host/text-file.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { readTextFile, readTextFileIfExists } from '../../linux/fs/text-file.ts';
 import { ImageMap } from '../../image/image-map.ts';
 import { builtInImageVersion, createPulledImageCheck } from '../../image/known-images.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { readPackageNames } from '../../image/package-names.ts';
 import { resolveBuiltInImage, versionNotices } from '../../image/resolve.ts';
 import { listUsableImages } from '../../image/store.ts';
-import type { ImageManifest } from '../../image/tree.ts';
+import type { ImageManifest } from '../../image/manifest.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import type { Topology } from '../../lab/topology.ts';
-import { boundFileNotices } from '../bound/bound-texts.ts';
+import { boundFileNotices } from '../bound/bound-files.ts';
 import { replacementNotices } from '../bound/replacement-notices.ts';
 import { serviceNotices } from '../bound/service-notices.ts';
-import { suggestName } from '../../scenario/near-name.ts';
-import { withDrawing } from './read-drawing-beside.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import { withDrawing } from './with-drawing.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 export interface LoadedLab {

@@ -1,12 +1,15 @@
-import { ChaosError } from '../../errors.ts';
-import { readTextFileIfExists } from '../../host/text-file.ts';
-import { findLabContainers, labStartedByChaosError } from '../../lab/attached/find-lab.ts';
-import { readRunningNodes } from '../../lab/attached/read-nodes.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
+import {
+  findLabContainers,
+  labStartedByChaosError,
+} from '../../lab/attached/find-lab-containers.ts';
+import { readRunningNodes } from '../../lab/attached/read-running-nodes.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
-import { queryHostDocker } from '../../lab/containerlab/machine-docker.ts';
+import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
 import { listHeldLabs } from '../held-lab/lab-directory.ts';
 import { labVariables, readUserFile, type LoadedLab } from './read-lab.ts';
-import { withDrawing } from './read-drawing-beside.ts';
+import { withDrawing } from './with-drawing.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { ChaosError } from '../../errors.ts';
-import type { RunFile } from '../../record/run-file.ts';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { RunFile } from '../../events/run-file.ts';
 import { findEventsFile } from '../read-log-file.ts';
 import { readRunFile } from '../run-directory.ts';
 import type { RunRequest } from '../run.ts';

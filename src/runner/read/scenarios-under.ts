@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { readTextFile } from '../../host/text-file.ts';
+import { readTextFile } from '../../linux/fs/text-file.ts';
 import { isRunDirectory } from '../bound/bound-entries.ts';
 import { isForeignFile } from '../../scenario/foreign-file.ts';
 import { isMap } from '../../scenario/is-map.ts';

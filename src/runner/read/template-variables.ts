@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import { readTextFile } from '../../host/text-file.ts';
-import { exists } from '../../host/absent.ts';
+import { readTextFile } from '../../linux/fs/text-file.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import type { TemplateValue } from '../../lab/clab/template-functions.ts';
 import { readVariables } from '../../lab/clab/read-variables.ts';

@@ -1,5 +1,5 @@
 import type { Dimension } from '../quantity.ts';
-import { dimensionExamples } from '../quantity-text.ts';
+import { dimensionExamples } from '../quantity-format.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import type { ExpressionType } from './scope.ts';

@@ -1,6 +1,6 @@
-import { suggestName } from '../near-name.ts';
+import { suggestName } from '../suggest-name.ts';
 import type { Dimension } from '../quantity.ts';
-import { formatQuantity } from '../quantity-text.ts';
+import { formatQuantity } from '../quantity-format.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
 import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';

@@ -1,8 +1,8 @@
-import { findCanonicalUnit, getDecimalCommaHint } from '../quantity-text.ts';
+import { findCanonicalUnit, getDecimalCommaHint } from '../quantity-format.ts';
 import type { BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
-import { tokenize } from './token.ts';
-import type { Punctuation, ExpressionToken } from './token.ts';
+import { tokenize } from './tokenize.ts';
+import type { Punctuation, ExpressionToken } from './tokenize.ts';
 
 /** A window as written; the names in it are still names. */
 export type ParsedWindow =

@@ -1,5 +1,5 @@
 import type { BinaryOperator, Expression } from './ast.ts';
-import { formatQuantity } from '../quantity-text.ts';
+import { formatQuantity } from '../quantity-format.ts';
 
 const precedence: Readonly<Record<BinaryOperator, number>> = {
   or: 1,

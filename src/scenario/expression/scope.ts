@@ -1,4 +1,4 @@
-import { suggestName } from '../near-name.ts';
+import { suggestName } from '../suggest-name.ts';
 import type { Dimension, Quantity } from '../quantity.ts';
 import type { Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';

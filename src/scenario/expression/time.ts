@@ -1,5 +1,5 @@
-import { suggestName } from '../near-name.ts';
-import { checkExpressionAs } from './check.ts';
+import { suggestName } from '../suggest-name.ts';
+import { checkExpressionAs } from './type-check.ts';
 import type { Expression } from './ast.ts';
 import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';

@@ -1,8 +1,14 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { attribute, decodeAttributes, NLM_F, U32_MAX, encodeU32 } from '../../host/netlink.ts';
-import type { NetlinkRequest } from '../../host/netlink.ts';
-import { formatIpBytes, RTM_ADDRESS } from '../../host/rtnetlink-address.ts';
-import { AF } from '../../host/socket.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import {
+  attribute,
+  decodeAttributes,
+  NLM_F,
+  U32_MAX,
+  encodeU32,
+} from '../../linux/netlink/message.ts';
+import type { NetlinkRequest } from '../../linux/netlink/message.ts';
+import { formatIpBytes, RTM_ADDRESS } from '../../linux/rtnetlink/address.ts';
+import { AF } from '../../linux/socket/socket-options.ts';
 import { dumpBodies, pickAttributes } from './messages.ts';
 
 /** linux/if_addr.h */

@@ -1,9 +1,9 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import type { NetlinkRequest } from '../../host/netlink.ts';
-import { decodeAddress, dumpAddresses } from '../../host/rtnetlink-address.ts';
-import { RTM_ROUTE } from '../../host/rtnetlink-route.ts';
-import { toNetworkPrefix } from '../../ip-prefix.ts';
-import type { SavedNetwork } from '../undo-act.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import type { NetlinkRequest } from '../../linux/netlink/message.ts';
+import { decodeAddress, dumpAddresses } from '../../linux/rtnetlink/address.ts';
+import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
+import { toNetworkPrefix } from '../../net/ip-prefix.ts';
+import type { SavedNetwork } from '../undo-action.ts';
 import { encodeRoute, listRoutes, type RouteMessage } from './route-message.ts';
 
 const RTPROT_KERNEL = 2;

@@ -1,6 +1,6 @@
-import { NetlinkError, type NetlinkSocket } from '../../host/netlink-socket.ts';
-import { attribute, type NetlinkRequest } from '../../host/netlink.ts';
-import { AF } from '../../host/socket.ts';
+import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { attribute, type NetlinkRequest } from '../../linux/netlink/message.ts';
+import { AF } from '../../linux/socket/socket-options.ts';
 
 /** NLA_F_NESTED. The kernel requires it on some attributes that it dumps without it. */
 export const NESTED = 0x8000;

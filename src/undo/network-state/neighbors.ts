@@ -1,6 +1,6 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../host/netlink.ts';
-import { formatIpBytes } from '../../host/rtnetlink-address.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../linux/netlink/message.ts';
+import { formatIpBytes } from '../../linux/rtnetlink/address.ts';
 import { dumpBodies, isIpMessage, pickAttributes } from './messages.ts';
 
 /** linux/neighbour.h */

@@ -1,5 +1,10 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { attribute, decodeAttributes, NLM_F, type NetlinkRequest } from '../../host/netlink.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import {
+  attribute,
+  decodeAttributes,
+  NLM_F,
+  type NetlinkRequest,
+} from '../../linux/netlink/message.ts';
 import { dumpBodies, isStaticProtocol, NESTED, pickAttributes } from './messages.ts';
 
 /** linux/nexthop.h */

@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { withNetlink, type NetlinkSocket } from '../../host/netlink-socket.ts';
-import { decodeLink, dumpLinks, getLink } from '../../host/rtnetlink-link.ts';
-import type { SavedNetwork } from '../undo-act.ts';
-import type { UndoNode } from '../undo-place.ts';
+import { withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { decodeLink, dumpLinks, getLink } from '../../linux/rtnetlink/link.ts';
+import type { SavedNetwork } from '../undo-action.ts';
+import type { UndoNode } from '../undo-context.ts';
 import { buildAddressRequests } from './addresses.ts';
 import { buildConnectedRouteDeletions } from './connected-routes.ts';
 import { sendEachRequest } from './messages.ts';

@@ -1,8 +1,8 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { align4, attribute, decodeAttributes, encodeU32 } from '../../host/netlink.ts';
-import { formatIpBytes } from '../../host/rtnetlink-address.ts';
-import { RTM_ROUTE } from '../../host/rtnetlink-route.ts';
-import { AF } from '../../host/socket.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { align4, attribute, decodeAttributes, encodeU32 } from '../../linux/netlink/message.ts';
+import { formatIpBytes } from '../../linux/rtnetlink/address.ts';
+import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
+import { AF } from '../../linux/socket/socket-options.ts';
 import { dumpBodies, isIpMessage, NESTED, pickAttributes } from './messages.ts';
 
 /** linux/rtnetlink.h */

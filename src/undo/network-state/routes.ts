@@ -1,5 +1,5 @@
-import { NLM_F, type NetlinkRequest } from '../../host/netlink.ts';
-import { RTM_ROUTE } from '../../host/rtnetlink-route.ts';
+import { NLM_F, type NetlinkRequest } from '../../linux/netlink/message.ts';
+import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { encodeRoute, type RouteHop, type RouteMessage } from './route-message.ts';
 
 /** Adds an IPv4 route after the routes with the same key instead of before them. */

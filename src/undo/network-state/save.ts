@@ -1,8 +1,8 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { decodeAttributes } from '../../host/netlink.ts';
-import { decodeAddress, RTM_ADDRESS } from '../../host/rtnetlink-address.ts';
-import { decodeLink, dumpLinks } from '../../host/rtnetlink-link.ts';
-import type { SavedNetwork } from '../undo-act.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { decodeAttributes } from '../../linux/netlink/message.ts';
+import { decodeAddress, RTM_ADDRESS } from '../../linux/rtnetlink/address.ts';
+import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
+import type { SavedNetwork } from '../undo-action.ts';
 import { saveAddresses } from './addresses.ts';
 import { isManualKernelRoute, findSubnetsWithoutRoute } from './connected-routes.ts';
 import { isStaticProtocol } from './messages.ts';

@@ -1,5 +1,5 @@
-import type { LinkNamespaceReport } from '../room.ts';
-import type { WireDirection } from '../../want/want.ts';
+import type { LinkNamespaceReport } from '../link-namespace.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** Twice what the quickest protocols say at one end of a wire in a window, far fewer than go round in a loop */
 const MAX_PER_WINDOW = 20;

@@ -1,9 +1,9 @@
-import type { TimestampConverter } from '../../host/clock.ts';
-import { NflogSocket } from '../../host/nflog-socket.ts';
-import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../host/packet-capture.ts';
-import { CONTROL_LOG_GROUP } from '../rules/nft-node-text.ts';
-import type { LinkNamespaceReport } from '../room.ts';
-import { oppositeDirection, type Direction } from '../../want/want.ts';
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import { NflogSocket } from '../../linux/nftables/nflog-socket.ts';
+import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../linux/packet/packet-capture.ts';
+import { CONTROL_LOG_GROUP } from '../rules/node-ruleset.ts';
+import type { LinkNamespaceReport } from '../link-namespace.ts';
+import { oppositeDirection, type Direction } from '../../desired-state/desired-effect.ts';
 
 const BUFFER_BYTES = 4 << 20;
 const COPY_BYTES = 256;

@@ -1,5 +1,5 @@
 import type { Wire } from './wire.ts';
-import type { WireSet } from './wires.ts';
+import type { WireSet } from './wire-set.ts';
 
 /** Carrier comes within milliseconds. When no more ends get it for so long, they never will: a large lab takes its time. */
 const PROGRESS_TIMEOUT_NS = 5e9;

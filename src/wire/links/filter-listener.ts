@@ -1,10 +1,10 @@
-import { DatagramReceiver } from '../../host/datagram-receiver.ts';
-import { ERRNO, lastErrno, libc } from '../../host/libc.ts';
-import { subscribeToNetlinkGroups } from '../../host/netlink-events.ts';
-import { NETLINK_OPTION, setNetlinkOption } from '../../host/netlink-socket.ts';
-import { FILTER_GROUPS, isMissingFromKernel } from '../../host/packet-filters.ts';
-import { SOL } from '../../host/socket.ts';
-import type { WatchedNodes, WatchedNode } from './nodes.ts';
+import { DatagramReceiver } from '../../linux/socket/datagram-receiver.ts';
+import { ERRNO, lastErrno, libc } from '../../linux/syscall/libc.ts';
+import { subscribeToNetlinkGroups } from '../../linux/netlink/events.ts';
+import { NETLINK_OPTION, setNetlinkOption } from '../../linux/netlink/socket.ts';
+import { FILTER_GROUPS, isMissingFromKernel } from '../../linux/netlink/packet-filters.ts';
+import { SOL } from '../../linux/socket/socket-options.ts';
+import type { WatchedNodes, WatchedNode } from './watched-nodes.ts';
 
 /** Reports the nodes whose nftables rules or IPsec policies have changed. */
 export class FilterListener {

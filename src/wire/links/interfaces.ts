@@ -1,6 +1,6 @@
-import type { AddressMessage } from '../../host/rtnetlink-address.ts';
-import type { LinkMessage, LinkStack } from '../../host/rtnetlink-link.ts';
-import type { LinkNamespaceReport } from '../room.ts';
+import type { AddressMessage } from '../../linux/rtnetlink/address.ts';
+import type { LinkMessage, LinkStack } from '../../linux/rtnetlink/link.ts';
+import type { LinkNamespaceReport } from '../link-namespace.ts';
 
 /** What is known about one interface of one namespace. */
 export interface InterfaceState {

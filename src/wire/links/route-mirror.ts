@@ -1,8 +1,8 @@
-import { groupBy } from '../../group-by.ts';
-import { NLM_F, type NetlinkMessage } from '../../host/netlink.ts';
-import { RTM_ROUTE, type KernelRoute } from '../../host/rtnetlink-route.ts';
-import { getIpFamily } from '../../ip-address.ts';
-import type { Route, RouteChange } from '../../route.ts';
+import { groupBy } from '../../collections/group-by.ts';
+import { NLM_F, type NetlinkMessage } from '../../linux/netlink/message.ts';
+import { RTM_ROUTE, type KernelRoute } from '../../linux/rtnetlink/route.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import type { Route, RouteChange } from '../../net/route.ts';
 
 /** A copy of a node's routing tables. It records each change of the best route for a prefix. */
 export class RouteMirror {

@@ -1,7 +1,7 @@
-import { EPOLL, type Epoll } from '../../host/epoll.ts';
-import { libc } from '../../host/libc.ts';
-import { readNetlinkEvents } from '../../host/netlink-events.ts';
-import type { LinkNamespaceReport } from '../room.ts';
+import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { readNetlinkEvents } from '../../linux/netlink/events.ts';
+import type { LinkNamespaceReport } from '../link-namespace.ts';
 
 export interface SubscriptionsContext {
   readonly epoll: Epoll;

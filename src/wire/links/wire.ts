@@ -1,6 +1,6 @@
-import type { Direction } from '../../want/want.ts';
-import type { NetnsHandle } from './station.ts';
-import type { WireEndSpec, WireSpec } from '../room.ts';
+import type { Direction } from '../../desired-state/desired-effect.ts';
+import type { NetnsHandle } from './netns-handle.ts';
+import type { WireEndSpec, WireSpec } from '../link-namespace.ts';
 
 export type WireSide = 'a' | 'b';
 

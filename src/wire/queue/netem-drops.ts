@@ -1,6 +1,6 @@
-import type { NetlinkSocket } from '../../host/netlink-socket.ts';
-import { decodeQdisc, getQdisc, type QdiscLocation } from '../../host/qdisc.ts';
-import { markToBand } from '../../want/steering.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { decodeQdisc, getQdisc, type QdiscLocation } from '../../linux/rtnetlink/qdisc.ts';
+import { markToBand } from '../../desired-state/steering.ts';
 
 /** Where the netems of a tree stand. */
 export interface NetemLocations {

@@ -1,8 +1,8 @@
-import { NETEM_LOSS, TCA_NETEM } from '../../host/netem-read.ts';
-import { U32_MAX, attribute } from '../../host/netlink.ts';
-import { buildDelayTable } from '../../want/delay-table.ts';
-import type { DelayTable, JitterPart } from '../../want/delay-table.ts';
-import type { LossModel, NetemSettings } from '../../want/direction-state.ts';
+import { NETEM_LOSS, TCA_NETEM } from '../../linux/rtnetlink/describe-netem.ts';
+import { U32_MAX, attribute } from '../../linux/netlink/message.ts';
+import { buildDelayTable } from '../../desired-state/delay-table.ts';
+import type { DelayTable, JitterPart } from '../../desired-state/delay-table.ts';
+import type { LossModel, NetemSettings } from '../../desired-state/direction-state.ts';
 
 /**
  * TCA_OPTIONS of netem (linux/pkt_sched.h, sch_netem.c `netem_change`), little-endian hosts. A change is not "set":

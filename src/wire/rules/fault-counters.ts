@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { DirectionState, DropRule } from '../../want/direction-state.ts';
-import type { ExpectedEffect, FrameClass } from '../../want/want.ts';
+import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
+import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-effect.ts';
 
 /** Named counters of nftables: which of them belong to which fault of which direction. */
 

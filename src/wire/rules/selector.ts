@@ -1,5 +1,5 @@
-import { isArp } from '../../want/want.ts';
-import type { FlowClass, FrameClass, ProtocolClass } from '../../want/want.ts';
+import { isArp } from '../../desired-state/desired-effect.ts';
+import type { FlowClass, FrameClass, ProtocolClass } from '../../desired-state/desired-effect.ts';
 import {
   doubleTaggedMatches,
   BPDU_DESTINATIONS,
@@ -7,7 +7,7 @@ import {
   ISIS_HEADER,
   PVST,
   TWO_TAGS,
-} from './second-tag.ts';
+} from './double-tag.ts';
 
 /** Classes by nothing but the Ethernet address, whatever tags there are. */
 const BY_DESTINATION: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];

@@ -4,7 +4,7 @@ import { outsideLab } from './outside-lab.mjs';
 
 const [, , dist, path, pid, json] = process.argv;
 const { fault, services } = JSON.parse(json);
-const { startNodeFault } = await import(`${dist}/fault/start-run.js`);
+const { startNodeFault } = await import(`${dist}/fault/start-node-fault-runtime.js`);
 const { lab, journal } = await outsideLab(dist, Number(pid), services);
 const { signal } = new AbortController();
 const undo = journal(path).scope('x', signal);

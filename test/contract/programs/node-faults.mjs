@@ -15,15 +15,19 @@ const [, , runDirectory, driver, dist] = process.argv;
 const { load } = createRequire(join(dist, 'index.js'))('js-yaml');
 const { clockSkew } = await import(`${dist}/fault/clock-skew/clock-skew.js`);
 const { faultKinds } = await import(`${dist}/fault/registry.js`);
-const { startNodeFault } = await import(`${dist}/fault/start-run.js`);
-const { processesInNetns: processesIn, readProcess } = await import(`${dist}/host/processes.js`);
+const { startNodeFault } = await import(`${dist}/fault/start-node-fault-runtime.js`);
+const { processesInNetns: processesIn, readProcess } = await import(
+  `${dist}/linux/process/processes.js`
+);
 const { drivers } = await import(`${dist}/lab/registry.js`);
-const { locateImageLayers: imagesAtHand } = await import(`${dist}/engine/raise-lab.js`);
-const { EngineUndoContext: UndoInEngine } = await import(`${dist}/engine/undo-in-engine.js`);
+const { locateImageLayers: imagesAtHand } = await import(`${dist}/engine/lab-lifecycle.js`);
+const { EngineUndoContext: UndoInEngine } = await import(`${dist}/engine/engine-undo-context.js`);
 const { UndoJournal } = await import(`${dist}/undo/journal.js`);
 const { endEngineSession: endSession } = await import(`${dist}/undo/end-session.js`);
-const { replayJournal, readRemainingSteps: stepsLeftIn } = await import(`${dist}/undo/replay.js`);
-const { startLinkNamespace: startRoom } = await import(`${dist}/wire/room/client.js`);
+const { replayJournal, readRemainingSteps: stepsLeftIn } = await import(
+  `${dist}/undo/replay-journal.js`
+);
+const { startLinkNamespace: startRoom } = await import(`${dist}/wire/namespace/client.js`);
 
 /** Parameters for these two routers, of kinds whose example is about other daemons. */
 const CASES = {

@@ -1,4 +1,4 @@
-import type { ProcessInfo } from '../../../src/host/processes.ts';
+import type { ProcessInfo } from '../../../src/linux/process/processes.ts';
 
 export type NodeState = Readonly<Record<string, unknown>>;
 

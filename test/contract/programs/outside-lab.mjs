@@ -6,9 +6,9 @@ import { openSync } from 'node:fs';
  */
 export async function outsideLab(dist, pid, services = []) {
   const load = (path) => import(`${dist}/${path}.js`);
-  const { readProcess } = await load('host/processes');
-  const { EngineUndoContext: UndoInEngine } = await load('engine/undo-in-engine');
-  const { ExternalUndoContext: FoundNodes } = await load('undo/found-nodes');
+  const { readProcess } = await load('linux/process/processes');
+  const { EngineUndoContext: UndoInEngine } = await load('engine/engine-undo-context');
+  const { ExternalUndoContext: FoundNodes } = await load('undo/external-undo-context');
   const { createJournalFile: journalFile } = await load('undo/journal-file');
   const { UndoJournal } = await load('undo/journal');
   const found = await new FoundNodes().node({ name: 'r1', init: readProcess(pid) });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
-import { CliLabs } from './lab-by-cli.ts';
+import { CliLabs } from './cli-labs.ts';
 
 const LABS = 'test/lab/clab/labs';
 

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
 import { chaosRun } from '../run/chaos-run.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
 
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { useTempDirectory } from '../../scratch.ts';
 import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
 
 const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
 const root = fileURLToPath(new URL('../../../', import.meta.url));

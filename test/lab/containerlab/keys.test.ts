@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { nodeKeys, LAB_FILE_DRIVERS } from '../../../src/lab/clab/node-keys.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { settingsIgnoredBy } from '../../../src/lab/topology.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
-import { runLabInGuest } from './in-guest.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
+import { runLabInGuest } from './run-lab-in-guest.ts';
 
 interface KeyCheck {
   readonly node: string;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { chaosRun, onlyReport } from '../run/chaos-run.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
-import { runLabInGuest } from './in-guest.ts';
-import { assertRunPassed } from '../run/held.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
+import { runLabInGuest } from './run-lab-in-guest.ts';
+import { assertRunPassed } from '../run/assert-run-passed.ts';
 
 interface InterfaceSnapshot {
   readonly ifname: string;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
-import { runLabInGuest } from './in-guest.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
+import { runLabInGuest } from './run-lab-in-guest.ts';
 
 const LAB = 'test/lab/containerlab/labs/links.clab.yml';
 

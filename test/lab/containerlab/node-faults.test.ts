@@ -9,8 +9,8 @@ import {
   NODE_FAULT_CHECKS,
   type NodeFaultCheckName,
   type NodeFaultCheckResult,
-} from '../../contract/promises.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
+} from '../../contract/node-fault-checks.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
 
 const tests = fileURLToPath(new URL('../../', import.meta.url));
 const RUN_ENVIRONMENT = { driver: 'containerlab', kernel: 'embedded', clock: 'real' } as const;

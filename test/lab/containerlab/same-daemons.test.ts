@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { findTestGuestDocker } from './guest-docker-here.ts';
-import { runLabInGuest } from './in-guest.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
+import { runLabInGuest } from './run-lab-in-guest.ts';
 
 interface InspectedNode {
   readonly processes: readonly string[];

@@ -3,11 +3,11 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findCgroups, removeCgroup } from '../../../src/host/control-groups.ts';
+import { findCgroups, removeCgroup } from '../../../src/linux/process/cgroups.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
 import { detectDockerIsolation } from '../../../src/kernel/host-isolation.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { writeDockerLocation } from '../../../src/lab/containerlab/docker-place.ts';
+import { writeDockerLocation } from '../../../src/lab/containerlab/docker-location.ts';
 import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
 
 const program = fileURLToPath(new URL('programs/sandbox-docker.mjs', import.meta.url));

@@ -1,6 +1,6 @@
 import { chaosRun, onlyReport } from '../run/chaos-run.ts';
-import { findTestGuestDocker } from './guest-docker-here.ts';
-import { assertRunPassed } from '../run/held.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
+import { assertRunPassed } from '../run/assert-run-passed.ts';
 
 /** Real containerlab, real dockerd, in the embedded kernel. */
 it('--driver containerlab runs the smallest lab, twice at once', async function () {

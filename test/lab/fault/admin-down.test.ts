@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startNodeFault } from '../../../src/fault/start-run.ts';
+import { startNodeFault } from '../../../src/fault/start-node-fault-runtime.ts';
 import type { EffectCheck } from '../../../src/fault/inject.ts';
 import type { PlannedFault } from '../../../src/fault/planned-fault.ts';
-import { closeNamespaces, inNetns, createNamespaces } from '../../../src/host/namespaces.ts';
-import type { NamespaceFds } from '../../../src/host/namespaces.ts';
+import {
+  closeNamespaces,
+  inNetns,
+  createNamespaces,
+} from '../../../src/linux/syscall/namespaces.ts';
+import type { NamespaceFds } from '../../../src/linux/syscall/namespaces.ts';
 import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
-import { EngineUndoContext } from '../../../src/engine/undo-in-engine.ts';
+import { EngineUndoContext } from '../../../src/engine/engine-undo-context.ts';
 import { UndoJournal } from '../../../src/undo/journal.ts';
 
 /** A node that is a network namespace with e0 (its peer p0 in the same one), and a lab of it. */

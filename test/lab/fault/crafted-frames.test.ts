@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { faultKinds } from '../../../src/fault/registry.ts';
-import type { CraftedFrame } from '../../../src/want/want.ts';
+import type { CraftedFrame } from '../../../src/desired-state/desired-effect.ts';
 
 /** A capture file, libpcap format (pcap-savefile(5)), of one frame. */
 function toPcap({ hex, bytes }: CraftedFrame): Buffer {

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { distDirectory } from '../../../src/kernel/places.ts';
+import { distDirectory } from '../../../src/kernel/package-paths.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
 import type { TopologyNode } from '../../../src/lab/topology.ts';
-import { prepareLabImages } from '../../lab-trees.ts';
+import { prepareLabImages } from '../../lab-images.ts';
 import { writeDistWithExampleFaults, readDocExamples } from '../../unit/docs/examples.ts';
 import {
   NODE_FAULT_CHECKS,
   type NodeFaultCheckName,
   type NodeFaultCheckResult,
-} from '../../contract/promises.ts';
+} from '../../contract/node-fault-checks.ts';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const kinds = [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { MeasuredScenario } from './measured.ts';
+import type { MeasuredScenario } from './measured-scenario.ts';
 
 const VIP = /10\.0\.0\.254\/24/;
 

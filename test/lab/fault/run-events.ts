@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
-import type { NodeFaultEvent, RunEvent } from '../../../src/record/events.ts';
-import type { RunFile } from '../../../src/record/run-file.ts';
+import type { NodeFaultEvent, RunEvent } from '../../../src/events/events.ts';
+import type { RunFile } from '../../../src/events/run-file.ts';
 import type { JournalEntry } from '../../../src/undo/journal.ts';
 import { SEED } from '../run/chaos-run.ts';
 

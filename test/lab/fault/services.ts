@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { MeasuredScenario } from './measured.ts';
+import type { MeasuredScenario } from './measured-scenario.ts';
 import type { RunEvents } from './run-events.ts';
 
 const VIA_R2 = /via 10\.0\.12\.2/;

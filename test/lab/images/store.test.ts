@@ -12,13 +12,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
-import { holdLayers } from '../../../src/image/in-use.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
+import { holdLayers } from '../../../src/image/layer-locks.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
 import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/image/layer-files.ts';
 import { imageRecipeDigest } from '../../../src/image/recipe-digest.ts';
 import { ARCHIVE_INDEX_FILE, manifestFileName } from '../../../src/image/store.ts';
-import type { ImageManifest } from '../../../src/image/tree.ts';
+import type { ImageManifest } from '../../../src/image/manifest.ts';
 import { chaos } from '../../cli/chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

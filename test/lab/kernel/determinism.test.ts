@@ -7,7 +7,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { modulesDirectory, packageRoot } from '../../../src/kernel/places.ts';
+import { modulesDirectory, packageRoot } from '../../../src/kernel/package-paths.ts';
 
 /** Same seed, same bytes: node, keepalived, FRR and netem for a minute, the whole capture compared. */
 

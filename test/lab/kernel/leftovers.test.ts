@@ -8,9 +8,9 @@ import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import type { KernelName } from '../../../src/record/run-file.ts';
+import type { KernelName } from '../../../src/events/run-file.ts';
 import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
-import { IsolatedMachine } from '../cli/machine.ts';
+import { IsolatedMachine } from '../cli/isolated-machine.ts';
 
 /**
  * Whatever of ours is killed, whenever: nothing is left. Processes are followed by a cgroup, which nothing below the

@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cacheDirectory, makeCacheDirectory } from '../../../src/host/cache-directory.ts';
-import { resolveDebianMirror } from '../../../src/host/debian-mirror.ts';
+import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cache-directory.ts';
+import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
 import { applyPatches, splitFileDiffs } from '../../../src/kernel/apply-patches.ts';
 import type { BuildCommandOptions } from '../../../src/kernel/build-command.ts';
 import { findSource, SeriesNotOffered, unpackSource } from '../../../src/kernel/kernel-source.ts';

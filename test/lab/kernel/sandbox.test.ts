@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import { detectHostIsolation } from '../../../src/kernel/host-isolation.ts';
-import { distDirectory } from '../../../src/kernel/places.ts';
+import { distDirectory } from '../../../src/kernel/package-paths.ts';
 import type { Sandbox } from '../../../src/kernel/sandbox.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import type { ClockName, KernelName } from '../../../src/record/run-file.ts';
+import type { ClockName, KernelName } from '../../../src/events/run-file.ts';
 
 const PROGRAMS = fileURLToPath(new URL('./programs/', import.meta.url));
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { userStorePath } from '../../../src/image/store.ts';
 import type { Sandbox } from '../../../src/kernel/sandbox.ts';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
-import { findTestGuestDocker } from '../containerlab/guest-docker-here.ts';
+import { findTestGuestDocker } from '../containerlab/find-guest-docker.ts';
 
 const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 const program = fileURLToPath(new URL('programs/machine.mjs', import.meta.url));

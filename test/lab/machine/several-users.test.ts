@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { detectHostFeatures } from '../../../src/kernel/abilities.ts';
-import { findMissingHostFeatures } from '../../../src/kernel/choose.ts';
+import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import { SHARED, SharedHost, type HostCommandResult, type HostUser } from './shared-host.ts';
 

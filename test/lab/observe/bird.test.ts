@@ -7,7 +7,7 @@ import {
   getSignalSteps,
   valueAt,
 } from './signal-steps.ts';
-import { crossCheckSeeds } from './witness-seeds.ts';
+import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const UP = ['full', 'established', 'up'];
 /** A signal, the lines of BIRD's own log that witness it, and its resolution in ms. */

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { zebraDialect } from '../../../src/observe/ask/frr-zebra.ts';
+import { zebraDialect } from '../../../src/observe/clients/frr-zebra.ts';
 import { bfdd } from '../../../src/observe/bfd/frr-bfd.ts';
 import { bgpd } from '../../../src/observe/bgp/frr-bgp.ts';
 import { isisd } from '../../../src/observe/isis/frr-isis.ts';
 import { ospf6d, ospfd } from '../../../src/observe/ospf/frr-ospf.ts';
 import { SEED } from '../run/chaos-run.ts';
-import { assertNear, FrrScenarioRun, RESOLUTION } from './frr/frr-run.ts';
+import { assertNear, FrrScenarioRun, RESOLUTION } from './frr/frr-scenario.ts';
 
 describe('FRR observers', function () {
   this.timeout(600_000);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { toNetworkPrefix } from '../../../src/ip-prefix.ts';
+import { toNetworkPrefix } from '../../../src/net/ip-prefix.ts';
 import { RunEvents } from '../fault/run-events.ts';
-import { crossCheckSeeds } from './witness-seeds.ts';
+import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const RESOLUTION_NS = 1e6;
 /** A link, an address, the route of an address, a next-hop object: IPv4 routes go with them, unannounced. */

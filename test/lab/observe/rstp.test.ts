@@ -7,7 +7,7 @@ import {
   getSignalSteps,
   valueAt,
 } from './signal-steps.ts';
-import { crossCheckSeeds } from './witness-seeds.ts';
+import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const toRstpState = (state) =>
   ['learning', 'forwarding', null].includes(state) ? state : 'discarding';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { chaosRun, getMeasure, onlyReport } from '../run/chaos-run.ts';
 import { parseEventLog, getSignalSteps, valueAt } from './signal-steps.ts';
-import { crossCheckSeeds } from './witness-seeds.ts';
+import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const SCENARIO = fileURLToPath(new URL('tables/tables.yml', import.meta.url));
 const RESOLUTION_MS = 1;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { chaosRun, type ChaosRunResult } from '../run/chaos-run.ts';
-import { readSignalChanges, readSignalValues } from './changes.ts';
+import { readSignalChanges, readSignalValues } from './signal-changes.ts';
 
 const scenario = fileURLToPath(new URL('path/path.yml', import.meta.url));
 

@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { DatagramReceiver } from '../../../src/host/datagram-receiver.ts';
-import { libc } from '../../../src/host/libc.ts';
+import { DatagramReceiver } from '../../../src/linux/socket/datagram-receiver.ts';
+import { libc } from '../../../src/linux/syscall/libc.ts';
 import {
   closeNamespaces,
   inNetns,
   createNamespaces,
   type NamespaceFds,
-} from '../../../src/host/namespaces.ts';
+} from '../../../src/linux/syscall/namespaces.ts';
 import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
-import { resolveSocketPath, resolveTargetAddress } from '../../../src/probe/ends-run.ts';
-import { toSocketAddress } from '../../../src/host/socket-address.ts';
+import { resolveSocketPath, resolveTargetAddress } from '../../../src/probe/endpoints-runtime.ts';
+import { toSocketAddress } from '../../../src/linux/socket/socket-address.ts';
 import {
   connectDatagramSocket,
   openPingSocket,
   openUdpReceiver,
   openUdpSender,
-} from '../../../src/host/datagram-socket.ts';
-import type { ProbeEndpoints } from '../../../src/probe/ends.ts';
+} from '../../../src/linux/socket/datagram-socket.ts';
+import type { ProbeEndpoints } from '../../../src/probe/endpoints.ts';
 import { lab as topology } from '../../unit/observe/two-site-lab.ts';
 
 const IP = '/sbin/ip';

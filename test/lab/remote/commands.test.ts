@@ -7,7 +7,7 @@ import {
   retryUntilPassing,
   withSshTestbed,
   type SshTestbed,
-} from './rack.ts';
+} from './ssh-testbed.ts';
 
 const REMOTE_REPORTS = '/srv/lab/reports';
 
@@ -196,7 +196,7 @@ describe('commands with --on', () => {
     for (const [what, user, pattern] of [
       ['the command', 'laptop', /cli\/main\.js/],
       ['ssh', 'laptop', /^ssh -T/],
-      ['the keeper', 'lab', /keeper-main/],
+      ['the server relay', 'lab', /server-relay-main/],
       ['the agent', 'lab', /agent-main/],
     ]) {
       it(`leave nothing behind after kill -9 of ${what}`, async () => {
@@ -218,7 +218,7 @@ describe('commands with --on', () => {
       const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
       const loop = testbed.begin(commandLine);
       await loop.says(/pass {2}two-nodes seed 1/);
-      kill('laptop', /carrier-main/);
+      kill('laptop', /client-relay-main/);
       assertFailed(await loop.ended, 69, /lost the connection/);
       assert.match((await loop.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
       assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);

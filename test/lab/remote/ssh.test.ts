@@ -7,7 +7,7 @@ import {
   retryUntilPassing,
   withSshTestbed,
   type SshTestbed,
-} from './rack.ts';
+} from './ssh-testbed.ts';
 
 describe('SSH connection to a lab host', () => {
   let testbed: SshTestbed;

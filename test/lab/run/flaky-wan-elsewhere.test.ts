@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { ensureBuiltInImages } from '../../../src/image/ensure.ts';
+import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
 import { findEngineNodeDirectory } from '../../../src/runner/images/lab-images.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 

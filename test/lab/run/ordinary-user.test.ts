@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findTestGuestDocker } from '../containerlab/guest-docker-here.ts';
+import { findTestGuestDocker } from '../containerlab/find-guest-docker.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readTraceCsv } from '../../../src/fault/impair/trace-csv.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');

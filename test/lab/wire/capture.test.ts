@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { TimestampConverter } from '../../../src/host/clock.ts';
-import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../../src/host/packet-capture.ts';
+import { TimestampConverter } from '../../../src/linux/syscall/clock.ts';
+import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../../src/linux/packet/packet-capture.ts';
 import { arp, ipv4, ipv6 } from './frames.ts';
-import { SingleWireNamespace } from './room-namespace.ts';
+import { SingleWireNamespace } from './single-wire-namespace.ts';
 
 /** Needs root. The kernel keeps one VLAN tag beside the frame, where a packet socket does not see it by itself. */
 describe('control frame capture', () => {

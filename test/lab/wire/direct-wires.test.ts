@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import type { DesiredEffect } from '../../../src/want/want.ts';
+import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 import { arp, bpdu, ipv4, udp } from './frames.ts';
-import { LinkLab, type VerificationReport } from './room-lab.ts';
+import { LinkLab, type VerificationReport } from './link-lab.ts';
 
 /** Links that somebody else has made between two nodes, on the host kernel: what needs no netem. Needs root. */
 

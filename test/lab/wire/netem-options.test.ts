@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { runInEmbeddedKernel } from './run-inside.ts';
+import { runInEmbeddedKernel } from './run-in-embedded-kernel.ts';
 
 interface NetemResult {
   readonly sent: number;

@@ -9,7 +9,7 @@ import { pack } from 'tar-stream';
 import { packArchive } from '../../../src/archive/pack.ts';
 import { unpackArchive } from '../../../src/archive/unpack.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { listMembers } from '../../../src/remote/archive.ts';
+import { listMembers } from '../../../src/remote/tar-stream.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const METADATA = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createCheckContext, evaluateRun } from '../../../src/check/evaluate-run.ts';
 import { PacketOrder } from '../../../src/probe/packets/packet-order.ts';
-import { convergenceNotes, convergenceRows } from '../../../src/report/convergence-words.ts';
+import { convergenceNotes, convergenceRows } from '../../../src/report/format-convergence.ts';
 import { buildConvergenceReport } from '../../../src/report/convergence.ts';
 import { makeConvergingRun, routeChange, routingStep } from './converging-run.ts';
 import { healthyHostEvents, S } from './make-run.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { findInterferences } from '../../../src/check/interference.ts';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import { healthyHostEvents, makeRun, never, S } from './make-run.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { evaluateMeasure } from '../../../src/check/measures.ts';
-import { createTrackerSink } from '../../../src/probe/packets/account-run.ts';
-import { PacketTracker } from '../../../src/probe/packets/packet-account.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import { createTrackerSink } from '../../../src/probe/packets/tracker-runtime.ts';
+import { PacketTracker } from '../../../src/probe/packets/packet-tracker.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 import { buildPlots } from '../../../src/report/html/plots.ts';
 import { during, makeRun, makeMeasure, S } from './make-run.ts';
 

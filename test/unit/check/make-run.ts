@@ -4,8 +4,8 @@ import type {
   PlannedWindow,
   WindowBoundary,
 } from '../../../src/plan/plan.ts';
-import type { HostEvent, RunEvent, RunEndReason, SignalType } from '../../../src/record/events.ts';
-import type { RunFile } from '../../../src/record/run-file.ts';
+import type { HostEvent, RunEvent, RunEndReason, SignalType } from '../../../src/events/events.ts';
+import type { RunFile } from '../../../src/events/run-file.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';

@@ -3,7 +3,7 @@ import { evaluateRun } from '../../../src/check/evaluate-run.ts';
 import { describeManualChange } from '../../../src/check/manual-changes.ts';
 import { findPauseTimeNs } from '../../../src/plan/pause-time.ts';
 import type { PlannedCheck, PlannedStep, WindowBoundary } from '../../../src/plan/plan.ts';
-import type { HostEvent } from '../../../src/record/events.ts';
+import type { HostEvent } from '../../../src/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
 
 const paused: HostEvent = { wall: 1500, type: 'paused' };

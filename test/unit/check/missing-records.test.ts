@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { computeLogChecksum } from '../../../src/check/log-state.ts';
-import { PROMISED_RECORDS } from '../../../src/record/run-file.ts';
+import { PROMISED_RECORDS } from '../../../src/events/run-file.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readEvents, readHostEvents } from '../../../src/check/read-log.ts';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 
 const line = '{"t":1,"type":"ready"}\n';
 

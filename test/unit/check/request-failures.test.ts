@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateCheck } from '../../../src/check/checks.ts';
+import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
 import { always, back, during, edge, makeRun, never, S } from './make-run.ts';
 

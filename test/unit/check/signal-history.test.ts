@@ -5,7 +5,7 @@ import {
   formatUnknownSignals,
   valueAt,
 } from '../../../src/check/signal-history.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 
 const set = (t: number, value: SignalValue, since?: number, signal = 'gw.x'): RunEvent => ({

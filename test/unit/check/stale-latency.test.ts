@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { evaluateCheck } from '../../../src/check/checks.ts';
+import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import type { CheckResult } from '../../../src/check/result.ts';
 import type { PlannedCheck } from '../../../src/plan/plan.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 import { always, back, during, edge, eventually, makeRun, never, S, that } from './make-run.ts';
 
 /** A ping loses every packet from 1.01 s to `outageEndS`, in a step from 1 s to 3 s. Its `rtt` keeps a value until 2.41 s. */

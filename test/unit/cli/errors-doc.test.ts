@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { exitCodeForError } from '../../../src/cli/exit-code.ts';
-import type { ErrorCode } from '../../../src/errors.ts';
+import type { ErrorCode } from '../../../src/errors/chaos-error.ts';
 
 /** The type demands every code: a new one does not compile until it is here, and then needs its line. */
 const codes: Readonly<Record<ErrorCode, true>> = {

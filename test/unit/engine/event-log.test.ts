@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EventLog } from '../../../src/engine/event-log.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 
 describe('EventLog', () => {
   let directory: string;

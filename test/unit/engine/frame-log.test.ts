@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ControlFrame } from '../../../src/observe/decode/frame.ts';
 import type { EventLog } from '../../../src/engine/event-log.ts';
-import type { RunEvent, RunEventBody } from '../../../src/record/events.ts';
+import type { RunEvent, RunEventBody } from '../../../src/events/events.ts';
 import { FrameLog } from '../../../src/engine/frame-log.ts';
 
 function frame(tNs: number, stage: 'in' | 'out' = 'in'): ControlFrame {

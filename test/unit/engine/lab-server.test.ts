@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { spawnInCurrentNamespaces } from '../../../src/host/commands.ts';
+import { spawnInCurrentNamespaces } from '../../../src/linux/process/spawn.ts';
 import type { StartedLab } from '../../../src/lab/lab.ts';
 import { serveLab } from '../../../src/engine/lab-server.ts';
-import type { LabReply } from '../../../src/record/lab-control.ts';
+import type { LabReply } from '../../../src/events/lab-control.ts';
 
 /** r1 is gone: nothing can be done in it. Commands in r2 are started here. */
 const lab = {

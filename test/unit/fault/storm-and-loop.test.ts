@@ -3,7 +3,7 @@ import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import type { ResolvedFaultParams } from '../../../src/fault/fault.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
-import type { ParamRejection } from '../../../src/scenario/refusal.ts';
+import type { ParamRejection } from '../../../src/scenario/rejection.ts';
 import { kinds, getPlanError, replaceInBase } from '../plan/fixture.ts';
 import { createFaultTopology } from './fault-lab.ts';
 

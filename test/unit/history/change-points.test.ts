@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { findChangePoints } from '../../../src/history/change-points.ts';
-import { createNoiseSources } from './noises.ts';
+import { createNoiseSources } from './noise-sources.ts';
 
 const series = (length, next) => Array.from({ length }, next);
 

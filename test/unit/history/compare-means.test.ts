@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { compareMeans } from '../../../src/history/compare-means.ts';
 import { chernoffBound, smallestPValue } from '../../../src/history/p-value.ts';
-import { benjaminiHochberg } from '../../../src/history/few-false.ts';
-import { createNoiseSources } from './noises.ts';
+import { benjaminiHochberg } from '../../../src/history/benjamini-hochberg.ts';
+import { createNoiseSources } from './noise-sources.ts';
 
 const assertNear = (value, expected, by) => {
   assert.ok(Math.abs(value - expected) <= by, `${String(value)}, not ${String(expected)}`);

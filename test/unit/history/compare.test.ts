@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { compareRuns } from '../../../src/history/compare.ts';
-import { renderComparisonText } from '../../../src/history/compare-text.ts';
-import { makeBatchEntries, makeRunEntry } from './made-runs.ts';
-import { createNoiseSources } from './noises.ts';
+import { renderComparisonText } from '../../../src/history/format-comparison.ts';
+import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
+import { createNoiseSources } from './noise-sources.ts';
 
 const compare = (before, after) => compareRuns(before, after, { tolerance: 0.1 });
 const singleScenario = ({ scenarios }) => {

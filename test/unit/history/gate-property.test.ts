@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { selectRuns } from '../../../src/cli/runs-to-compare.ts';
+import { selectRuns } from '../../../src/cli/select-runs.ts';
 import { evaluateGate } from '../../../src/history/gate.ts';
 import {
   serializeNotRun,
   serializeRun,
   replaceHistoryLines,
 } from '../../../src/runner/history-file.ts';
-import { makeRunEntry } from './made-runs.ts';
+import { makeRunEntry } from './make-run-entries.ts';
 
 const TOLERANCE = 0.1;
 const SCENARIOS = ['one', 'two'];

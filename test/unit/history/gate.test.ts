@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { evaluateGate } from '../../../src/history/gate.ts';
-import { renderGateText } from '../../../src/history/gate-text.ts';
-import { makeBatchEntries, makeRunEntry } from './made-runs.ts';
-import { createNoiseSources } from './noises.ts';
+import { renderGateText } from '../../../src/history/format-gate.ts';
+import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
+import { createNoiseSources } from './noise-sources.ts';
 
 const toRunSet = (runs) => (Array.isArray(runs) ? { runs, notRun: [], unreadable: [] } : runs);
 const gate = (before, after) => evaluateGate(toRunSet(before), toRunSet(after), { tolerance: 0.1 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { buildDashboardData, latestCells } from '../../../src/history/dashboard-data.ts';
 import { buildDashboardHeadline } from '../../../src/history/headline.ts';
 import { selectLatestResults } from '../../../src/history/latest-results.ts';
-import { MAX_DASHBOARD_RUNS, unpackRuns } from '../../../src/history/packed.ts';
-import { makeRunEntry } from './made-runs.ts';
+import { MAX_DASHBOARD_RUNS, unpackRuns } from '../../../src/history/packed-history.ts';
+import { makeRunEntry } from './make-run-entries.ts';
 
 const timestampOnDay = (day) => new Date(Date.UTC(2026, 11, day, 2)).toISOString();
 const run = (day, scenario, outcome, more = {}) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { renderOpenMetrics } from '../../../src/history/open-metrics.ts';
-import { makeBatchEntries, makeRunEntry } from './made-runs.ts';
+import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 
 // the grammar of OpenMetrics 1.0, as far as gauges go
 const NAME = '[a-zA-Z_:][a-zA-Z0-9_:]*';

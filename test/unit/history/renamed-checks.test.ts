@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { renderComparisonText } from '../../../src/history/compare-text.ts';
+import { renderComparisonText } from '../../../src/history/format-comparison.ts';
 import { renderComparisonHtml } from '../../../src/history/comparison-page/comparison-html.ts';
-import { formatComparedSets, renderGateText } from '../../../src/history/gate-text.ts';
+import { formatComparedSets, renderGateText } from '../../../src/history/format-gate.ts';
 import { compareRuns } from '../../../src/history/compare.ts';
-import { formatMeanOrCounts } from '../../../src/history/compare-words.ts';
+import { formatMeanOrCounts } from '../../../src/history/comparison-summary.ts';
 import { evaluateGate, type GateResult } from '../../../src/history/gate.ts';
 import { renderOpenMetrics } from '../../../src/history/open-metrics.ts';
-import { packHistory } from '../../../src/history/packed.ts';
+import { packHistory } from '../../../src/history/packed-history.ts';
 import { toRunEntry, type EntryCheck, type RunEntry } from '../../../src/history/run-entry.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import {
@@ -19,7 +19,7 @@ import {
 } from '../../../src/runner/history-file.ts';
 import { readHistory } from '../../../src/runner/read-history.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
-import { makeRunEntry } from './made-runs.ts';
+import { makeRunEntry } from './make-run-entries.ts';
 
 type EntryCheckOutcome = EntryCheck['outcome'];
 const OUTCOMES: readonly EntryCheckOutcome[] = ['pass', 'fail', 'inconclusive', 'known'];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { axisTicks } from '../../../src/history/trend-axis.ts';
-import { formatMeasure } from '../../../src/report/figures.ts';
+import { formatMeasure } from '../../../src/report/format-values.ts';
 
 describe('the y axis of a trend', () => {
   it('has round values', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import {
   getLockedPackages,
   packageLockPathFor,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { listXattrs } from '../../../src/host/file-attributes.ts';
+import { listXattrs } from '../../../src/linux/fs/extended-attributes.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
 import {
   ATTRIBUTES_FILE,
@@ -13,7 +13,7 @@ import {
   type FileAttributes,
 } from '../../../src/image/layer-files.ts';
 import { makePlain } from '../../../src/image/make-plain.ts';
-import { findLegacyLayers } from '../../../src/image/renew.ts';
+import { findLegacyLayers } from '../../../src/image/convert-layers.ts';
 import { arbitraryFileTree, writeFileTree } from '../../layer-tree.ts';
 import { useTempDirectory } from '../../scratch.ts';
 

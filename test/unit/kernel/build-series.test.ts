@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { buildFirstSeries, type SeriesWorkspace } from '../../../src/kernel/build-series.ts';
 import { summarizeSeriesFailure, type BuildStage } from '../../../src/kernel/series-failure.ts';
 import { KERNEL_SERIES, requireSeries, seriesToBuild } from '../../../src/kernel/series.ts';

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import { findConfinementProblem } from '../../../src/kernel/boot-check.ts';
 import { fixCommands, type DoctorCheck } from '../../../src/kernel/doctor.ts';
-import { checkConfinement } from '../../../src/kernel/doctor-tries.ts';
+import { checkConfinement } from '../../../src/kernel/doctor-checks.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
 import { requireMemoryDirectory } from '../../../src/kernel/memory-directory.ts';
 

@@ -10,7 +10,7 @@ import {
   findKernelByDigest,
 } from '../../../src/kernel/find-kernel.ts';
 import type { EmbeddedKernel, KernelInfo } from '../../../src/kernel/find-kernel.ts';
-import { kernelCache } from '../../../src/kernel/places.ts';
+import { kernelCache } from '../../../src/kernel/package-paths.ts';
 import { kernelRecipeDigest } from '../../../src/kernel/recipe.ts';
 
 describe('kernels in the cache', () => {

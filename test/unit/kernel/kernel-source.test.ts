@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { resolveDebianMirror } from '../../../src/host/debian-mirror.ts';
+import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
 import { findSource, SeriesNotOffered } from '../../../src/kernel/kernel-source.ts';
 import type { KernelSource } from '../../../src/kernel/kernel-source.ts';
 

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert';
-import type { HostFeatures } from '../../../src/kernel/abilities.ts';
+import type { HostFeatures } from '../../../src/kernel/host-features.ts';
 import type { BuildProgress } from '../../../src/kernel/build-progress.ts';
 import {
   chooseKernel,
   type KernelRequest,
   type KernelAvailability,
-} from '../../../src/kernel/choose.ts';
+} from '../../../src/kernel/choose-kernel.ts';
 import { isWorthWaiting } from '../../../src/kernel/worth-waiting.ts';
 
 const SECOND_MS = 1000;

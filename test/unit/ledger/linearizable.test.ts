@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { RegisterOperation, RegisterValue } from '../../../src/ledger/register-operation.ts';
 import { findSmallestProof } from '../../../src/ledger/smallest-proof.ts';
-import { createRandom } from './made-history.ts';
+import { createRandom } from './generate-history.ts';
 import {
   checkLinearizability,
   type RegisterAction,
   type HistoryOperation,
-} from './search-order.ts';
+} from './check-linearizability.ts';
 
 type OperationTimes = readonly [invokedNs: number, completedNs: number];
 

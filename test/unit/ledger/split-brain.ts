@@ -1,6 +1,6 @@
-import type { RunEvent } from '../../../src/record/events.ts';
-import type { DatabaseRequestOutcome } from '../../../src/record/ledger-events.ts';
-import { formatNumberRanges } from '../../../src/ledger/runs.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
+import type { DatabaseRequestOutcome } from '../../../src/events/ledger-events.ts';
+import { formatNumberRanges } from '../../../src/ledger/number-ranges.ts';
 
 const S = 1e9;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { computeLedgerStats } from '../../../src/ledger/account.ts';
+import { computeLedgerStats } from '../../../src/ledger/ledger-stats.ts';
 import { computeRegisterStats } from '../../../src/ledger/registers.ts';
-import { describeLedger } from '../../../src/report/ledger-words.ts';
-import { createRandom } from './made-history.ts';
+import { describeLedger } from '../../../src/report/format-ledger.ts';
+import { createRandom } from './generate-history.ts';
 import { append, toLedgerLog, read, timedOut, write } from './requests.ts';
 
 function evaluate(...requests) {

@@ -1,5 +1,9 @@
 import type { FrameBody, ControlFrame } from '../../../src/observe/decode/frame.ts';
-import type { LinkObservation, AddressObservation, SetSignal } from '../../../src/observe/seen.ts';
+import type {
+  LinkObservation,
+  AddressObservation,
+  SetSignal,
+} from '../../../src/observe/observations.ts';
 import type { SignalSpec } from '../../../src/observe/observer.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
-import { ChaosError } from '../../../src/errors.ts';
-import type { Problem } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
+import type { Problem } from '../../../src/errors/chaos-error.ts';
 import type { FaultKind } from '../../../src/fault/fault.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../../../src/lab/topology.ts';
-import { validateNodeNames } from '../../../src/observe/lab-view.ts';
+import { validateNodeNames } from '../../../src/observe/topology-queries.ts';
 import type { ObserverKind } from '../../../src/observe/observer.ts';
 import type { PluginKinds } from '../../../src/plan/kinds.ts';
 import { makePlan } from '../../../src/plan/make-plan.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { serializeEngineFile } from '../../../src/record/engine-file.ts';
-import type { RunFile } from '../../../src/record/run-file.ts';
+import { serializeEngineFile } from '../../../src/events/engine-file.ts';
+import type { RunFile } from '../../../src/events/run-file.ts';
 import { base, plan, getProblemAtMark } from './fixture.ts';
 
 function withChecks(...entries: string[]): string {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { expandSweep } from '../../../src/scenario/sweep.ts';
 import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';

@@ -3,7 +3,7 @@ import { listSignals } from '../../../src/observe/signals.ts';
 import { inferMeasureDirection } from '../../../src/plan/measure-direction.ts';
 import { observerKinds } from '../../../src/observe/registry.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
-import { checkExpression } from '../../../src/scenario/expression/check.ts';
+import { checkExpression } from '../../../src/scenario/expression/type-check.ts';
 import { parseExpression } from '../../../src/scenario/expression/parse.ts';
 import { lab } from '../observe/two-site-lab.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import type { ScenarioFileReader } from '../../../src/plan/plan-context.ts';
 import { allKinds } from '../../../src/plan/kinds.ts';
 import { describePlan } from '../../../src/plan/describe/describe-plan.ts';

@@ -1,6 +1,6 @@
 import { Session, type Profiler } from 'node:inspector';
 import type { Plan } from '../../../src/plan/plan.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 
 /**
  * How many steps the parts of a run take for a lab of N nodes in a chain, and for one of twice as many: counts of V8's, of
@@ -21,7 +21,7 @@ const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
 const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
 const { reportRenderers: documentsOf, evaluateLogs: judgeLogs } =
   await import('../../../src/report/render-reports.ts');
-const { layoutLab: drawLab } = await import('../../../src/report/html/layout/draw-lab.ts');
+const { layoutLab: drawLab } = await import('../../../src/report/html/layout/layout-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 
 const scenario = `

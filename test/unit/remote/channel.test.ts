@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { relayWithHeartbeat } from '../../../src/remote/heartbeat.ts';
 import { splitStreamLines } from '../../../src/remote/lines.ts';
-import { createChannelPair } from './connected.ts';
+import { createChannelPair } from './channel-pair.ts';
 
 describe('Channel', () => {
   it('delivers the messages sent before an error, then throws the error with its hint', async () => {

@@ -9,7 +9,7 @@ import {
   renderRunTableMarkdown,
   buildRunTable,
   renderRunTableText,
-} from '../../../src/report/table.ts';
+} from '../../../src/report/run-table.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
 

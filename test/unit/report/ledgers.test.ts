@@ -3,7 +3,7 @@ import { unpackPageData } from '../../../src/report/html/packed-data.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { reportSchema } from '../../../src/report/report.schema.ts';
 import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
-import type { RunEvent } from '../../../src/record/events.ts';
+import type { RunEvent } from '../../../src/events/events.ts';
 import { makeRun } from '../check/make-run.ts';
 import { splitBrainEvents } from '../ledger/split-brain.ts';
 

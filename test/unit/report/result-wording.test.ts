@@ -1,23 +1,30 @@
 import assert from 'node:assert/strict';
-import { formatConditionState } from '../../../src/check/conditions-text.ts';
+import { formatConditionState } from '../../../src/check/format-condition-state.ts';
 import { explainMissingConvergence } from '../../../src/check/convergence/flow-convergence.ts';
-import { toSentence } from '../../../src/check/words.ts';
-import type { HostEvent } from '../../../src/record/events.ts';
+import { toSentence } from '../../../src/check/format.ts';
+import type { HostEvent } from '../../../src/events/events.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
 import { formatStepSummary } from '../../../src/report/excerpt.ts';
-import { formatBudget, formatValueWithLimit, formatSpanMs } from '../../../src/report/figures.ts';
-import { formatEffectName, formatVerificationResult } from '../../../src/report/judged.ts';
+import {
+  formatBudget,
+  formatValueWithLimit,
+  formatSpanMs,
+} from '../../../src/report/format-values.ts';
+import {
+  formatEffectName,
+  formatVerificationResult,
+} from '../../../src/report/verification-labels.ts';
 import { renderRunJunit } from '../../../src/report/junit.ts';
-import { renderBatchMarkdown } from '../../../src/report/night-md.ts';
+import { renderBatchMarkdown } from '../../../src/report/batch-markdown.ts';
 import { toPrintableLine } from '../../../src/report/paint.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { renderSummaryMarkdown } from '../../../src/report/summary-md.ts';
+import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import {
   renderFailureSummary,
   renderTerminalDetails,
 } from '../../../src/report/terminal-details.ts';
-import { renderTerminalSummary } from '../../../src/report/terminal.ts';
+import { renderTerminalSummary } from '../../../src/report/terminal-summary.ts';
 import {
   always,
   back,

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
-import { boundFileNotices } from '../../../src/runner/bound/bound-texts.ts';
+import { boundFileNotices } from '../../../src/runner/bound/bound-files.ts';
 import { matchesPlan, fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
 import { asUser } from '../../as-user.ts';
 import { useTempDirectory } from '../../scratch.ts';

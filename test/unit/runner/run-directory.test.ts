@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { HostLog } from '../../../src/runner/host-log.ts';
-import { writeReports } from '../../../src/runner/judge.ts';
+import { writeReports } from '../../../src/runner/evaluate-run-directory.ts';
 import {
   lockRunDirectory,
   createUniqueDirectory,
@@ -23,7 +23,7 @@ import {
 } from '../../../src/runner/run-directory.ts';
 import { readEvents } from '../../../src/check/read-log.ts';
 import { evaluateLogs, type EvaluatedRun } from '../../../src/report/render-reports.ts';
-import type { RunFile } from '../../../src/record/run-file.ts';
+import type { RunFile } from '../../../src/events/run-file.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { asUser } from '../../as-user.ts';
 import { useTempDirectory } from '../../scratch.ts';

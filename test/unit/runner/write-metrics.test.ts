@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeMetrics } from '../../../src/runner/write-metrics.ts';
-import { makeRunEntry } from '../history/made-runs.ts';
+import { makeRunEntry } from '../history/make-run-entries.ts';
 
 describe('metrics.prom', () => {
   let directory = '';

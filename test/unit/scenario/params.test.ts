@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { resolveParams, substituteParams } from '../../../src/scenario/params.ts';
-import { ProblemCollector } from '../../../src/scenario/problems.ts';
+import { ProblemCollector } from '../../../src/scenario/problem-collector.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 
 /** What becomes of a fault's text; or what is said of it. */

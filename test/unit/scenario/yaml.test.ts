@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { dump } from 'js-yaml';
-import { ChaosError } from '../../../src/errors.ts';
-import type { Problem } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
+import type { Problem } from '../../../src/errors/chaos-error.ts';
 import { readYaml } from '../../../src/scenario/yaml.ts';
 import type { YamlOptions } from '../../../src/scenario/yaml.ts';
 

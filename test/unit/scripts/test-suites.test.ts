@@ -56,7 +56,7 @@ describe('test suites', () => {
 describe('npm test', () => {
   it('runs the fast tests and the lab test that requires every kind of fault', () => {
     const files = testsRunBy('npm test');
-    assert.ok(files.includes('test/lab/fault/physical.test.ts'));
+    assert.ok(files.includes('test/lab/fault/measured-effects.test.ts'));
     assert.deepEqual(new Set(files.map(getSuite)), new Set(['fast', 'quick']));
   });
 });

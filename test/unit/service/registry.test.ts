@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { getRepository } from '../../../src/service/reference.ts';
+import { getRepository } from '../../../src/service/image-reference.ts';
 import { findBuiltInImage, listKnownImageNames, images } from '../../../src/service/registry.ts';
 
 describe('built-in image registry', () => {

@@ -3,11 +3,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectCommandResult } from '../../../src/host/commands.ts';
-import { readProcess } from '../../../src/host/processes.ts';
+import { collectCommandResult } from '../../../src/linux/process/spawn.ts';
+import { readProcess } from '../../../src/linux/process/processes.ts';
 import { executeUndo } from '../../../src/undo/execute.ts';
-import type { NodeRef, UndoActionOf } from '../../../src/undo/undo-act.ts';
-import type { UndoContext } from '../../../src/undo/undo-place.ts';
+import type { NodeRef, UndoActionOf } from '../../../src/undo/undo-action.ts';
+import type { UndoContext } from '../../../src/undo/undo-context.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const nodeRef: NodeRef = { name: 'r1', init: null };

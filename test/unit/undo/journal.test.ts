@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createJournalFile, openJournal } from '../../../src/undo/journal-file.ts';
-import type { UndoAction } from '../../../src/undo/undo-act.ts';
+import type { UndoAction } from '../../../src/undo/undo-action.ts';
 import { UndoJournal, type JournalEntry, type UndoStep } from '../../../src/undo/journal.ts';
 
 /** A journal whose lines and whose steps' doings come in one list. */

@@ -5,12 +5,12 @@ import { mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { collectCommandResult } from '../../../src/host/commands.ts';
-import { readArgv, readProcess } from '../../../src/host/processes.ts';
+import { collectCommandResult } from '../../../src/linux/process/spawn.ts';
+import { readArgv, readProcess } from '../../../src/linux/process/processes.ts';
 import { executeUndo } from '../../../src/undo/execute.ts';
 import { startPrograms } from '../../../src/undo/programs.ts';
 import { saveProgram } from '../../../src/undo/saved-program.ts';
-import { RestartTracker } from '../../../src/undo/started-again.ts';
+import { RestartTracker } from '../../../src/undo/restart-tracker.ts';
 
 /** This machine's own network stands in for that of a node. */
 const node = {

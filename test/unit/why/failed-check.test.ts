@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { RunResult } from '../../../src/check/result.ts';
-import { ChaosError } from '../../../src/errors.ts';
+import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { findFailedCheck } from '../../../src/why/failed-check.ts';
 
 describe('the check to explain', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { findCauses } from '../../../src/why/find-causes.ts';
-import { describeFinding } from '../../../src/why/finding-text.ts';
+import { describeFinding } from '../../../src/why/format-finding.ts';
 
 const steps = [
   { id: 'a', faults: [{ kind: 'kill' }] },

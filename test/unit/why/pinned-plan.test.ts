@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { computeRunTimes } from '../../../src/check/run-times.ts';
-import { computeBoundaries } from '../../../src/engine/timeline/edges.ts';
+import { computeBoundaries } from '../../../src/engine/timeline/boundaries.ts';
 import { readPlan } from '../../../src/runner/read/read-plan.ts';
-import { removeFaults } from '../../../src/why/leave-out.ts';
+import { removeFaults } from '../../../src/why/remove-faults.ts';
 import { toPinnedPlan } from '../../../src/why/pinned-plan.ts';
 import { makeRun, S } from '../check/make-run.ts';
 

@@ -1,6 +1,6 @@
-import { addressBytes } from '../../../ip-address.ts';
-import type { CraftedFrame } from '../../../want/want.ts';
-import { macToBytes } from '../../../mac-address.ts';
+import { addressBytes } from '../../../net/ip-address.ts';
+import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
+import { macToBytes } from '../../../net/mac-address.ts';
 import { ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** RFC 826: Ethernet, IPv4, lengths 6 and 4 */

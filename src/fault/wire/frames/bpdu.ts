@@ -1,5 +1,5 @@
-import type { CraftedFrame } from '../../../want/want.ts';
-import { macToBytes } from '../../../mac-address.ts';
+import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
+import { macToBytes } from '../../../net/mac-address.ts';
 import { buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** IEEE 802.1D-2004 table 7-10: the Bridge Group Address */

@@ -1,5 +1,5 @@
-import { macToBytes } from '../../../mac-address.ts';
-import type { CraftedFrame } from '../../../want/want.ts';
+import { macToBytes } from '../../../net/mac-address.ts';
+import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 
 /** Bytes of frames that faults send. Everything on the wire is big-endian. */
 

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
-import { addressBytes, getIpFamily } from '../../../ip-address.ts';
-import type { CraftedFrame } from '../../../want/want.ts';
+import { addressBytes, getIpFamily } from '../../../net/ip-address.ts';
+import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 import { internetChecksum, ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
 /** IANA protocol number, and the groups and addresses of RFC 5798 5.1.1.2, 5.1.2.2 and 7.3 */

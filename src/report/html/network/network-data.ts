@@ -1,4 +1,4 @@
-import type { DiagramSignalTarget, DiagramSignalState } from '../../../observe/shown.ts';
+import type { DiagramSignalTarget, DiagramSignalState } from '../../../observe/diagram-signals.ts';
 
 /** The lab as a drawing, and what changes in it. Plain JSON; px, and ms since ready. */
 export interface PageNetwork {

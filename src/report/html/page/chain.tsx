@@ -2,10 +2,10 @@ import {
   formatChainEvent,
   formatChainEventTime,
   formatOmittedEvents,
-} from '../../chain/chain-lines.ts';
+} from '../../chain/format-chain.ts';
 import type { ReportChain } from '../../report.ts';
 import { focusSpan } from './state.ts';
-import { withNonBreakingUnits } from './words.ts';
+import { withNonBreakingUnits } from './labels.ts';
 
 /** The chain of events under a failed check; each moment leads to the timeline. */
 export function EventChain({

@@ -1,12 +1,12 @@
-import { formatCount } from '../../../check/words.ts';
-import { formatBudget, formatMargin, formatMs, formatSpanMs } from '../../figures.ts';
+import { formatCount } from '../../../check/format.ts';
+import { formatBudget, formatMargin, formatMs, formatSpanMs } from '../../format-values.ts';
 import type { ReportCheck } from '../../report.ts';
 import type { OmittedViolations } from '../page-data.ts';
 import { EventChain } from './chain.tsx';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data, focusSpan } from './state.ts';
 import { describeViolation } from './violations.ts';
-import { withNonBreakingUnits } from './words.ts';
+import { withNonBreakingUnits } from './labels.ts';
 
 /** more violations than this are in the strip, and not as buttons */
 const MAX_BUTTONS = 5;

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { formatCount } from '../../../check/words.ts';
+import { formatCount } from '../../../check/format.ts';
 import {
   convergenceNotes,
   formatConvergenceEvent,
@@ -10,8 +10,8 @@ import {
   phaseDurations,
   formatPhases,
   STAGE_LABELS,
-} from '../../convergence-words.ts';
-import { formatMs } from '../../figures.ts';
+} from '../../format-convergence.ts';
+import { formatMs } from '../../format-values.ts';
 import type {
   ReportConvergenceEvent,
   ReportFlow,
@@ -21,7 +21,7 @@ import type {
 import { CollapsedSection } from './collapsed-section.tsx';
 import { isPrinting } from './printed.ts';
 import { data } from './state.ts';
-import { withNonBreakingUnits } from './words.ts';
+import { withNonBreakingUnits } from './labels.ts';
 
 /** What is drawn before somebody asks for more. */
 const INITIAL_EVENTS = 4;

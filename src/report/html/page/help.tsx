@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { isHelpOpen, KEYBOARD_SHORTCUTS } from './keys.ts';
+import { isHelpOpen, KEYBOARD_SHORTCUTS } from './shortcuts.ts';
 
 export function HelpButton() {
   return (

@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
 import type { PageLane } from '../page-data.ts';
-import { spansToPath } from './frame.tsx';
+import { spansToPath } from './timeline-frame.tsx';
 import {
   mergeThinEpisodes,
   episodeAt,
@@ -10,10 +10,10 @@ import {
   formatLaneValue,
 } from './lane-value.ts';
 import type { LaneEpisode, LaneValue } from './lane-value.ts';
-import { useNearViewport } from './near.ts';
+import { useNearViewport } from './use-near-viewport.ts';
 import { createTimeScale, type TimeScale } from './scale.ts';
 import { cursorMs, data, visibleSpan, pickTime, readoutMs } from './state.ts';
-import { toEpisodeItem } from './things.ts';
+import { toEpisodeItem } from './timeline-items.ts';
 import { formatTickLabel, YAxis } from './y-axis.tsx';
 
 interface SignalLaneProps {

@@ -1,9 +1,9 @@
-import { formatThousands } from '../../ledger-words.ts';
-import { formatMs } from '../../figures.ts';
+import { formatThousands } from '../../format-ledger.ts';
+import { formatMs } from '../../format-values.ts';
 import type { ReportLedger, ReportLedgerClient } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
-import { withNonBreakingUnits } from './words.ts';
+import { withNonBreakingUnits } from './labels.ts';
 
 /** What each client of a store was told, and what its members lack. */
 export function LedgerSections() {

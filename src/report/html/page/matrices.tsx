@@ -1,13 +1,13 @@
-import { formatCount } from '../../../check/words.ts';
-import { groupBy } from '../../../group-by.ts';
-import { formatMs } from '../../figures.ts';
+import { formatCount } from '../../../check/format.ts';
+import { groupBy } from '../../../collections/group-by.ts';
+import { formatMs } from '../../format-values.ts';
 import type { PageMatrix, PagePair } from '../page-data.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { episodeAt, MIXED_VALUE, type LaneValue } from './lane-value.ts';
 import { diagramTime } from './network-state.ts';
-import { DiagramTimeLabel } from './network.tsx';
+import { DiagramTimeLabel } from './topology-section.tsx';
 import { data } from './state.ts';
-import { withNonBreakingUnits } from './words.ts';
+import { withNonBreakingUnits } from './labels.ts';
 
 /** With more columns a cell has room for its mark alone. */
 const MAX_WIDE_COLUMNS = 10;

@@ -1,10 +1,10 @@
-import { formatCount } from '../../../check/words.ts';
-import { formatMeasure, formatResolution } from '../../figures.ts';
+import { formatCount } from '../../../check/format.ts';
+import { formatMeasure, formatResolution } from '../../format-values.ts';
 import { buildMeasureGrid, type MeasureRow } from '../../measure-grid.ts';
 import type { ReportMeasure } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
-import { withNonBreakingUnits } from './words.ts';
+import { withNonBreakingUnits } from './labels.ts';
 
 /** What the figures have to be said about them, each once. */
 function distinctNotes(measures: readonly ReportMeasure[]): readonly string[] {

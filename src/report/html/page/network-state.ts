@@ -1,6 +1,6 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import { partitionPoint } from '../../../first-where.ts';
-import type { DiagramSignalState } from '../../../observe/shown.ts';
+import { partitionPoint } from '../../../collections/partition-point.ts';
+import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { PageOverlay, PageSteps } from '../network/network-data.ts';
 import { data, readoutMs } from './state.ts';
 

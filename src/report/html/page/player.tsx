@@ -5,7 +5,7 @@ import {
   stepToChange,
   togglePlay,
   type PlaybackSpeed,
-} from './player.ts';
+} from './playback.ts';
 import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
 
 /** Plays the run in the picture, or goes through it change by change. Arrows step and the space bar plays while it has the focus. */

@@ -1,4 +1,4 @@
-import { formatDecimal } from '../../../check/words.ts';
+import { formatDecimal } from '../../../check/format.ts';
 import type { PagePlot, PageSeries } from '../page-data.ts';
 import { createTimeScale, type TimeScale } from './scale.ts';
 import { visibleSpan, readoutMs } from './state.ts';

@@ -1,5 +1,5 @@
 import type { ReportSpan } from '../../report.ts';
-import { formatDecimal } from '../../../check/words.ts';
+import { formatDecimal } from '../../../check/format.ts';
 
 /** Lab time to px of a drawing this wide. */
 export type TimeScale = (ms: number) => number;

@@ -1,19 +1,19 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { formatCount } from '../../../check/words.ts';
+import { formatCount } from '../../../check/format.ts';
 import type { PageLane } from '../page-data.ts';
-import { TimeAxis, TimelineCursor, FaultShading, StepRows } from './frame.tsx';
+import { TimeAxis, TimelineCursor, FaultShading, StepRows } from './timeline-frame.tsx';
 import { SignalLane } from './lane.tsx';
 import { TimelineLegend } from './legend.tsx';
 import { SignalPlot } from './plot.tsx';
 import { FrameTracks } from './tracks.tsx';
-import { useDrag } from './drag.ts';
+import { useDrag } from './use-drag.ts';
 import { isPrinting } from './printed.ts';
 import { formatAxisTime } from './scale.ts';
-import { invalidFragment } from './address.ts';
-import { copyStatus, copyViewLink } from './copy.ts';
+import { invalidFragment } from './url-sync.ts';
+import { copyStatus, copyViewLink } from './copy-link.ts';
 import { HelpButton } from './help.tsx';
 import { data, visibleSpan, isZoomed, focusSpan, readoutMs, showWholeRun, zoom } from './state.ts';
-import { toStepItem } from './things.ts';
+import { toStepItem } from './timeline-items.ts';
 
 /** Faults shaded behind every signal, on one scale of lab time; drag to look closer. */
 export function TimelineSection() {

@@ -1,4 +1,4 @@
-import { formatMs } from '../../figures.ts';
+import { formatMs } from '../../format-values.ts';
 import type { ReportCheck, ReportSpan } from '../../report.ts';
 import { cursorMs, data, focusSpan } from './state.ts';
 

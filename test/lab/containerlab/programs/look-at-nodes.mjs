@@ -1,11 +1,11 @@
 // Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named, and says as one JSON
 // line what each node runs and how it is configured. Arguments: the run directory, the driver.
 import { readFileSync } from 'node:fs';
-import { locateImageLayers } from '/chaos/dist/engine/raise-lab.js';
-import { processesInNetns } from '/chaos/dist/host/processes.js';
+import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
+import { processesInNetns } from '/chaos/dist/linux/process/processes.js';
 import { drivers } from '/chaos/dist/lab/registry.js';
 import { sysctlBaseline } from '/chaos/dist/service/sysctl.js';
-import { startLinkNamespace } from '/chaos/dist/wire/room/client.js';
+import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , runDirectory, dist] = process.argv;
 const load = (path) => import(`${dist}/lab/containerlab/${path}.js`);
-const { readDockerLocation: readDockerPlace } = await load('docker-place');
+const { readDockerLocation: readDockerPlace } = await load('docker-location');
 const { openDocker } = await load('open-docker');
 const { ContainerEvents } = await load('container-events');
 const { execInContainer } = await load('container-exec');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import type { MeasuredScenario } from '../measured.ts';
+import type { MeasuredScenario } from '../measured-scenario.ts';
 import type { RunEvents } from '../run-events.ts';
 
 /** The words by which tcpdump names the frames of each class. LACP is last, because the bond goes down without it. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import fc from 'fast-check';
-import { libc } from '../../../../src/host/libc.ts';
-import { MNT_DETACH } from '../../../../src/host/mount.ts';
+import { libc } from '../../../../src/linux/syscall/libc.ts';
+import { MNT_DETACH } from '../../../../src/linux/syscall/mount.ts';
 import {
   formatLowerdirOption,
   makeAttributeLayer,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { useDockerMachine, type MachineCommandResult } from '../machine-with-docker.ts';
-import { assertRunPassed } from '../../run/held.ts';
+import { assertRunPassed } from '../../run/assert-run-passed.ts';
 
 const HERE = '/opt/chaos/test/lab/machine/attached';
 const NODES = ['r1', 'r2', 'r3'] as const;
@@ -184,7 +184,13 @@ describe('an existing lab', function () {
       'table inet cut { chain in { type filter hook input priority 0; tcp dport 22 drop; tcp sport 22 drop; }; }',
     );
     assertExitCode(await run.ended, 69);
-    await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [k]eeper-main; do sleep 0.5; done');
+    await runOk(
+      'timeout',
+      '60',
+      'sh',
+      '-c',
+      'while pgrep -f [s]erver-relay-main; do sleep 0.5; done',
+    );
     assert.deepEqual(await readNodeState(), untouched);
     const remoteDirectory = await runOk('sh', '-c', 'printf %s /root/reports/*-long-1');
     assert.deepEqual((await readReport(remoteDirectory)).clean, { outcome: 'clean', left: [] });

@@ -36,8 +36,8 @@ await (role === 'runner' ? runRunner() : runEngine());
 
 async function runRunner() {
   const { startWatchdog } = await load('runner/engine/start-watchdog');
-  const { ActiveRunRegistry: ActingRuns } = await load('undo/acting-runs');
-  const { dieWithParent: dieWithUs } = await load('host/die-with-us');
+  const { ActiveRunRegistry: ActingRuns } = await load('undo/active-runs');
+  const { dieWithParent: dieWithUs } = await load('linux/process/die-with-parent');
   const watchdog = await startWatchdog({ runDirectory, runs: new ActingRuns(registry) });
   const rest = process.argv.slice(3);
   const [program, ...argv] = dieWithUs([
@@ -58,7 +58,7 @@ async function runRunner() {
 async function runEngine() {
   process.stdin.on('close', () => process.exit(143)).resume();
   const { faultKinds } = await load('fault/registry');
-  const { startNodeFault } = await load('fault/start-run');
+  const { startNodeFault } = await load('fault/start-node-fault-runtime');
   const { lab, journal: journalIn } = await outsideLab(dist, Number(pid));
   const journal = journalIn(`${runDirectory}/undo.ndjson`);
   const random = xoroshiro128plus(Number(seed));

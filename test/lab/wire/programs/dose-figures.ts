@@ -1,8 +1,12 @@
 // Runs in the embedded kernel, warp clock: what the room says of delay, jitter and rate, beside what the receiving node's
 // own time stamps say; and the same after somebody has changed the wire behind its back with tc.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FrameClass, Impairment, DesiredEffect } from '../../../../src/want/want.ts';
-import { LinkLab, type VerificationReport } from '../room-lab.ts';
+import type {
+  FrameClass,
+  Impairment,
+  DesiredEffect,
+} from '../../../../src/desired-state/desired-effect.ts';
+import { LinkLab, type VerificationReport } from '../link-lab.ts';
 
 const AB = { link: 'l1', direction: 'a>b' } as const;
 const impair = (impairment: Impairment, match: FrameClass = {}, fault = 'f'): DesiredEffect => ({

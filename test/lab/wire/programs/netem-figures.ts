@@ -2,14 +2,14 @@
 // from n1 to n2 (a veth pair with the netem on n1) and looking at kernel time stamps. One JSON object a line.
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLOCK_ID, monotonicNs, readTimespecSeconds } from '../../../../src/host/clock.ts';
-import { DatagramReceiver } from '../../../../src/host/datagram-receiver.ts';
-import { libc } from '../../../../src/host/libc.ts';
-import { NetlinkSocket } from '../../../../src/host/netlink-socket.ts';
-import { TC_ROOT, addQdisc, changeQdisc, classId } from '../../../../src/host/qdisc.ts';
-import { composeNetem } from '../../../../src/want/compose.ts';
+import { CLOCK_ID, monotonicNs, readTimespecSeconds } from '../../../../src/linux/syscall/clock.ts';
+import { DatagramReceiver } from '../../../../src/linux/socket/datagram-receiver.ts';
+import { libc } from '../../../../src/linux/syscall/libc.ts';
+import { NetlinkSocket } from '../../../../src/linux/netlink/socket.ts';
+import { TC_ROOT, addQdisc, changeQdisc, classId } from '../../../../src/linux/rtnetlink/qdisc.ts';
+import { composeNetem } from '../../../../src/desired-state/compose.ts';
 import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
-import type { Impairment } from '../../../../src/want/want.ts';
+import type { Impairment } from '../../../../src/desired-state/desired-effect.ts';
 
 const run = (...argv: string[]): string =>
   execFileSync(argv[0] ?? '', argv.slice(1), { encoding: 'utf8' });

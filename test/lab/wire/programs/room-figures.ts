@@ -1,7 +1,7 @@
 // Runs in the embedded kernel, warp clock: the room with netem, under a stream of 1000 packets a second.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Impairment, DesiredEffect } from '../../../../src/want/want.ts';
-import { LinkLab, type BoundaryReport } from '../room-lab.ts';
+import type { Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
+import { LinkLab, type BoundaryReport } from '../link-lab.ts';
 import { JITTERS_NS } from '../statistics.ts';
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { TimelineBoundary } from '../../../../src/engine/timeline/edges.ts';
+import type { TimelineBoundary } from '../../../../src/engine/timeline/boundaries.ts';
 import { toPlannedNs, shiftByPause, toActualNs } from '../../../../src/engine/timeline/pause.ts';
 
 const boundary = (atNs: number): TimelineBoundary => ({ atNs, wants: [], changes: [], node: [] });

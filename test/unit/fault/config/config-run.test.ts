@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { injectConfig } from '../../../../src/fault/config/config-run.ts';
+import { injectConfig } from '../../../../src/fault/config/config-runtime.ts';
 import type { NodeFaultContext } from '../../../../src/fault/inject.ts';
-import type { CommandResult } from '../../../../src/host/commands.ts';
+import type { CommandResult } from '../../../../src/linux/process/spawn.ts';
 
 type VtyshResponse = Partial<Pick<CommandResult, 'code' | 'stdout' | 'stderr'>>;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { S } from '../../observe/two-site-lab.ts';
-import { createReactionFixture, createNeighborLab } from '../heard.ts';
+import { createReactionFixture, createNeighborLab } from '../reaction-fixture.ts';
 
 describe('duplicate-ip verification', () => {
   const params = { address: 'FD00::12', mac: '02:ca:06:00:00:01', everyNs: 1e9 };

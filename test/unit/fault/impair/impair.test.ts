@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { impair } from '../../../../src/fault/impair/impair.ts';
 import type { ImpairParams } from '../../../../src/fault/impair/impair-schema.ts';
-import { needsNetem } from '../../../../src/want/compose.ts';
-import type { WireDirection } from '../../../../src/want/want.ts';
+import { needsNetem } from '../../../../src/desired-state/compose.ts';
+import type { WireDirection } from '../../../../src/desired-state/desired-effect.ts';
 
 const at: WireDirection = { link: 'dci', direction: 'a>b' };
 

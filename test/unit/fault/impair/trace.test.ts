@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { computeBoundaries } from '../../../../src/engine/timeline/edges.ts';
+import { computeBoundaries } from '../../../../src/engine/timeline/boundaries.ts';
 import type { FaultPhase } from '../../../../src/fault/fault.ts';
 import { impair } from '../../../../src/fault/impair/impair.ts';
 import type { ImpairParams } from '../../../../src/fault/impair/impair-schema.ts';
 import { readTraceCsv } from '../../../../src/fault/impair/trace-csv.ts';
-import { needsNetem } from '../../../../src/want/compose.ts';
+import { needsNetem } from '../../../../src/desired-state/compose.ts';
 import { faultLab } from '../fault-lab.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;

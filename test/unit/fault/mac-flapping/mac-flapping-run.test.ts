@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { linkObservation, S } from '../../observe/two-site-lab.ts';
-import { createReactionFixture, createNeighborLab } from '../heard.ts';
+import { createReactionFixture, createNeighborLab } from '../reaction-fixture.ts';
 
 describe('mac-flapping verification', () => {
   const mac = 'aa:c1:ab:00:00:07';

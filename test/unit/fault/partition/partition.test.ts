@@ -3,8 +3,8 @@ import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { faultKinds } from '../../../../src/fault/registry.ts';
 import { partition, type PartitionParams } from '../../../../src/fault/partition/partition.ts';
 import type { ResolvedFaultParams } from '../../../../src/fault/fault.ts';
-import type { ParamRejection } from '../../../../src/scenario/refusal.ts';
-import { composeStates } from '../../../../src/want/compose.ts';
+import type { ParamRejection } from '../../../../src/scenario/rejection.ts';
+import { composeStates } from '../../../../src/desired-state/compose.ts';
 import { faultLab, createFaultTopology } from '../fault-lab.ts';
 
 type ResolveResult = ResolvedFaultParams<PartitionParams> | ParamRejection | undefined;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { addressObservation, frame, lab } from '../../observe/two-site-lab.ts';
-import { createReactionFixture } from '../heard.ts';
+import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('rogue-vrrp verification', () => {
   const params = { version: 2, group: 51, priority: 255, intervalNs: 1e9, source: '10.0.0.9' };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { CommandResult } from '../../../../src/host/commands.ts';
-import { injectRoute } from '../../../../src/fault/route/route-run.ts';
+import type { CommandResult } from '../../../../src/linux/process/spawn.ts';
+import { injectRoute } from '../../../../src/fault/route/route-runtime.ts';
 import type { NodeFaultContext } from '../../../../src/fault/inject.ts';
 import type { UndoStep } from '../../../../src/undo/journal.ts';
 

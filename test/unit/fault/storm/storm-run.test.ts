@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { linkObservation } from '../../observe/two-site-lab.ts';
-import { createReactionFixture } from '../heard.ts';
+import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('storm verification', () => {
   const port = (tS, portState) => ({

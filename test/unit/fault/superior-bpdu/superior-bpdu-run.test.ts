@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bpdu } from '../../observe/two-site-lab.ts';
-import { createReactionFixture } from '../heard.ts';
+import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('superior-bpdu verification', () => {
   const params = { priority: 0, mac: '02:ca:06:00:00:01' };

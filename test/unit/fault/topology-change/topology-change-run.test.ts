@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bpdu } from '../../observe/two-site-lab.ts';
-import { createReactionFixture } from '../heard.ts';
+import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('topology-change verification', () => {
   const params = { everyNs: 1e9 };

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { NumberLiteral } from '../../../../src/lab/clab/document.ts';
 import type { DocumentValue, LabDocument } from '../../../../src/lab/clab/document.ts';
-import { labFields, nodeShape } from '../../../../src/lab/clab/keys.ts';
+import { labFields, nodeShape } from '../../../../src/lab/clab/lab-fields.ts';
 import { getElementShape, linkTypes } from '../../../../src/lab/clab/shape.ts';
 import type { FieldShapes, LinkType, ValueShape } from '../../../../src/lab/clab/shape.ts';
 

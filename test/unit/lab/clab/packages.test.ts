@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ChaosError } from '../../../../src/errors.ts';
+import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const options = { environment: {}, directory: '/lab' };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ChaosError } from '../../../../src/errors.ts';
+import type { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { planCopies } from '../../../../src/lab/clab/plan-copies.ts';
 import type { Topology, TopologyNode } from '../../../../src/lab/topology.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { ChaosError } from '../../../../src/errors.ts';
+import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { substitute } from '../../../../src/lab/clab/substitute.ts';
 
 const environment = { BAR: 'bar', FOO: 'foo', EMPTY: '' };

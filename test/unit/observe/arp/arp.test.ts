@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { arp } from '../../../../src/observe/arp/arp.ts';
-import { NeighborCacheReducer } from '../../../../src/observe/arp/caches-reducer.ts';
+import { NeighborCacheReducer } from '../../../../src/observe/arp/neighbor-cache-reducer.ts';
 import { MacTablesReducer } from '../../../../src/observe/arp/mac-tables-reducer.ts';
 import { addressObservation, SignalRecorder, lab, linkObservation, S } from '../two-site-lab.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { TCP_STATE } from '../../../../src/observe/conntrack/connection-seen.ts';
+import { TCP_STATE } from '../../../../src/observe/conntrack/tracked-connection.ts';
 import { ConntrackReducer } from '../../../../src/observe/conntrack/conntrack-reducer.ts';
 import { conntrack } from '../../../../src/observe/conntrack/conntrack.ts';
 import { addressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { DaemonResponse } from '../../../../src/observe/ask/daemon-session.ts';
+import type { DaemonResponse } from '../../../../src/observe/clients/daemon-session.ts';
 import {
   QuorumReducer,
   type QuorumMemberStatus,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import type { DaemonResponse } from '../../../../src/observe/ask/daemon-session.ts';
+import type { DaemonResponse } from '../../../../src/observe/clients/daemon-session.ts';
 import { ReplicationReducer } from '../../../../src/observe/replication/replication-reducer.ts';
 import { replication } from '../../../../src/observe/replication/replication.ts';
-import { parseTimelineHistory } from '../../../../src/observe/replication/postgres-run.ts';
-import type { ReplicationStatus } from '../../../../src/observe/replication/server-seen.ts';
+import { parseTimelineHistory } from '../../../../src/observe/replication/postgres-runtime.ts';
+import type { ReplicationStatus } from '../../../../src/observe/replication/replication-status.ts';
 import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const params = { nodes: ['pg-a', 'pg-b'], poll: S };

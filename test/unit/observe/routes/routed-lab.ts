@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { getIpFamily } from '../../../../src/ip-address.ts';
-import { toHostAddress, toNetworkPrefix } from '../../../../src/ip-prefix.ts';
+import { getIpFamily } from '../../../../src/net/ip-address.ts';
+import { toHostAddress, toNetworkPrefix } from '../../../../src/net/ip-prefix.ts';
 import { RoutesReducer } from '../../../../src/observe/routes/routes-reducer.ts';
 import { routes } from '../../../../src/observe/routes/routes.ts';
-import { ROUTE_TABLE } from '../../../../src/route.ts';
+import { ROUTE_TABLE } from '../../../../src/net/route.ts';
 import { SignalRecorder, lab } from '../two-site-lab.ts';
 
 export const DESTINATION = '10.9.0.1';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { routes } from '../../../../src/observe/routes/routes.ts';
-import { ROUTE_TABLE } from '../../../../src/route.ts';
+import { ROUTE_TABLE } from '../../../../src/net/route.ts';
 import { lab } from '../two-site-lab.ts';
 import { routeVia, IP, LOCAL, createRoutedLab, rule, SETTINGS, DESTINATION } from './routed-lab.ts';
 

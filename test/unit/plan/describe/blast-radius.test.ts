@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { FaultTarget, PlannedFault } from '../../../../src/fault/planned-fault.ts';
 import type { Topology } from '../../../../src/lab/topology.ts';
 import { computeBlastRadius } from '../../../../src/plan/describe/blast-radius.ts';
-import { describeBlastRadius } from '../../../../src/plan/describe/describe-radius.ts';
+import { describeBlastRadius } from '../../../../src/plan/describe/describe-blast-radius.ts';
 import { allKinds } from '../../../../src/plan/kinds.ts';
 import type { PlannedStep } from '../../../../src/plan/plan.ts';
 import { createFaultTopology } from '../../fault/fault-lab.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { collectCommandResult } from '../../../../src/host/commands.ts';
+import { collectCommandResult } from '../../../../src/linux/process/spawn.ts';
 import { evaluateCommand } from '../../../../src/probe/command/command-result.ts';
 
 async function evaluate(

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
-import { sendRequest } from '../../../../src/probe/http/http-response-run.ts';
-import { classifyRequestError } from '../../../../src/probe/requests/error-failure-run.ts';
+import { sendRequest } from '../../../../src/probe/http/http-response-runtime.ts';
+import { classifyRequestError } from '../../../../src/probe/requests/classify-error-runtime.ts';
 
 /** Serves these bytes on the loopback interface and evaluates them with `expect: leader`. */
 async function evaluate(head: string, body: string | Buffer) {

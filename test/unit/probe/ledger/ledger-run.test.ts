@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { WatchContext } from '../../../../src/observe/watch.ts';
-import { createLedgerKey, startLedger } from '../../../../src/probe/ledger/ledger-run.ts';
+import { createLedgerKey, startLedger } from '../../../../src/probe/ledger/ledger-runtime.ts';
 
 describe('ledger probe runtime', () => {
   it('uses a unique key in containers, which may hold records of an earlier run', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { MatrixTracker } from '../../../../src/probe/matrix/matrix-account.ts';
+import { MatrixTracker } from '../../../../src/probe/matrix/matrix-tracker.ts';
 import { matrix, listMatrixPairs } from '../../../../src/probe/matrix/matrix.ts';
 import { buildMatrices } from '../../../../src/report/html/matrices.ts';
 import { getProbeError } from '../../../contract/probe-contract.ts';

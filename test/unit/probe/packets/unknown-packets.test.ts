@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { createTrackerSink } from '../../../../src/probe/packets/account-run.ts';
-import { PacketTracker } from '../../../../src/probe/packets/packet-account.ts';
+import { createTrackerSink } from '../../../../src/probe/packets/tracker-runtime.ts';
+import { PacketTracker } from '../../../../src/probe/packets/packet-tracker.ts';
 
 const MS = 1e6;
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { classifyRequestError } from '../../../../src/probe/requests/error-failure-run.ts';
+import { classifyRequestError } from '../../../../src/probe/requests/classify-error-runtime.ts';
 import { FailureLog } from '../../../../src/probe/requests/failure-log.ts';
 
 describe('failed requests', () => {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import type { LabEvent, StartedNode } from '../../../../src/lab/lab.ts';
 import type { WatchContext } from '../../../../src/observe/watch.ts';
-import { ProbeSession } from '../../../../src/probe/requests/session-run.ts';
+import { ProbeSession } from '../../../../src/probe/requests/session-runtime.ts';
 
 /** An open session from the node `client`, which is powered on whenever a request is made. */
 function openSession() {

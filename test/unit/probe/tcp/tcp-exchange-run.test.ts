@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
-import { runTcpExchange } from '../../../../src/probe/tcp/tcp-exchange-run.ts';
+import { runTcpExchange } from '../../../../src/probe/tcp/tcp-exchange-runtime.ts';
 
 /** Delivers a response in the given segments. */
 async function runExchange(expect: string, segments: readonly string[], end: string) {

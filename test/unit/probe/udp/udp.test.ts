@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { listSourcePorts } from '../../../../src/probe/udp/udp-run.ts';
+import { listSourcePorts } from '../../../../src/probe/udp/udp-runtime.ts';
 
 describe('udp probe', () => {
   it('spreads source ports evenly, so that probes hash to different paths', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatChainLines } from '../../../../src/report/chain/chain-lines.ts';
+import { formatChainLines } from '../../../../src/report/chain/format-chain.ts';
 import { evaluateLogs } from '../../../../src/report/render-reports.ts';
 import { edge, makeRun, S, that } from '../../check/make-run.ts';
 import { append, read, timedOut, write } from '../../ledger/requests.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { packPageData, unpackPageData } from '../../../../src/report/html/packed-data.ts';
-import { buildPageData } from '../../../../src/report/html/page-data-of.ts';
+import { buildPageData } from '../../../../src/report/html/build-page-data.ts';
 import { evaluateLogs } from '../../../../src/report/render-reports.ts';
 import { readEvents } from '../../../../src/check/read-log.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';

@@ -3,7 +3,7 @@ import {
   imageSetBuildCommand,
   listContainerImages,
 } from '../../../../src/lab/containerlab/image-sets.ts';
-import { dockerImageName } from '../../../../src/lab/containerlab/lab-document.ts';
+import { dockerImageName } from '../../../../src/lab/containerlab/deploy-document.ts';
 import type { TopologyNode } from '../../../../src/lab/topology.ts';
 import {
   findMissingImages,

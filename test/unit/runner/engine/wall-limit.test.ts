@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { wallLimitMs } from '../../../../src/runner/engine/follow-sandbox.ts';
+import { wallLimitMs } from '../../../../src/runner/engine/supervise-sandbox.ts';
 
 describe('wallLimitMs', () => {
   const ready = { withinNs: 60e9, holdNs: 0, that: [] };

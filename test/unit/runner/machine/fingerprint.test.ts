@@ -12,7 +12,7 @@ import {
   namespacesInUse,
   readStateAfterRun,
 } from '../../../../src/runner/machine/fingerprint.ts';
-import { descendants, listProcesses } from '../../../../src/host/processes.ts';
+import { descendants, listProcesses } from '../../../../src/linux/process/processes.ts';
 
 describe('the leftovers of a run', () => {
   it('finds none if nothing changed', async () => {

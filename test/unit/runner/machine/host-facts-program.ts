@@ -1,5 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { diffHostSettings, readHostSettings } from '../../../../src/runner/machine/host-facts.ts';
+import {
+  diffHostSettings,
+  readHostSettings,
+} from '../../../../src/runner/machine/host-settings.ts';
 
 /** Does things to the network namespace that it is started in, and prints what was seen of each. */
 const commands = [

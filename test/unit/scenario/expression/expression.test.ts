@@ -5,7 +5,7 @@ import type {
   Expression,
   SignalValue,
 } from '../../../../src/scenario/expression/ast.ts';
-import { checkExpression, foldParams } from '../../../../src/scenario/expression/check.ts';
+import { checkExpression, foldParams } from '../../../../src/scenario/expression/type-check.ts';
 import { evaluate, getSignalPaths } from '../../../../src/scenario/expression/evaluate.ts';
 import { ExpressionError } from '../../../../src/scenario/expression/expression-error.ts';
 import { parseExpression, parseWindow } from '../../../../src/scenario/expression/parse.ts';

@@ -1,4 +1,4 @@
-import { ActiveRunRegistry, removeActiveRun } from '../../../../src/undo/acting-runs.ts';
+import { ActiveRunRegistry, removeActiveRun } from '../../../../src/undo/active-runs.ts';
 
 const TIMES = 1000;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { FloodGate } from '../../../../src/wire/capture/flood-gate.ts';
-import type { LinkNamespaceReport } from '../../../../src/wire/room.ts';
+import type { LinkNamespaceReport } from '../../../../src/wire/link-namespace.ts';
 
 describe('FloodGate', () => {
   let gate = new FloodGate();

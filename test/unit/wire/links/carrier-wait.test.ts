@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { CarrierWait } from '../../../../src/wire/links/carrier-wait.ts';
 import type { WireEnd } from '../../../../src/wire/links/wire.ts';
-import type { WireSet } from '../../../../src/wire/links/wires.ts';
+import type { WireSet } from '../../../../src/wire/links/wire-set.ts';
 
 const S = 1e9;
 

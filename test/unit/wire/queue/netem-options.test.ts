@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { NEUTRAL_NETEM } from '../../../../src/want/direction-state.ts';
-import type { NetemSettings } from '../../../../src/want/direction-state.ts';
+import { NEUTRAL_NETEM } from '../../../../src/desired-state/direction-state.ts';
+import type { NetemSettings } from '../../../../src/desired-state/direction-state.ts';
 import { encodeNetemOptions } from '../../../../src/wire/queue/netem-options.ts';
 
 const ALWAYS = [1, 3, 4, 6, 7, 8, 10, 11, 12];

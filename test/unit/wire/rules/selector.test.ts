@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/second-tag.ts';
+import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/double-tag.ts';
 import { selectFrames } from '../../../../src/wire/rules/selector.ts';
 
 /** Those that find frames with one VLAN tag at most. */

@@ -5,11 +5,11 @@ import {
   buildTopologyChangeBpdu,
 } from '../../../../../src/fault/wire/frames/bpdu.ts';
 import { internetChecksum } from '../../../../../src/fault/wire/frames/ethernet.ts';
-import { addressBytes } from '../../../../../src/ip-address.ts';
+import { addressBytes } from '../../../../../src/net/ip-address.ts';
 import { buildNeighborAdvert } from '../../../../../src/fault/wire/frames/neighbor-advert.ts';
 import { buildVrrpAdvert } from '../../../../../src/fault/wire/frames/vrrp.ts';
 import { decodeFrame } from '../../../../../src/observe/decode/decode.ts';
-import type { CraftedFrame } from '../../../../../src/want/want.ts';
+import type { CraftedFrame } from '../../../../../src/desired-state/desired-effect.ts';
 
 const MAC = '02:ca:06:00:00:01';
 const bpdu = { mac: MAC, priority: 0, helloNs: 2e9, maxAgeNs: 20e9, forwardDelayNs: 15e9 };

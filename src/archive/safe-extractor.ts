@@ -1,0 +1,117 @@
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  linkSync,
+  lutimesSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Headers } from 'tar-stream';
+import { libc } from '../linux/syscall/libc.ts';
+import { ARCHIVE_ROOT } from '../runner/archive-signature.ts';
+import { allowedModeBits, ARCHIVE_PATHS } from './format.ts';
+
+/**
+ * Creates the members of an untrusted archive in a directory that only this user can enter. A member goes only into a directory that
+ * an earlier member created, and never replaces anything. So nothing is written elsewhere or through a symbolic link.
+ */
+export class SafeExtractor implements Disposable {
+  readonly #parent: string;
+  readonly #directories = new Map<string, Headers>();
+  readonly #files = new Set<string>();
+  #open: { readonly fd: number; readonly header: Headers } | undefined;
+
+  /** Creates the archive's top-level directory in `parent`. */
+  constructor(parent: string) {
+    this.#parent = parent;
+    this.#create({ name: ARCHIVE_ROOT, type: 'directory', mode: 0o700 });
+  }
+
+  /**
+   * Creates a member. A regular file stays open for `write` until `endFile`.
+   * @throws Error for a member that `chaos export` does not write
+   */
+  add(header: Headers): void {
+    const { name, type, mode = 0 } = header;
+    const isInside =
+      !name.includes('\0') &&
+      name.split('/').every((part) => !['', '.', '..'].includes(part)) &&
+      this.#directories.has(dirname(name));
+    if (!isInside) throw invalidMemberError(name, 'is not in a directory of the archive');
+    if ((mode & ~allowedModeBits(type ?? '')) !== 0)
+      throw invalidMemberError(name, 'is setuid or setgid');
+    try {
+      this.#create(header);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === 'EEXIST') throw invalidMemberError(name, 'occurs twice');
+      if (code === 'ENAMETOOLONG')
+        throw invalidMemberError(name.slice(0, 200), 'has a name that is too long');
+      throw error;
+    }
+  }
+
+  write(chunk: Buffer): void {
+    if (this.#open !== undefined) writeFileSync(this.#open.fd, chunk);
+  }
+
+  endFile(): void {
+    const header = this.#open?.header;
+    this[Symbol.dispose]();
+    if (header !== undefined) this.#setAttributes(header);
+  }
+
+  /** Directories get their attributes last, innermost first: some are read-only, and each new file changes their time. */
+  finish(): void {
+    for (const header of [...this.#directories.values()].reverse()) this.#setAttributes(header);
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#open !== undefined) closeSync(this.#open.fd);
+    this.#open = undefined;
+  }
+
+  #create(header: Headers): void {
+    const { name, type } = header;
+    const path = join(this.#parent, name);
+    const target = header.linkname ?? '';
+    if (type === 'directory') {
+      mkdirSync(path, { mode: 0o700 });
+      this.#directories.set(name, header);
+    } else if (type === 'file') {
+      this.#open = { fd: openSync(path, 'wx', 0o600), header };
+      this.#files.add(name);
+    } else if (type === 'link') {
+      if (!this.#files.has(target))
+        throw invalidMemberError(name, 'is a hard link to a file that is not in the archive');
+      linkSync(join(this.#parent, target), path);
+    } else if (type === 'symlink') {
+      symlinkSync(target, path);
+      this.#setAttributes(header);
+    } else if (isLayerWhiteout(header)) {
+      libc.mknod(path, constants.S_IFCHR, 0);
+      this.#setAttributes(header);
+    } else throw invalidMemberError(name, 'is a device or another special file');
+  }
+
+  /** Times matter: Python, for one, compares them with those in its bytecode cache. */
+  #setAttributes({ name, type, mode = 0, mtime }: Headers): void {
+    const path = join(this.#parent, name);
+    if (type !== 'symlink') chmodSync(path, mode);
+    if (mtime !== undefined) lutimesSync(path, mtime, mtime);
+  }
+}
+
+/** Overlayfs marks a deleted file with the character device 0:0, which cannot be opened. Any user may create it. */
+function isLayerWhiteout({ name, type, devmajor, devminor }: Headers): boolean {
+  const isInLayer = name.startsWith(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.layers}/`);
+  return isInLayer && type === 'character-device' && devmajor === 0 && devminor === 0;
+}
+
+function invalidMemberError(name: string, reason: string): Error {
+  return new Error(`the member ${JSON.stringify(name)} ${reason}`);
+}

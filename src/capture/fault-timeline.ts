@@ -1,0 +1,101 @@
+import { partitionPoint } from '../collections/partition-point.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { Direction } from '../desired-state/desired-effect.ts';
+
+/** Steps that acted on one direction of one wire at a moment, by what they were seen to do there. */
+export interface ActiveWireFaults {
+  readonly dropping: readonly string[];
+  readonly delaying: readonly string[];
+  readonly duplicating: readonly string[];
+  readonly corrupting: readonly string[];
+  readonly sending: readonly string[];
+}
+
+const DROPPING: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
+const DELAYING: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
+const SENDING: readonly string[] = ['sent', 'joined'];
+const NO_FAULTS: ActiveWireFaults = {
+  dropping: [],
+  delaying: [],
+  duplicating: [],
+  corrupting: [],
+  sending: [],
+};
+
+interface DirectionTimeline {
+  readonly timesNs: readonly number[];
+  /** from moments[i] on */
+  readonly faults: readonly ActiveWireFaults[];
+}
+
+/** What the events say of faults on wires: which steps acted where and when, and by their doses how. */
+export class WireFaultTimeline {
+  readonly #timelines = new Map<string, DirectionTimeline>();
+
+  constructor(events: readonly RunEvent[]) {
+    const spans = new Map<string, [fromNs: number, toNs: number][]>();
+    const quantities = new Map<string, Map<string, Set<string>>>();
+    for (const event of events) {
+      if (event.type === 'edge' && event.edge === 'on') {
+        const stepEntries = spans.get(event.step) ?? [];
+        spans.set(event.step, stepEntries);
+        stepEntries.push([event.from, Infinity]);
+      } else if (event.type === 'edge' && event.edge === 'off') {
+        const last = spans.get(event.step)?.at(-1);
+        if (last !== undefined) last[1] = event.to;
+      } else if (event.type === 'dose' || event.type === 'in-force') {
+        const key = `${event.link} ${event.direction}`;
+        const steps = quantities.get(key) ?? new Map<string, Set<string>>();
+        quantities.set(key, steps);
+        const stepEntries = steps.get(event.step) ?? new Set();
+        steps.set(event.step, stepEntries);
+        if (event.type === 'dose') stepEntries.add(event.quantity);
+        // netem does not count what it corrupts, so that has no dose
+        else if (/\bcorrupt \d/u.test(event.readBack)) stepEntries.add('corrupt').add('impair');
+      }
+    }
+    for (const [key, steps] of quantities) this.#timelines.set(key, buildTimeline(steps, spans));
+  }
+
+  at(link: string, direction: Direction, tNs: number): ActiveWireFaults {
+    const timeline = this.#timelines.get(`${link} ${direction}`);
+    if (timeline === undefined) return NO_FAULTS;
+    return (
+      timeline.faults[partitionPoint(timeline.timesNs, (moment) => moment > tNs) - 1] ?? NO_FAULTS
+    );
+  }
+}
+
+function buildTimeline(
+  steps: ReadonlyMap<string, ReadonlySet<string>>,
+  spans: ReadonlyMap<string, readonly (readonly [number, number])[]>,
+): DirectionTimeline {
+  const boundaries = [...steps.keys()].flatMap((step) =>
+    (spans.get(step) ?? []).flatMap(([fromNs, toNs]) => [
+      { step, atNs: fromNs, by: 1 },
+      { step, atNs: toNs, by: -1 },
+    ]),
+  );
+  boundaries.sort((a, b) => a.atNs - b.atNs);
+  // edges take time: a step may be on again before it is known to be off
+  const activeCounts = new Map<string, number>();
+  const stepsWith = (selected: readonly string[]): readonly string[] =>
+    [...activeCounts.keys()].filter((step) => {
+      const quantities = steps.get(step) ?? new Set();
+      // a run that ended early has no doses: then each may have
+      return quantities.size === 0 || selected.some((quantity) => quantities.has(quantity));
+    });
+  const faults = boundaries.map(({ step, by }): ActiveWireFaults => {
+    const count = (activeCounts.get(step) ?? 0) + by;
+    if (count === 0) activeCounts.delete(step);
+    else activeCounts.set(step, count);
+    return {
+      dropping: stepsWith(DROPPING),
+      delaying: stepsWith(DELAYING),
+      duplicating: stepsWith(['duplicate']),
+      corrupting: stepsWith(['corrupt']),
+      sending: stepsWith(SENDING),
+    };
+  });
+  return { timesNs: boundaries.map(({ atNs }) => atNs), faults };
+}

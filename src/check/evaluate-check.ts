@@ -1,0 +1,105 @@
+import { errorMessage } from '../errors/chaos-error.ts';
+import { formatWindowBoundary } from '../plan/describe/format-window-boundary.ts';
+import type { PlannedBudget, PlannedCheck } from '../plan/plan.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import { evaluateAlways } from './always.ts';
+import { evaluateBack } from './back.ts';
+import { inconclusiveFinding, type CheckContext, type CheckFinding } from './check-context.ts';
+import { toConditionSubject } from './condition-subject.ts';
+import { evaluateEventually } from './eventually.ts';
+import { withRequestFailures } from './request-failures.ts';
+import type { CheckResult } from './result.ts';
+import { withoutStaleLatency } from './stale-latency.ts';
+import { evaluateThat } from './that-at.ts';
+import { formatCount, formatNs, formatList } from './format.ts';
+
+/** Judges one expectation. A check that crashes is inconclusive, with its error: never a pass, never another's end. */
+export function evaluateCheck(check: PlannedCheck, context: CheckContext): CheckResult {
+  const finding = evaluateSafely(check, context);
+  const known = check.known;
+  // the parts of a budget may all have the same reason
+  const notes = [...new Set(finding.notes)];
+  if (known !== null && finding.outcome === 'fail') notes.push(`expected failure: ${known}`);
+  if (known !== null && finding.outcome === 'pass') {
+    notes.push(
+      `this check now passes but is marked as an expected failure ("${known}"): remove its 'known' key`,
+    );
+  }
+  return {
+    name: check.name,
+    ...(check.formerly !== undefined && { formerly: check.formerly }),
+    form: check.form,
+    ...finding,
+    outcome: known !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
+    expected: formatExpected(check),
+    notes,
+    known,
+    signals: getSignalPaths(check.expression),
+  };
+}
+
+function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
+  try {
+    const finding = withoutStaleLatency(check, evaluateByForm(check, context), context);
+    return withRequestFailures(check, finding, context);
+  } catch (error) {
+    const message = errorMessage(error);
+    return inconclusiveFinding(`internal error in this check: ${message}`);
+  }
+}
+
+function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFinding {
+  const undeclared = getSignalPaths(check.expression).filter(
+    (path) => context.histories.get(path)?.declared === null,
+  );
+  if (undeclared.length > 0) {
+    return inconclusiveFinding(
+      `the log does not record the resolution of ${formatList(undeclared)}`,
+    );
+  }
+  switch (check.form) {
+    case 'always':
+    case 'never':
+      return evaluateAlways(check, context);
+    case 'back':
+      return evaluateBack(check, context);
+    case 'eventually':
+      return evaluateEventually(check, context);
+    case 'that':
+      return evaluateThat(check, context);
+    default:
+      return check satisfies never;
+  }
+}
+
+/** 'always gw.masters <= 1 during bursts + 10s; longest 4 s, total 20 s, 5 episodes' */
+function formatExpected(check: PlannedCheck): string {
+  const { text, met, unmet } = toConditionSubject(check);
+  const isNegated = met === 'false';
+  switch (check.form) {
+    case 'always': {
+      const always = isNegated ? `${text} to stay false` : `always ${text}`;
+      return `${always} during ${check.during.text}${formatBudget(check.budget, unmet)}`;
+    }
+    case 'never':
+      return `${isNegated ? `${text} to stay true` : `never ${text}`} during ${check.during.text}`;
+    case 'back':
+    case 'eventually': {
+      const change = check.form === 'back' ? `be ${met} again` : `become ${met}`;
+      const hold = check.holdNs > 0 ? `, and to stay ${met} for ${formatNs(check.holdNs)}` : '';
+      return `${text} to ${change} within ${formatNs(check.withinNs)} of ${formatWindowBoundary(check.of, formatNs)}${hold}`;
+    }
+    case 'that':
+      return `${check.text} at ${formatWindowBoundary(check.at, formatNs)}`;
+    default:
+      return check satisfies never;
+  }
+}
+
+function formatBudget({ longestNs, totalNs, episodes }: PlannedBudget, unmet: string): string {
+  const parts: string[] = [];
+  if (longestNs !== undefined) parts.push(`${formatNs(longestNs)} per episode`);
+  if (totalNs !== undefined) parts.push(`${formatNs(totalNs)} in total`);
+  if (episodes !== undefined) parts.push(formatCount(episodes, 'episode'));
+  return parts.length === 0 ? '' : `; may be ${unmet} for at most ${formatList(parts)}`;
+}

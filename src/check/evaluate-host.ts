@@ -1,0 +1,145 @@
+import type { HostEvent, RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import { findMostDelayedBoundary, type Lateness } from './step-timing.ts';
+import { labOutlivesRun } from './restart-failures.ts';
+import { findLabStorm } from './lab-storm.ts';
+import type { CheckResult, CleanupAxis, HostAxis } from './result.ts';
+import { formatOutOfMemory } from './unlogged-end.ts';
+import { formatCount, formatNs, formatList } from './format.ts';
+
+/** In the real clock a delay of our own of this size makes blackouts and missed adverts by itself. */
+const LATE_LIMIT_MS = 1000;
+
+interface HostEvaluationInput {
+  readonly run: RunFile;
+  readonly events: readonly RunEvent[];
+  readonly host: readonly HostEvent[];
+  readonly checks: readonly CheckResult[];
+  /** nothing answers the question whether it was fast enough */
+  readonly isUnknown: boolean;
+}
+
+/** Was the machine good enough? Being late matters when it could have turned a check, or by itself made an outage. */
+export function evaluateHost(source: HostEvaluationInput): HostAxis {
+  const { run, events, host, checks, isUnknown } = source;
+  const problems: string[] = [];
+  const late: Lateness[] = [];
+  let [stalledMs, lateMaxMs, lateCount] = [0, 0, 0];
+  let byLab = false;
+  for (const event of host) {
+    if (event.type === 'stall') {
+      stalledMs += event.wallMs;
+      byLab = true;
+      problems.push(formatStall(run, event));
+    } else if (event.type === 'stood-still') {
+      stalledMs += event.ms;
+      late.push(describeEngineStall(event, source));
+    } else if (event.type === 'late') {
+      lateCount += event.count;
+      lateMaxMs = Math.max(lateMaxMs, event.maxMs);
+    } else if (event.type === 'clock-set' && run.kernel === 'host') {
+      const by = formatNs(Math.abs(event.byMs) * 1e6);
+      const text = `the system clock jumped by ${by}, so packet timestamps are wrong`;
+      late.push({ ms: Math.abs(event.byMs), text });
+    } else if (event.type === 'out-of-memory') {
+      byLab = event.guestMemoryMb !== null;
+      problems.push(formatOutOfMemory(event));
+    } else if (event.type === 'killed') {
+      problems.push(`the run was killed: ${event.reason}`);
+    }
+  }
+  if (run.clock === 'real') {
+    const sends = `${formatCount(lateCount, 'packet was', 'packets were')} sent late, by up to ${formatNs(lateMaxMs * 1e6)}`;
+    const boundaryDelay = findMostDelayedBoundary(run, events);
+    const all = [
+      ...late,
+      { ms: lateMaxMs, text: sends },
+      ...(boundaryDelay === undefined ? [] : [boundaryDelay]),
+    ];
+    const problem = findLatenessProblem(all, checks);
+    if (problem !== undefined) {
+      problems.push(problem.text);
+      byLab ||= problem.byLab === true;
+    }
+  }
+  const outcome = problems.length > 0 ? 'spoiled' : isUnknown ? 'unknown' : 'valid';
+  return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab };
+}
+
+/** The clock inside stands still when something in the lab never sleeps: the host has no part in it. */
+function formatStall(
+  { plan }: RunFile,
+  { wallMs, culprit, busiest = [] }: Extract<HostEvent, { type: 'stall' }>,
+): string {
+  const links = busiest.flatMap((wire) => plan.topology.links[wire - 1]?.id ?? []);
+  const frames = links.length === 0 ? '' : `frames were looping on ${formatList(links)}; `;
+  return `lab time stalled for ${formatNs(wallMs * 1e6)}: ${frames}${culprit}`;
+}
+
+function describeEngineStall(
+  { t, ms }: Extract<HostEvent, { type: 'stood-still' }>,
+  { run, events }: HostEvaluationInput,
+): Lateness {
+  const storm = findLabStorm(run, events, t);
+  const reason =
+    storm === undefined ? 'it was suspended or got no CPU time' : `overloaded by ${storm}`;
+  const text = `the engine stalled for ${formatNs(ms * 1e6)}, until ${formatNs(t)} (${reason})`;
+  return { ms, text, byLab: storm !== undefined };
+}
+
+function findLatenessProblem(
+  late: readonly Lateness[],
+  checks: readonly CheckResult[],
+): Lateness | undefined {
+  // of those that are alike the first says why
+  const [worst] = [...late].sort((a, b) => b.ms - a.ms);
+  if (worst === undefined) return undefined;
+  const cause = late.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
+  if (worst.ms > LATE_LIMIT_MS) return cause;
+  const affectedCheck = checks.find(
+    (check) => check.outcome !== 'inconclusive' && distanceFromLimitNs(check) < worst.ms * 1e6,
+  );
+  if (affectedCheck === undefined) return undefined;
+  return { ...worst, text: `${worst.text}, which exceeds the margin of "${affectedCheck.name}"` };
+}
+
+/** From the limit; of a check that allows nothing all that broke it is beyond. */
+function distanceFromLimitNs({ margin, budget: [use], violations }: CheckResult): number {
+  if (margin !== null) return margin.unit === 'ns' ? Math.abs(margin.value) : Infinity;
+  const isBroken = violations.length > 0 && use?.unit === 'ns' && use.allowed === 0;
+  return isBroken ? (use.observed ?? Infinity) : Infinity;
+}
+
+/**
+ * Was the machine left as it was found? Nodes of a lab that lives on are a part of it; those of any other are gone, and
+ * what was not as it should be in them is an outcome of the run (not-back.ts, dose.ts).
+ */
+export function evaluateCleanup(
+  run: RunFile,
+  host: readonly HostEvent[],
+  events: readonly RunEvent[],
+  isUnknown: boolean,
+): CleanupAxis {
+  const leftovers = [
+    ...(labOutlivesRun(run)
+      ? events.flatMap((event) =>
+          event.type === 'not-undone' || event.type === 'not-back' ? event.what : [],
+        )
+      : []),
+    ...host.flatMap((event) => (event.type === 'left-behind' ? event.what : [])),
+    ...(host.findLast((event) => event.type === 'undone')?.failures ?? []),
+  ];
+  if (leftovers.length > 0) return { outcome: 'not-clean', left: leftovers };
+  const digests = { before: '', after: '' };
+  for (const event of host) {
+    if (event.type === 'fingerprint') digests[event.when] = event.digest;
+  }
+  if (isUnknown || digests.before === '' || digests.after === '') {
+    return { outcome: 'unknown', left: [] };
+  }
+  if (digests.before === digests.after) return { outcome: 'clean', left: [] };
+  return {
+    outcome: 'not-clean',
+    left: ['a change to the host (its fingerprint differs from before the run)'],
+  };
+}

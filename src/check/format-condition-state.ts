@@ -1,0 +1,21 @@
+import type { ConditionState } from '../events/events.ts';
+import { formatSignalValue } from '../scenario/format-signal-value.ts';
+
+/** 'gw.masters == 1 is false (gw.masters = 2)': a condition that does not hold, with what it reads */
+export function formatConditionState(condition: ConditionState): string {
+  const reasons = condition.because === undefined ? '' : `: ${condition.because.join('; ')}`;
+  const negated = Object.keys(condition.signals).find((path) => condition.text === `not ${path}`);
+  if (negated !== undefined) {
+    return `${negated} is ${condition.value === null ? 'unknown' : String(condition.value === false)}${reasons}`;
+  }
+  // A condition that is a single signal already states that signal's value.
+  const signals = Object.entries(condition.signals)
+    .filter(([path]) => path !== condition.text)
+    .map(
+      ([path, value]) =>
+        `${path} = ${condition.shown?.[path] ?? formatSignalValue(value, undefined)}`,
+    );
+  const state = condition.value === null ? 'unknown' : String(condition.value);
+  const values = signals.length === 0 ? '' : ` (${signals.join(', ')})`;
+  return `${condition.text} is ${state}${values}${reasons}`;
+}

@@ -1,0 +1,28 @@
+import { endpointName, type Topology } from '../lab/topology.ts';
+import { formatQuantity } from '../scenario/quantity-format.ts';
+import type { Direction } from '../desired-state/desired-effect.ts';
+import { formatPercent, formatDecimal } from './format.ts';
+
+/** A dose in its own unit: ratios in %, delays in ms. */
+export function formatVerificationValue(quantity: string, value: number | null): string {
+  if (value === null) return '-';
+  if (quantity === 'delay' || quantity === 'jitter') return `${formatDecimal(value / 1e6, 3)} ms`;
+  if (quantity === 'rate') {
+    const rounded = Number(value.toPrecision(4));
+    return formatQuantity({ dimension: 'bit-rate', value: rounded });
+  }
+  if (quantity === 'sent') return `${String(Number(value.toPrecision(4)))}/s`;
+  return value >= 0 && value <= 1 ? formatPercent(value) : String(value);
+}
+
+/** 'fw-a:eth1 -> fw-b:eth1' */
+export function formatLinkDirection(
+  link: string,
+  direction: Direction,
+  topology: Topology,
+): string {
+  const found = topology.links.find(({ id }) => id === link);
+  if (found === undefined) return `${link} ${direction}`;
+  const [a, b] = [endpointName(found.a), endpointName(found.b)];
+  return direction === 'a>b' ? `${a} -> ${b}` : `${b} -> ${a}`;
+}

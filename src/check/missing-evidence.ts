@@ -1,0 +1,102 @@
+import type { HostEvent, RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import { guaranteesRecord, type LogState } from './log-state.ts';
+
+interface EvidenceInput {
+  readonly run: RunFile;
+  readonly events: readonly RunEvent[];
+  readonly host: readonly HostEvent[];
+  readonly state: LogState;
+}
+
+/** A question that a good verdict needs an answer to, and what it takes to have one. */
+interface EvidenceRequirement {
+  readonly axis: 'host' | 'clean' | 'log';
+  readonly text: string;
+  /** why there is no answer; undefined: there is one */
+  readonly missing: (logs: EvidenceInput) => string | undefined;
+}
+
+const HOST_FILE_PROBLEMS = {
+  missing: 'host.ndjson is missing',
+  empty: 'host.ndjson is empty',
+  cut: 'host.ndjson is truncated',
+  changed: 'host.ndjson does not match its checksum',
+} as const;
+
+function findHostFileProblem({ state: { hostFile: state } }: EvidenceInput): string | undefined {
+  return state === 'whole' ? undefined : HOST_FILE_PROBLEMS[state];
+}
+
+/**
+ * What must have been written for the absence of a problem to mean that there was none. Records that only newer versions
+ * write count where run.json promises them.
+ */
+const REQUIREMENTS: readonly EvidenceRequirement[] = [
+  {
+    axis: 'log',
+    text: 'whether the event log is complete',
+    missing({ run, events, host, state }) {
+      const count = (type: RunEvent['type']): number =>
+        events.filter((event) => event.type === type).length;
+      // a log without an end says so itself
+      if (count('run-ended') === 0) return undefined;
+      if (state.damage !== undefined) return state.damage;
+      if (count('run-started') > 1 || count('run-ended') > 1) {
+        return 'events.ndjson differs from what the engine wrote';
+      }
+      if (!guaranteesRecord(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
+        return undefined;
+      }
+      const ended = host.find((event) => event.type === 'ended');
+      if (ended?.events === state.digest) return undefined;
+      return typeof ended?.events === 'string'
+        ? 'events.ndjson differs from what the engine wrote'
+        : 'the engine exited before it recorded the checksum';
+    },
+  },
+  {
+    axis: 'host',
+    text: 'whether the host was fast enough',
+    missing(logs) {
+      const { run, host } = logs;
+      const fileProblem = findHostFileProblem(logs);
+      if (fileProblem !== undefined) return fileProblem;
+      const isMeasured = run.clock === 'warp' || host.some(({ type }) => type === 'late');
+      return isMeasured || !guaranteesRecord(run, 'pace')
+        ? undefined
+        : 'the engine recorded no timing data';
+    },
+  },
+  {
+    axis: 'clean',
+    text: 'whether cleanup succeeded',
+    missing(logs) {
+      const when = new Set(
+        logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])),
+      );
+      if (when.has('before') && when.has('after')) return findHostFileProblem(logs);
+      return findHostFileProblem(logs) ?? 'the state of the host was not recorded';
+    },
+  },
+];
+
+/** The questions of these logs that have no answer. */
+export interface MissingRunEvidence {
+  readonly axes: ReadonlySet<EvidenceRequirement['axis']>;
+  /** 'whether the host was fast enough or whether cleanup succeeded (host.ndjson is missing)'; '': none */
+  readonly text: string;
+}
+
+export function findMissingRunEvidence(logs: EvidenceInput): MissingRunEvidence {
+  const axes = new Set<EvidenceRequirement['axis']>();
+  const byReason = new Map<string, string[]>();
+  for (const { axis, text, missing } of REQUIREMENTS) {
+    const reason = missing(logs);
+    if (reason === undefined) continue;
+    axes.add(axis);
+    byReason.set(reason, [...(byReason.get(reason) ?? []), text]);
+  }
+  const parts = [...byReason].map(([reason, texts]) => `${texts.join(' or ')} (${reason})`);
+  return { axes, text: parts.join('; ') };
+}

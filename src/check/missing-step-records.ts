@@ -1,0 +1,78 @@
+import type { PlannedStep } from '../plan/plan.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import type { RunTimes } from './run-times.ts';
+
+/** What a step of a finished run has left in the log, whatever came of it. */
+interface StepRecords {
+  readonly boundaries: Set<string>;
+  /** by the index of the fault */
+  readonly verifications: Set<number>;
+  readonly nodeFaults: Set<number>;
+  readonly targets: Set<number>;
+  hasActionResult: boolean;
+}
+
+/** Steps that were played and of which something is not in the log that always is: nobody knows what they did. */
+export function findMissingStepRecords(
+  run: RunFile,
+  events: readonly RunEvent[],
+  times: RunTimes,
+): readonly string[] {
+  const records = groupRecordsByStep(events);
+  return run.plan.steps.flatMap((step) => {
+    const stepTimes = times.steps.get(step.id);
+    // a run that ended early may have ended in the middle of it
+    if (stepTimes === undefined || (stepTimes.endNs === null && times.reason !== 'completed'))
+      return [];
+    return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
+      return `the log does not record ${record} of step '${step.id}'`;
+    });
+  });
+}
+
+function listMissingRecords(step: PlannedStep, records: StepRecords): readonly string[] {
+  const missing: string[] = [];
+  if (!records.boundaries.has('start') || !records.boundaries.has('end'))
+    missing.push('the start or end');
+  if (step.act !== undefined) return records.hasActionResult ? missing : [...missing, 'the result'];
+  // `chaos why` has left it out
+  if (step.faults.length === 0) return missing;
+  if (!records.boundaries.has('on') || !records.boundaries.has('off'))
+    missing.push('the active period');
+  for (const [index, { target, live }] of step.faults.entries()) {
+    if (live !== undefined && !records.targets.has(index)) missing.push('the target');
+    const isInNodes = target.endpoints.length > 0 || target.nodes !== undefined;
+    if (isInNodes) {
+      if (!records.nodeFaults.has(index)) missing.push('the effect on the nodes');
+    } else if (target.directions.length > 0 && !records.verifications.has(index)) {
+      missing.push('the effect on the links');
+    }
+  }
+  return [...new Set(missing)];
+}
+
+function groupRecordsByStep(events: readonly RunEvent[]): ReadonlyMap<string, StepRecords> {
+  const steps = new Map<string, StepRecords>();
+  for (const event of events) {
+    if (!('step' in event)) continue;
+    let records = steps.get(event.step);
+    if (records === undefined) steps.set(event.step, (records = emptyRecords()));
+    if (event.type === 'edge') records.boundaries.add(event.edge);
+    else if (event.type === 'dose') records.verifications.add(event.fault);
+    else if (event.type === 'node-fault') records.nodeFaults.add(event.fault);
+    else if (event.type === 'target') records.targets.add(event.fault);
+    else if (event.type === 'act') records.hasActionResult = true;
+  }
+  return steps;
+}
+
+function emptyRecords(): StepRecords {
+  return {
+    boundaries: new Set(),
+    verifications: new Set(),
+    nodeFaults: new Set(),
+    targets: new Set(),
+    hasActionResult: false,
+  };
+}

@@ -1,0 +1,70 @@
+import type { PlannedStep } from '../plan/plan.ts';
+import type { RunEvent } from '../events/events.ts';
+import type { StepBoundaryEvent } from '../events/step-events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import { formatNs } from './format.ts';
+
+/** A share of the time that was asked for, and what a thread that is woken late costs. */
+const DURATION_TOLERANCE = { share: 0.1, ns: 20e6 };
+
+/** Something that came after its time. */
+export interface Lateness {
+  readonly ms: number;
+  readonly text: string;
+  /** the lab took the machine's time, and nobody else */
+  readonly byLab?: boolean;
+}
+
+/** The edge that came last after its moment, of those that the plan has put in time. */
+export function findMostDelayedBoundary(
+  run: RunFile,
+  events: readonly RunEvent[],
+): Lateness | undefined {
+  const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
+  let worst: StepBoundaryEvent | undefined;
+  for (const event of events) {
+    if (event.type !== 'edge' || !hasFixedTime(steps.get(event.step), event.edge)) continue;
+    if (worst === undefined || getDelayNs(event) > getDelayNs(worst)) worst = event;
+  }
+  if (worst === undefined || getDelayNs(worst) <= 0) return undefined;
+  const verb = worst.edge === 'start' || worst.edge === 'on' ? 'started' : 'ended';
+  const text = `step '${worst.step}' ${verb} ${formatNs(getDelayNs(worst))} late`;
+  return { ms: getDelayNs(worst) / 1e6, text };
+}
+
+function getDelayNs({ scheduled, from }: StepBoundaryEvent): number {
+  return from - scheduled;
+}
+
+/** A moment that a signal has named is known only after it. */
+function hasFixedTime(step: PlannedStep | undefined, edge: StepBoundaryEvent['edge']): boolean {
+  if (step === undefined || step.starts !== undefined) return false;
+  if (edge === 'start' || edge === 'on') return true;
+  return edge !== 'row' && step.ends === undefined && step.guard === undefined;
+}
+
+interface StepActiveTime {
+  on: StepBoundaryEvent | null;
+  plannedNs: number;
+  actualNs: number;
+}
+
+/** Steps whose faults were in force for another time than the timeline asked for. */
+export function findWrongDurations(events: readonly RunEvent[]): readonly string[] {
+  const steps = new Map<string, StepActiveTime>();
+  for (const event of events) {
+    if (event.type !== 'edge') continue;
+    const step = steps.get(event.step) ?? { on: null, plannedNs: 0, actualNs: 0 };
+    steps.set(event.step, step);
+    if (event.edge === 'on') step.on ??= event;
+    if (event.edge !== 'off' || step.on === null) continue;
+    step.plannedNs += event.scheduled - step.on.scheduled;
+    step.actualNs += event.from - step.on.from;
+    step.on = null;
+  }
+  return [...steps].flatMap(([id, { plannedNs, actualNs }]) => {
+    const errorNs = Math.abs(actualNs - plannedNs);
+    if (errorNs <= plannedNs * DURATION_TOLERANCE.share + DURATION_TOLERANCE.ns) return [];
+    return [`step '${id}' was active for ${formatNs(actualNs)} instead of ${formatNs(plannedNs)}`];
+  });
+}

@@ -1,0 +1,193 @@
+import type { PlannedStep } from '../plan/plan.ts';
+import { faultKinds } from '../fault/registry.ts';
+import type { Topology } from '../lab/topology.ts';
+import type { FaultVerificationEvent, NodeFaultEvent, RunEvent } from '../events/events.ts';
+import type { RunFile } from '../events/run-file.ts';
+import type { VerificationAxis, FaultResult } from './result.ts';
+import { findUnevaluatedEndConditions } from './unevaluated-end-conditions.ts';
+import type { CheckContext } from './check-context.ts';
+import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
+import { findWrongDurations } from './step-timing.ts';
+import { findInterferences } from './interference.ts';
+import { findMissingStepRecords } from './missing-step-records.ts';
+import { labOutlivesRun } from './restart-failures.ts';
+import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
+import type { RunTimes } from './run-times.ts';
+import { totalNs } from './value-intervals.ts';
+
+/** Did every fault do what was asked of it? What was not injected, or missed its dose, spoils what follows from it. */
+export function verifyFaults(
+  run: RunFile,
+  events: readonly RunEvent[],
+  context: CheckContext,
+): VerificationAxis {
+  const { times } = context;
+  const doses = events.filter((event) => event.type === 'dose');
+  const nodeFaultEvents = events.filter((event) => event.type === 'node-fault');
+  const faults = run.plan.steps.flatMap((step) =>
+    step.faults.map((fault, index) => {
+      const faultProblems = doses.filter((dose) => dose.step === step.id && dose.fault === index);
+      const acted = nodeFaultEvents.filter(
+        (event) => event.step === step.id && event.fault === index,
+      );
+      return toFaultResult({ step, fault, index, doses: faultProblems, acted, run, times });
+    }),
+  );
+  if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
+  const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, times));
+  const lengths = times.ready ? findWrongDurations(events) : [];
+  const problems = [
+    ...findInterferences(run, events),
+    ...lengths,
+    ...faultProblems,
+    ...findUndoFailures(run, events),
+  ];
+  const idle = faults.filter(sawNoTraffic).map(({ step }) => step);
+  const noEffect = times.hasEnd ? findIneffectiveSteps(faults) : [];
+  if (problems.length > 0) {
+    return { outcome: 'not-delivered', problems: [...problems, ...noEffect], idle, faults };
+  }
+  const uncertainties = times.hasEnd
+    ? [
+        ...findMissingStepRecords(run, events, times),
+        ...findUnevaluatedEndConditions(run, context),
+        ...noEffect,
+      ]
+    : [];
+  if (uncertainties.length > 0)
+    return { outcome: 'unknown', problems: uncertainties, idle, faults };
+  if (faults.length === 0) return { outcome: 'not-asked', problems, idle, faults };
+  const isMeasured = faults.some((fault) => fault.doses.some((dose) => dose.judged === 'as-asked'));
+  const expected = faults.filter(
+    (fault) => fault.window !== null || !times.skipped.has(fault.step),
+  );
+  const isApplied = expected.every((fault) => fault.window !== null);
+  return { outcome: isMeasured || isApplied ? 'delivered' : 'unknown', problems, idle, faults };
+}
+
+/** It may have been in force until the end. In a lab that lives on it is left behind as well (host.ts). */
+function findUndoFailures(run: RunFile, events: readonly RunEvent[]): readonly string[] {
+  if (labOutlivesRun(run)) return [];
+  const failures = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
+  return failures.map((text) => `could not be undone: ${text}`);
+}
+
+/** Counted on every way that it was on, and no frame came by. */
+function sawNoTraffic({ doses }: FaultResult): boolean {
+  return doses.length > 0 && doses.every(({ judged }) => judged === 'nothing-met-it');
+}
+
+/** Of a fault that comes and goes each time has to have been in vain. */
+function findNoEffectReasons(acted: readonly NodeFaultEvent[]): readonly string[] {
+  const [first, ...others] = acted.filter(({ edge }) => edge === 'off');
+  return (first?.unheeded ?? []).filter((reason) =>
+    others.every(({ unheeded = [] }) => unheeded.includes(reason)),
+  );
+}
+
+type PlannedStepFault = PlannedStep['faults'][number];
+
+interface FaultResultInput {
+  readonly step: PlannedStep;
+  readonly fault: PlannedStepFault;
+  readonly index: number;
+  readonly doses: readonly FaultVerificationEvent[];
+  readonly acted: readonly NodeFaultEvent[];
+  readonly run: RunFile;
+  readonly times: RunTimes;
+}
+
+function toFaultResult({
+  step,
+  fault,
+  index,
+  doses,
+  acted,
+  run,
+  times,
+}: FaultResultInput): FaultResult {
+  const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
+  const { topology } = run.plan;
+  const activeNs = totalNs(stepTimes?.active ?? []);
+  return {
+    step: step.id,
+    index,
+    kind: fault.kind,
+    describe: step.describeEach?.[index] ?? step.describe,
+    target: formatTarget(fault, topology),
+    window:
+      stepTimes === undefined
+        ? null
+        : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
+    doses: doses.map((dose) => verifyMeasurement(dose, activeNs, doses, run)),
+    acted: acted.map(({ readBack }) => readBack).filter((text) => text !== ''),
+    failures: acted.flatMap(({ problems }) => problems),
+    unheeded: findNoEffectReasons(acted),
+    needsFrames:
+      faultKinds[fault.kind]?.ofClass?.(fault.params) === true &&
+      doses.every(({ near = 0 }) => near === 0),
+  };
+}
+
+function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string[] {
+  if (!times.ready) return [];
+  if (fault.window === null) {
+    // a run that ended early says so itself; what was not triggered was not asked for
+    if (times.skipped.has(fault.step)) return [];
+    return times.reason === 'completed' ? [`step '${fault.step}' was not injected`] : [];
+  }
+  const kind = faultKinds[fault.kind];
+  const heeded = kind?.acts === 'wire' ? kind.heeded : undefined;
+  const failed = fault.failures.map((failure) => `${fault.step}: ${failure}`);
+  const mismatches = fault.doses
+    .filter((dose) => dose.judged === 'off')
+    .map((dose) => {
+      const reason = dose.seen === 0 ? heeded?.unheard : heeded?.ignored;
+      if (dose.quantity === 'heeded' && reason !== undefined) {
+        return `${fault.step}: ${reason} (on ${dose.way})`;
+      }
+      const configured = formatVerificationValue(dose.quantity, dose.asked);
+      const measured = formatVerificationValue(dose.quantity, dose.measured);
+      const n = `n = ${String(dose.interval !== null && isTimedQuantity(dose.quantity) ? dose.hit : dose.seen)}`;
+      return `${fault.step}: measured ${dose.quantity} ${measured}, configured ${configured} (${n}) on ${dose.way}`;
+    });
+  return [...failed, ...mismatches];
+}
+
+/** Steps whose faults had no effect, in none of their repetitions: what held, held without them. */
+function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
+  const byStep = new Map<string, FaultResult[]>();
+  for (const fault of faults.filter(({ window }) => window !== null)) {
+    const key = `${fault.step.replace(/\[\d+\]$/, '')} ${String(fault.index)}`;
+    byStep.set(key, [...(byStep.get(key) ?? []), fault]);
+  }
+  return [...byStep.values()].flatMap((repeated) => {
+    const [first] = repeated;
+    if (first === undefined) return [];
+    const { step, describe } = first;
+    const noEffect = first.unheeded.filter((reason) =>
+      repeated.every(({ unheeded }) => unheeded.includes(reason)),
+    );
+    return [
+      // frames of its class never came
+      ...(repeated.every((fault) => fault.needsFrames && sawNoTraffic(fault))
+        ? [`no packet matched the filter of step '${step}': ${describe}`]
+        : []),
+      ...noEffect.map((reason) => `step '${step}' had no effect: ${reason}`),
+    ];
+  });
+}
+
+function formatTarget({ target }: PlannedStepFault, topology: Topology): string {
+  if (target.nodes !== undefined) return target.nodes.join(', ');
+  const directionsByLink = new Map<string, Set<string>>();
+  for (const { link, direction } of target.directions) {
+    directionsByLink.set(link, (directionsByLink.get(link) ?? new Set()).add(direction));
+  }
+  const links = [...directionsByLink].map(([link, directions]) => {
+    const [only] = directions;
+    if (directions.size !== 1 || only === undefined) return link;
+    return `${link} (${formatLinkDirection(link, only === 'a>b' ? 'a>b' : 'b>a', topology)})`;
+  });
+  return [...links, ...target.endpoints].join(', ');
+}

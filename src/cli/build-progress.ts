@@ -1,0 +1,48 @@
+import { formatBuildProgress } from '../kernel/build-estimator.ts';
+import type { BuildListener } from '../kernel/build-progress.ts';
+import type { Io } from './io.ts';
+
+const BAR_WIDTH = 30;
+
+/**
+ * What people see of a kernel build: in a terminal a bar that is redrawn in its place, elsewhere a line for each tenth.
+ * Whatever else is said while it is there goes through `progress`.
+ */
+export async function createBuildProgress(io: Io): Promise<BuildListener & Disposable> {
+  const isInteractive = io.errIsTty && io.env['CI'] === undefined && io.env['TERM'] !== 'dumb';
+  return isInteractive ? await createProgressBar(io) : createProgressLog(io);
+}
+
+async function createProgressBar(io: Io): Promise<BuildListener & Disposable> {
+  const { createLogUpdate } = await import('log-update');
+  const block = createLogUpdate(process.stderr, { showCursor: true });
+  return {
+    progress(line) {
+      block.clear();
+      io.err(`kernel: ${line}\n`);
+    },
+    fraction: (done, leftMs) =>
+      block(`kernel: ${formatBar(done)} ${formatBuildProgress(done, leftMs)}`),
+    [Symbol.dispose]: () => block.clear(),
+  };
+}
+
+function createProgressLog(io: Io): BuildListener & Disposable {
+  let tenths = 0;
+  return {
+    progress: (line) => io.err(`kernel: ${line}\n`),
+    fraction(done, leftMs) {
+      const previousTenths = tenths;
+      // The share drops when the build starts again with another series.
+      tenths = Math.floor(done * 10);
+      if (tenths <= previousTenths) return;
+      io.err(`kernel: compiling: ${formatBuildProgress(done, leftMs)}\n`);
+    },
+    [Symbol.dispose]: () => undefined,
+  };
+}
+
+function formatBar(done: number): string {
+  const full = Math.floor(done * BAR_WIDTH);
+  return `[${'#'.repeat(full)}${'.'.repeat(BAR_WIDTH - full)}]`;
+}

@@ -1,0 +1,84 @@
+import { formatCount, formatNs } from '../check/format.ts';
+import type { RunEvent } from '../events/events.ts';
+import { describeBuildDifferences } from '../runner/compare-logs.ts';
+import type { DebugTarget, HeldReplay } from '../runner/debug/debug-run.ts';
+
+/** The engine may complete an event this long after the event's time. */
+const LATE_EVENT_NS = 500e6;
+const MAX_EVENT_LENGTH = 300;
+
+/** '41 s, near the end of step "deaf"' */
+export function formatDebugMoment({
+  moment: { atNs, description: why, isBeforeReady },
+}: DebugTarget): string {
+  if (isBeforeReady) return why;
+  return why === '' ? formatNs(atNs) : `${formatNs(atNs)}, ${why}`;
+}
+
+/** What `chaos debug` prints before the shell opens. */
+export function formatDebugSummary(target: DebugTarget, replay: HeldReplay): readonly string[] {
+  return [
+    formatStopLine(target, replay),
+    ...formatActiveFaults(replay),
+    ...formatComparison(target, replay),
+  ];
+}
+
+function formatStopLine(target: DebugTarget, { isReady }: HeldReplay): string {
+  if (!isReady) return 'The lab did not become ready. It keeps running in real time.';
+  const stopMessage = target.moment.isBeforeReady
+    ? 'The lab became ready this time, and the replay stopped there.'
+    : `Stopped at ${formatNs(target.moment.atNs)}.`;
+  return `${stopMessage} The lab keeps running in real time, and no step starts or ends.`;
+}
+
+function formatActiveFaults({ steps, run }: HeldReplay): readonly string[] {
+  if (steps.length === 0) return ['No fault is active.'];
+  return steps.map(({ id, isActive, row }) => {
+    const step = run.plan.steps.find((planned) => planned.id === id);
+    if (step?.act !== undefined) return `Running command "${id}": ${step.describe}`;
+    const flaps = (step?.active.length ?? 0) > 1;
+    const state = flaps ? ` (flapping has stopped, and it stays ${isActive ? 'on' : 'off'})` : '';
+    const trace = row === undefined ? '' : ` (the trace has stopped at row ${String(row)})`;
+    return `${isActive ? 'Active' : 'Inactive'} fault "${id}": ${step?.describe ?? ''}${state}${trace}`;
+  });
+}
+
+function formatComparison(target: DebugTarget, replay: HeldReplay): readonly string[] {
+  const { repeats } = target.rerun;
+  if (repeats.clock === 'real') {
+    return ['Events were not compared: the run used real time, so a replay cannot match it.'];
+  }
+  const { equal, difference } = replay.comparison;
+  if (difference === undefined) {
+    return [`Events match the stored run: all ${formatCount(equal, 'event')} up to this moment.`];
+  }
+  const { atNs, stored, replayed } = difference;
+  return [
+    `Events differ from the stored run at ${formatNs(atNs)}, after ${formatCount(equal, 'equal event')}:`,
+    `  stored  ${formatEvent(stored)}`,
+    `  replay  ${formatEvent(replayed)}`,
+    ...explainDifference(target, replay, atNs).map((line) => `  ${line}`),
+  ];
+}
+
+function explainDifference(
+  target: DebugTarget,
+  replay: HeldReplay,
+  atNs: number,
+): readonly string[] {
+  const { repeats } = target.rerun;
+  const changes = describeBuildDifferences(repeats, replay.run);
+  if (changes.length > 0) return ['The build has changed since the stored run:', ...changes];
+  const remainingNs = target.moment.atNs - atNs;
+  if (remainingNs > 0 && remainingNs < LATE_EVENT_NS && atNs >= 0) {
+    return ['This event is just before the stop, and may depend on what happened after the stop.'];
+  }
+  return ['The build is the same. Either the run directory was edited, or this is a bug in chaos.'];
+}
+
+function formatEvent(event: RunEvent | undefined): string {
+  if (event === undefined) return '(no more events)';
+  const text = JSON.stringify(event);
+  return text.length > MAX_EVENT_LENGTH ? `${text.slice(0, MAX_EVENT_LENGTH)}...` : text;
+}

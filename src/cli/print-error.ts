@@ -1,0 +1,72 @@
+import { writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { ChaosError, formatProblem, errorMessage } from '../errors/chaos-error.ts';
+import { EXIT, exitCodeForError } from './exit-code.ts';
+import type { Io } from './io.ts';
+import { belongsToOtherUser } from '../linux/paths/cache-directory.ts';
+import { toFileError } from '../linux/fs/file-error.ts';
+import { makeDirectory } from '../linux/fs/make-directory.ts';
+
+const MAX_PROBLEMS = 30;
+const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';
+
+/** Say an error as a person reads it, and give its exit code. No stack trace unless CHAOS_DEBUG is set. */
+export function printError(error: unknown, io: Io): number {
+  if (error instanceof ChaosError && error.code !== 'bug') {
+    printChaosError(error, io);
+    if (isDebugEnabled(io)) io.err(`${formatStack(error)}\n`);
+    return exitCodeForError(error.code);
+  }
+  const fileFailure = toFileError(error, { operation: 'write' });
+  if (fileFailure !== undefined) {
+    printChaosError(fileFailure, io);
+    return exitCodeForError(fileFailure.code);
+  }
+  printInternalError(error, io);
+  return EXIT.bug;
+}
+
+function printChaosError(error: ChaosError, io: Io): void {
+  const shown = error.problems.slice(0, MAX_PROBLEMS);
+  for (const problem of shown) io.err(`${formatProblem(problem)}\n`);
+  const more = error.problems.length - shown.length;
+  if (more > 0) io.err(`... and ${more.toString()} more\n`);
+  io.err(`chaos: ${error.message}\n`);
+  if (error.hint !== undefined) io.err(`  hint: ${error.hint}\n`);
+}
+
+function printInternalError(error: unknown, io: Io): void {
+  const message = errorMessage(error);
+  const details = isDebugEnabled(io) ? undefined : writeDetails(error, io);
+  const [firstLine = ''] = message.split('\n');
+  io.err(`chaos: internal error: ${firstLine}\n`);
+  if (details !== undefined) io.err(`  details: ${details}\n`);
+  if (isDebugEnabled(io)) io.err(`${formatStack(error)}\n`);
+}
+
+function writeDetails(error: unknown, io: Io): string | undefined {
+  try {
+    const { XDG_STATE_HOME } = io.env;
+    const state = XDG_STATE_HOME ?? join(homedir(), '.local', 'state');
+    if (belongsToOtherUser(state)) return DEBUG_HINT;
+    const directory = join(state, 'chaos');
+    makeDirectory(directory);
+    const path = join(directory, 'last-internal-error.txt');
+    writeFileSync(path, `${new Date().toISOString()}\n${formatStack(error)}\n`);
+    return path;
+  } catch {
+    return DEBUG_HINT;
+  }
+}
+
+function isDebugEnabled(io: Io): boolean {
+  return io.env['CHAOS_DEBUG'] !== undefined && io.env['CHAOS_DEBUG'] !== '';
+}
+
+/** The stack with those of its causes. */
+function formatStack(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const stack = error.stack ?? error.message;
+  return error.cause === undefined ? stack : `${stack}\ncaused by: ${formatStack(error.cause)}`;
+}

@@ -1,0 +1,45 @@
+// The program that does an errand on a lab host: it is its input, and what it says is a line of JSON each.
+import assert from 'node:assert/strict';
+import { json } from 'node:stream/consumers';
+import type { RemoteCommandUpdate } from '../remote/calls.ts';
+import { serializeError } from '../remote/serialized-error.ts';
+import { commands } from './commands.ts';
+import type { RemoteCommandRequest } from './remote-command.ts';
+import type { Io } from './io.ts';
+
+function emit(update: RemoteCommandUpdate): void {
+  process.stdout.write(`${JSON.stringify(update)}\n`);
+}
+
+const io: Io = {
+  out: (text) => emit({ type: 'out', text }),
+  err: (text) => emit({ type: 'err', text }),
+  outIsTty: false,
+  errIsTty: false,
+  env: process.env,
+  cwd: process.cwd(),
+};
+
+async function run(remoteCommand: RemoteCommandRequest): Promise<number> {
+  if (remoteCommand.type === 'doctor')
+    return (await import('./run-doctor.ts')).runDoctor(remoteCommand, io);
+  if (remoteCommand.type === 'lab-up')
+    return (await import('./lab/run-lab-up.ts')).runLabUp(remoteCommand, io);
+  const [commandName, subcommandName] = remoteCommand.path.split(' ');
+  const entry = commands.find(({ name }) => name === commandName);
+  const leaf =
+    entry && 'commands' in entry
+      ? entry.commands.find(({ name }) => name === subcommandName)
+      : entry;
+  assert(leaf !== undefined);
+  return (await leaf.load()).run(remoteCommand.args, io);
+}
+
+// a lab is taken down in good order, whether or not anybody listens
+process.stdout.on('error', () => undefined);
+try {
+  emit({ type: 'exit', code: await run((await json(process.stdin)) as RemoteCommandRequest) });
+} catch (error) {
+  emit({ type: 'error', error: serializeError(error) });
+}
+process.stdout.write('', () => process.exit());

@@ -1,0 +1,208 @@
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { toSafeJson } from '../errors/chaos-error.ts';
+import {
+  checkMachine,
+  fixCommands,
+  type DoctorCheck,
+  type DoctorReport,
+} from '../kernel/doctor.ts';
+import { listUsableImages } from '../image/store.ts';
+import { findContainerlab } from '../lab/containerlab/binary.ts';
+import type { DockerLocationName } from '../lab/containerlab/docker-location.ts';
+import {
+  imageSetBuildCommand,
+  listContainerImages,
+  namesToBuild,
+} from '../lab/containerlab/image-sets.ts';
+import { findContainerImages } from '../runner/docker/container-images.ts';
+import { checkCache, checkPrograms, checkChaosOnPath } from '../kernel/doctor-checks.ts';
+import { findProgram } from '../kernel/find-program.ts';
+import type { Plan } from '../plan/plan.ts';
+import { EXIT } from './exit-code.ts';
+import type { Io } from './io.ts';
+import { listFaultRequirements } from '../runner/check-faults.ts';
+import {
+  archiveCheck,
+  imageBuildCheck,
+  imageChecks,
+  imagePullCheck,
+} from '../runner/images/image-checks.ts';
+import { tryNode } from '../runner/images/node-trial.ts';
+import { checkDockerAvailability } from '../runner/docker/docker-availability.ts';
+import { estimateLabSize, maxLabSize } from '../runner/lab-size.ts';
+import { formatTableRows } from './table.ts';
+
+const FOR_CONTAINERS = '--driver containerlab';
+
+export interface DoctorRequest {
+  /** undefined: no scenario was named, and it is about all that any may need */
+  readonly plans: readonly Plan[] | undefined;
+  readonly driver: string;
+  readonly fix: boolean;
+  readonly json: boolean;
+  /** of a lab host: how it was reached, and what commands for it end with */
+  readonly connection?: { readonly about: string; readonly on: string };
+}
+
+/** `chaos doctor` on the machine that labs are to run on. Gives the exit code. */
+export async function runDoctor(
+  { plans, driver, fix, json, connection }: DoctorRequest,
+  io: Io,
+): Promise<number> {
+  const kinds = plans
+    ?.flatMap(({ steps }) => steps.flatMap((step) => step.faults))
+    .map(({ kind }) => kind);
+  const faults = listFaultRequirements().filter(({ fault }) => kinds?.includes(fault) !== false);
+  const program = connection
+    ? { name: 'lab host', ok: true, optional: false, detail: connection.about }
+    : checkChaosOnPath();
+  const runChecks = async (): Promise<DoctorReport> => {
+    // side by side: it waits for the network
+    const [archive, containers, build] = await Promise.all([
+      archiveCheck(),
+      containerChecks(plans ?? []),
+      driver === 'netns' ? imageBuildCheck(io.env) : undefined,
+    ]);
+    const images = build
+      ? [
+          ...imageChecks(plans, listUsableImages(io.env), build.builder),
+          build.check,
+          imagePullCheck(),
+        ]
+      : [];
+    return checkMachine({
+      faults,
+      others: [program, checkCache(io.env), archive, ...images, ...containers],
+      size: maxLabSize((plans ?? []).map(estimateLabSize)),
+      tryNode: build && ((place) => tryNode(place, plans, build.check.ok && archive.ok, io.env)),
+    });
+  };
+  const commands = (): readonly (readonly string[])[] => [
+    ...fixCommands(report),
+    ...(driver === 'containerlab' ? fixCommands(report, FOR_CONTAINERS) : []),
+  ];
+  let report = await runChecks();
+  if (fix && runFixes(commands(), io)) report = await runChecks();
+  if (json) io.out(toSafeJson(report));
+  else printDoctorReport(report, commands(), connection?.on ?? '', io);
+  return report.ok ? EXIT.pass : EXIT.cannotRunHere;
+}
+
+/** For --driver containerlab only: what it starts from, and whether each place for its Docker works here. */
+async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
+  const installedCheck = (
+    name: string,
+    path: string | undefined,
+    fix: readonly string[],
+  ): DoctorCheck => ({
+    ...{ name, ok: path !== undefined, optional: true, onlyFor: FOR_CONTAINERS },
+    detail: path ?? `not found (only ${FOR_CONTAINERS} needs it)`,
+    ...(path === undefined && { fix }),
+  });
+  const executableCheck = (
+    name: string,
+    path: string | undefined,
+    flag: string,
+    fix: readonly string[],
+  ): DoctorCheck => {
+    if (path === undefined) return installedCheck(name, path, fix);
+    const { ok, detail } = checkPrograms(name, [{ argv: [path, flag], package: name }]);
+    return { ...installedCheck(name, path, fix), ok, detail };
+  };
+  const sets = imageSets(plans).map((names) => ({
+    names,
+    disk: findContainerImages(process.env, names)?.disk,
+  }));
+  const imageSet = sets.find(({ disk }) => disk === undefined) ?? sets[0];
+  const offers = await checkDockerAvailability(
+    { netem: false },
+    imageSet?.names ?? [],
+    process.env,
+  );
+  const dockerChecks = Object.entries(DOCKER_LABELS).map(([place, name]) => {
+    const { works, detail } = offers[place as DockerLocationName];
+    // Starting a Docker daemon takes too long for a check, so the line says what was left out.
+    const caveat = works && place !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
+    return { name, ok: works, optional: true, detail: detail + caveat, onlyFor: FOR_CONTAINERS };
+  });
+  return [
+    executableCheck('dockerd', findProgram('dockerd'), '--version', [
+      'apt-get',
+      'install',
+      '-y',
+      'docker.io',
+    ]),
+    executableCheck('stock containerlab', findContainerlab(process.env), '--help', [
+      'chaos',
+      'lab',
+      'containerlab',
+    ]),
+    ...sets.map(({ names, disk }) => {
+      const suffix = names.length === 0 ? '' : `: ${names.join(', ')}`;
+      return installedCheck(`images of containers${suffix}`, disk, imageSetBuildCommand(names));
+    }),
+    ...dockerChecks,
+  ];
+}
+
+/** What Dockers of these labs start with, each set once; the usual one where no scenario was named. */
+function imageSets(plans: readonly Plan[]): readonly (readonly string[])[] {
+  const sets = plans.map(({ topology }) => namesToBuild(listContainerImages(topology)));
+  const distinct = new Map(sets.map((names) => [names.join(' '), names]));
+  return distinct.size === 0 ? [[]] : [...distinct.values()];
+}
+
+const DOCKER_LABELS = {
+  host: '--docker host',
+  own: '--docker own',
+  guest: '--docker own, embedded',
+} satisfies Readonly<Record<DockerLocationName, string>>;
+
+function printDoctorReport(
+  report: DoctorReport,
+  commands: readonly (readonly string[])[],
+  hostOption: string,
+  io: Io,
+): void {
+  const rows = report.checks.map(({ name, ok, optional, detail }) => [
+    ok ? 'ok' : optional ? '--' : 'NO',
+    name,
+    detail,
+  ]);
+  io.out(`${formatTableRows(rows).join('\n')}\n`);
+  if (commands.length === 0) return;
+  io.out(
+    `\nTo install the missing requirements${hostOption === '' ? '' : ' on the lab host'}, run chaos doctor --fix${hostOption}, or:\n`,
+  );
+  for (const argv of commands)
+    io.out(`  ${formatCommandLine(argv)}${argv[0] === 'chaos' ? hostOption : ''}\n`);
+}
+
+/** The path of Node or of this installation may contain spaces. */
+function formatCommandLine(argv: readonly string[]): string {
+  const quote = (word: string): string =>
+    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  return argv.map(quote).join(' ');
+}
+
+/** Runs each command until one fails; true when there was any. */
+function runFixes(commands: readonly (readonly string[])[], io: Io): boolean {
+  for (const argv of commands) {
+    io.err(`running: ${formatCommandLine(argv)}\n`);
+    const [program = '', ...rest] = resolveChaosProgram(argv);
+    const { status } = spawnSync(program, rest, { stdio: ['inherit', 2, 2] });
+    if (status !== 0) {
+      io.err(`  failed (exit code ${String(status)})\n`);
+      break;
+    }
+  }
+  return commands.length > 0;
+}
+
+/** The `chaos` on PATH may be another program. */
+function resolveChaosProgram(argv: readonly string[]): readonly string[] {
+  if (argv[0] !== 'chaos') return argv;
+  const main = fileURLToPath(new URL('./main.js', import.meta.url));
+  return [process.execPath, main, ...argv.slice(1)];
+}

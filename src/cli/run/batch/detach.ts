@@ -1,0 +1,111 @@
+import { formatCount } from '../../../check/format.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import { groupBy } from '../../../collections/group-by.ts';
+import type { LabHost } from '../../../remote/client/lab-host.ts';
+import type { Caller } from '../../../runner/caller.ts';
+import { withUniqueNames, type PlannedRun } from '../../../runner/read/planned-runs.ts';
+import { formatDirectoryTimestamp } from '../../../runner/run-directory.ts';
+import { combineExitCodes, EXIT } from '../../exit-code.ts';
+import type { Io } from '../../io.ts';
+import { createCaller, ProcessSignals } from '../../process-signals.ts';
+import type { PlannedBatch, BatchRequest } from './plan-batch.ts';
+import { printAndCaptureError } from './rejected-scenario.ts';
+import { toRunRequest } from './run-with-retries.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { chooseConcurrency, chooseStartOrder } from './concurrency.ts';
+
+/** About results, and so for whoever fetches them: no lab host says which files are written or removed here. */
+export const RESULT_OPTIONS = [
+  'out',
+  'junit',
+  'summary',
+  'keep',
+  'json',
+  'verbose',
+  'allow-inconclusive',
+] as const;
+
+/** What of a cell is not in the run that it asks for. */
+export type PlannedRunNote = Pick<PlannedRun, 'label' | 'set' | 'images'>;
+
+export function checkDetach(settings: RunSettings): void {
+  if (settings['pause-at'] !== undefined) {
+    throw new ChaosError('usage', '--detach and --pause-at cannot be used together');
+  }
+  const option = RESULT_OPTIONS.find(
+    (name) => settings[name] !== undefined && settings[name] !== false,
+  );
+  if (option === undefined) return;
+  throw new ChaosError(
+    'usage',
+    `--${option} cannot be used with --detach, which does not wait for results`,
+    {
+      hint: `pass --${option} to chaos attach instead`,
+    },
+  );
+}
+
+/** Leave runs to the lab host, and print by what they are found again. */
+export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promise<number> {
+  const { settings } = batch;
+  using signals = new ProcessSignals();
+  const caller = createCaller(io, signals);
+  const { cells: plannedRuns, rejected } = await filterRunnable(batch, host, caller, io);
+  const code = combineExitCodes([EXIT.pass, ...rejected.map((rejection) => rejection.code)]);
+  if (plannedRuns.length === 0) return code;
+  const { connection, reports } = host;
+  const now = new Date();
+  const concurrency = chooseConcurrency(plannedRuns, settings, host.machine());
+  using channel = connection.open('detach', {
+    id: [
+      formatDirectoryTimestamp(now),
+      ...(plannedRuns.length === 1 ? plannedRuns.map(({ name }) => name) : []),
+    ].join('-'),
+    reports,
+    order: chooseStartOrder(plannedRuns, concurrency),
+    atOnce: concurrency,
+    retries: settings['retry-stalled'],
+    note: rejected,
+  });
+  for (const plannedRun of plannedRuns) {
+    const { label, set, images } = plannedRun;
+    const run = await host.sendRun(
+      { ...toRunRequest(plannedRun, settings), invokedAt: now.toISOString() },
+      caller,
+    );
+    signals.signal.throwIfAborted();
+    channel.send({ asked: run, note: { label, set, images } satisfies PlannedRunNote });
+    await channel.drained();
+  }
+  const id = await channel.next();
+  io.out(`${id}\n`);
+  if (!settings.quiet) {
+    io.err(
+      `${formatCount(plannedRuns.length, 'run')} submitted to ${connection.name}. To see the progress and results:\n  chaos attach ${id}${connection.commandSuffix}\n`,
+    );
+  }
+  return code;
+}
+
+/** What the lab host lacks for a scenario is said now, and not in the morning. */
+async function filterRunnable(
+  batch: BatchRequest,
+  host: LabHost,
+  caller: Caller,
+  io: Io,
+): Promise<PlannedBatch> {
+  const plannedRuns: PlannedRun[] = [];
+  const rejected = [...batch.rejected];
+  for (const [file, scenarioRuns] of groupBy(batch.cells, ({ inputs }) => inputs.scenario.file)) {
+    const first = toRunRequest(scenarioRuns[0]!, batch.settings);
+    try {
+      await host.connection.call('place', await host.sendRun(first, caller));
+      plannedRuns.push(...scenarioRuns);
+    } catch (error) {
+      if (host.lost.aborted || caller.interrupts.received !== undefined) throw error;
+      io.err(`${file}:\n`);
+      rejected.push({ scenario: first.plan.name, file, ...printAndCaptureError(error, io) });
+    }
+  }
+  return { cells: withUniqueNames(plannedRuns), rejected };
+}

@@ -1,0 +1,60 @@
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import type { Scenario } from '../../../scenario/read-scenario.ts';
+import type { Io } from '../../io.ts';
+import { resolveScenario } from '../../resolve-scenario.ts';
+import { findScenariosUnder } from '../../../runner/read/scenarios-under.ts';
+import { readScenarioFile } from '../../../runner/read/read-plan.ts';
+import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
+
+export interface FoundScenarios {
+  readonly scenarios: readonly Scenario[];
+  /** files that could not be read */
+  readonly rejected: readonly RejectedScenario[];
+}
+
+/** Files as they are named; of directories every scenario below them. Errors are said at once, for all files. */
+export function findScenarios(
+  paths: readonly string[],
+  tags: readonly string[],
+  io: Io,
+): FoundScenarios {
+  const scenarios: Scenario[] = [];
+  const rejected: RejectedScenario[] = [];
+  const visited = new Set<string>();
+  for (const argument of new Set(paths.flatMap((path) => expandPath(path, io)))) {
+    let file = argument;
+    try {
+      file = resolveScenario(argument, io);
+      if (visited.has(file)) continue;
+      visited.add(file);
+      const scenario = readScenarioFile(file);
+      const scenarioTags = scenario.data.tags ?? [];
+      if (tags.every((tag) => scenarioTags.includes(tag))) scenarios.push(scenario);
+    } catch (error) {
+      const scenario = basename(file).replace(/\.ya?ml$/i, '');
+      rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
+    }
+  }
+  return { scenarios, rejected };
+}
+
+function expandPath(path: string, io: Io): readonly string[] {
+  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  if (!isDirectory) return [path];
+  const { scenarios, others } = findScenariosUnder(path);
+  if (others.length > 0) {
+    const more = others.length - MAX_LISTED_FILES;
+    const names = others.slice(0, MAX_LISTED_FILES).join(', ');
+    io.err(
+      `skipped files that are not scenarios: ${names}${more > 0 ? ` and ${String(more)} more` : ''}\n`,
+    );
+  }
+  if (scenarios.length === 0) {
+    throw new ChaosError('not-found', `there are no scenarios in ${path}`);
+  }
+  return scenarios;
+}
+
+const MAX_LISTED_FILES = 5;

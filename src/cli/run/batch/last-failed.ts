@@ -1,0 +1,186 @@
+import { join, resolve } from 'node:path';
+import { formatCount } from '../../../check/format.ts';
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import { selectLatestResults, seedKey } from '../../../history/latest-results.ts';
+import type { RunEntry } from '../../../history/run-entry.ts';
+import { exists } from '../../../linux/fs/read-or-default.ts';
+import type { RunFile } from '../../../events/run-file.ts';
+import { getOptionValues } from '../../../report/build-report.ts';
+import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
+import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
+import type { TargetMachine } from '../../../runner/read/read-lab.ts';
+import { toLiveHistory } from '../../../runner/live-history.ts';
+import { findHistory } from '../../../runner/read-history.ts';
+import { readRunFile } from '../../../runner/run-directory.ts';
+import { hasYamlExtension } from '../../../runner/read/named-scenarios.ts';
+import type { Io } from '../../io.ts';
+import { planBatch, type PlannedBatch, type BatchRequest } from './plan-batch.ts';
+import { findScenarios } from './find-scenarios.ts';
+import { findReportsRoot } from '../output/update-dashboard.ts';
+import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
+import type { RunSettings } from '../run-settings.ts';
+
+/** A run that is to be made again. */
+interface Rerun {
+  readonly scenario: string;
+  readonly file: string;
+  readonly seed: number | null;
+  readonly set: readonly string[];
+  readonly images: readonly string[];
+  readonly asBefore?: PlannedRun['asBefore'];
+}
+
+interface SelectedRuns {
+  readonly reruns: readonly Rerun[];
+  /** FILEs that are missing or invalid. A mistyped name must not count as "nothing to rerun". */
+  readonly unreadable: readonly RejectedScenario[];
+}
+
+/**
+ * `--last-failed`: repeats every latest result that is not a pass, with its seed and parameters and the current scenario file.
+ * FILEs narrow the selection.
+ */
+export async function planLastFailed(
+  settings: RunSettings,
+  io: Io,
+  host?: TargetMachine,
+): Promise<BatchRequest> {
+  rejectConflictingOptions(settings);
+  const root = findReportsRoot(settings.out, true, io.cwd) ?? io.cwd;
+  const history = exists(root) ? toLiveHistory(findHistory(root)) : { runs: [] };
+  const { runs, notRun, running } = selectLatestResults(history);
+  if (runs.length + notRun.length + running.length === 0) {
+    throw new ChaosError('not-found', `--last-failed: there are no runs in ${root}`, {
+      hint: 'run the same command without --last-failed first',
+    });
+  }
+  const notPassed = runs.filter(({ outcome }) => outcome !== 'pass');
+  const notPassedSeeds = new Set(notPassed.map(seedKey));
+  const reruns: readonly Rerun[] = [
+    ...notPassed.map((run) => toRerun(run, root, settings)),
+    ...notRun
+      .filter((entry) => !notPassedSeeds.has(seedKey(entry)))
+      .map(({ file, scenario, seed, variant }) => {
+        return { scenario, file: file ?? scenario, seed, set: variant, images: [] };
+      }),
+  ];
+  const { reruns: selectedReruns, unreadable } = selectReruns(reruns, settings, io);
+  if (!settings.quiet && unreadable.length === 0) {
+    io.err(
+      selectedReruns.length === 0
+        ? 'Nothing to rerun: the selected scenarios have no failed or inconclusive latest results.\n'
+        : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass.\n`,
+    );
+  }
+  const found = await planReruns(selectedReruns, settings, io, host);
+  const [only, ...more] = found.cells;
+  // one run would take the directory of the night for its own
+  const out =
+    only === undefined ||
+    more.length > 0 ||
+    settings.out === undefined ||
+    isRunDirectory(settings.out)
+      ? settings.out
+      : join(settings.out, only.name);
+  const rejected = [...unreadable, ...found.rejected];
+  return { cells: found.cells, rejected, settings: { ...settings, out } };
+}
+
+function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
+  const { scenario, seed, variant } = entry;
+  const directory = join(root, entry.directory);
+  if (entry.isGone !== true && isRunDirectory(directory)) {
+    const run = readRunFile(directory);
+    return {
+      ...{ scenario, file: run.plan.file, seed },
+      set: getOptionValues(run.command, '--set'),
+      images: getOptionValues(run.command, '--image'),
+      asBefore: originalSettings(run, settings),
+    };
+  }
+  // Only the history line is left. The directory may hold a different run by now.
+  const { driver, kernel, clock } = settings;
+  return {
+    ...{ scenario, file: entry.file ?? scenario, seed, images: [] },
+    set: variant.filter((entry) => !entry.startsWith('--')),
+    asBefore: { driver, kernel, clock, noFaults: variant.includes('--no-faults') },
+  };
+}
+
+function rejectConflictingOptions(settings: RunSettings): void {
+  const { seed, seeds, set, image } = settings;
+  const options = { seed, seeds, set: set[0], image: image[0] };
+  const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
+  if (name === undefined) return;
+  throw new ChaosError(
+    'usage',
+    `--${name} cannot be used with --last-failed, which reuses the original seeds and parameters`,
+  );
+}
+
+/** Matches FILEs by path, and then by scenario name: a file may have moved, and older history files do not record it. */
+function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): SelectedRuns {
+  if (settings.file.length === 0) return { reruns, unreadable: [] };
+  const { scenarios, rejected } = findScenarios(settings.file, settings.tag, io);
+  const selectedReruns = reruns.flatMap((entry) => {
+    const path = resolve(io.cwd, entry.file);
+    const named = scenarios.find(({ file }) => resolve(io.cwd, file) === path);
+    const moved = exists(path)
+      ? undefined
+      : scenarios.find(({ data }) => data.name === entry.scenario);
+    const file = (named ?? moved)?.file;
+    return file === undefined ? [] : [{ ...entry, file }];
+  });
+  return { reruns: selectedReruns, unreadable: rejected };
+}
+
+/** A kernel or a clock that is named goes before that of the run. */
+function originalSettings(run: RunFile, { kernel, clock }: RunSettings): PlannedRun['asBefore'] {
+  return {
+    driver: run.driver,
+    noFaults: run.noFaults,
+    kernel: kernel === 'auto' ? run.kernel : kernel,
+    clock: clock === 'auto' ? run.clock : clock,
+  };
+}
+
+async function planReruns(
+  reruns: readonly Rerun[],
+  settings: RunSettings,
+  io: Io,
+  host: TargetMachine | undefined,
+): Promise<PlannedBatch> {
+  const plannedRuns: PlannedRun[] = [];
+  const rejected: RejectedScenario[] = [];
+  for (const { scenario, file, seed, set, images, asBefore } of reruns) {
+    // A bundled scenario must not stand in for a recorded file that is gone: its pass would hide the failure.
+    if (hasYamlExtension(file) && !exists(resolve(io.cwd, file))) {
+      const error = new ChaosError('not-found', `the scenario ${file} does not exist`, {
+        hint: 'if it has moved, give its new path: chaos run --last-failed FILE',
+      });
+      rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
+      continue;
+    }
+    const { driver } = asBefore ?? settings;
+    const overrides = {
+      file: [file],
+      tag: [],
+      seed: seed ?? undefined,
+      set,
+      image: images,
+      driver,
+    };
+    const found = await planBatch({ ...settings, ...overrides }, io, host);
+    // A scenario that could not run is planned in full, which may include a seed that failed earlier.
+    const existingKeys = new Set(plannedRuns.map(plannedRunKey));
+    const added = found.cells.map((plannedRun) => ({ ...plannedRun, asBefore }));
+    plannedRuns.push(...added.filter((plannedRun) => !existingKeys.has(plannedRunKey(plannedRun))));
+    rejected.push(...found.rejected);
+  }
+  return { cells: plannedRuns, rejected };
+}
+
+function plannedRunKey({ inputs: { plan }, set, asBefore }: PlannedRun): string {
+  const parameters = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+  return JSON.stringify([plan.name, plan.seed, parameters.sort(), asBefore?.noFaults === true]);
+}

@@ -1,0 +1,54 @@
+import { ChaosError } from '../../../errors/chaos-error.ts';
+import { planRuns, type PlannedRun } from '../../../runner/read/planned-runs.ts';
+import type { TargetMachine } from '../../../runner/read/read-lab.ts';
+import type { Io } from '../../io.ts';
+import { findScenarios } from './find-scenarios.ts';
+import { checkHold } from '../hold-options.ts';
+import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
+import { parseAssignments, type RunSettings } from '../run-settings.ts';
+
+export interface PlannedBatch {
+  readonly cells: readonly PlannedRun[];
+  readonly rejected: readonly RejectedScenario[];
+}
+
+export interface BatchRequest extends PlannedBatch {
+  /** with the directory that they go to */
+  readonly settings: RunSettings;
+}
+
+/** Every run that files, seeds and parameters ask for, and scenarios of which none can be made. */
+export async function planBatch(
+  settings: RunSettings,
+  io: Io,
+  host?: TargetMachine,
+): Promise<PlannedBatch> {
+  const found = findScenarios(settings.file, settings.tag, io);
+  const rejected = [...found.rejected];
+  const plannedRuns: PlannedRun[] = [];
+  for (const scenario of found.scenarios) {
+    try {
+      const scenarioRuns = await planRuns(scenario, {
+        host,
+        driver: settings.driver,
+        images: parseAssignments(settings.image, '--image'),
+        set: parseAssignments(settings.set),
+        // a seed that is named replaces the seeds of the file's sweep
+        seeds: settings.seeds ?? settings.seed?.toString(),
+      });
+      for (const { inputs } of scenarioRuns) checkHold(inputs.plan, settings);
+      plannedRuns.push(...scenarioRuns);
+    } catch (error) {
+      const { name } = scenario.data;
+      rejected.push({ scenario: name, file: scenario.file, ...printAndCaptureError(error, io) });
+    }
+  }
+  if (plannedRuns.length === 0 && rejected.length === 0) {
+    const tags = settings.tag.map((tag) => `'${tag}'`).join(', ');
+    throw new ChaosError(
+      'not-found',
+      `no scenario has ${settings.tag.length === 1 ? 'the tag' : 'all of the tags'} ${tags}`,
+    );
+  }
+  return { cells: plannedRuns, rejected };
+}

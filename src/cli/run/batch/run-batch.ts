@@ -1,0 +1,92 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
+import { formatLabeledLine } from '../../../report/paint.ts';
+import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
+import { withUniqueNames, type PlannedRun } from '../../../runner/read/planned-runs.ts';
+import {
+  createUniqueDirectory,
+  removeIfEmpty,
+  formatDirectoryTimestamp,
+} from '../../../runner/run-directory.ts';
+import { localRunner, type Runner } from '../../../runner/run.ts';
+import { combineExitCodes, EXIT } from '../../exit-code.ts';
+import type { Io } from '../../io.ts';
+import { ProcessSignals } from '../../process-signals.ts';
+import type { BatchRequest } from './plan-batch.ts';
+import { awaitKernel } from './await-kernel.ts';
+import { updateDashboardAfterBatch } from '../output/update-dashboard.ts';
+import { removeOldBatches } from './remove-old-batches.ts';
+import { runQueue, type PlannedRunOutcome } from './run-queue.ts';
+import { chooseConcurrency } from './concurrency.ts';
+import { writeSummary } from '../output/markdown-summary.ts';
+import { reportOutcomes } from '../output/report-outcomes.ts';
+
+/** The runs of a command, and all that is said and written of them together. Gives the exit code. */
+export async function runBatch(
+  { cells: plannedRuns, rejected, settings }: BatchRequest,
+  runner: Runner,
+  io: Io,
+): Promise<number> {
+  const outcomes =
+    plannedRuns.length === 0
+      ? []
+      : await runAll({ cells: withUniqueNames(plannedRuns), rejected, settings }, runner, io);
+  if (plannedRuns.length === 0) reportOutcomes({ outcomes, rejected }, settings, undefined, io);
+  writeSummary({ outcomes, rejected }, settings, io);
+  removeOldBatches(outcomes, settings, io);
+  const dashboard = updateDashboardAfterBatch({ outcomes, rejected }, settings, io);
+  if (dashboard !== undefined && !settings.json)
+    io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
+  const codes = [...rejected, ...outcomes].map(({ code }) => code);
+  // of the last night all had passed
+  return codes.length === 0 ? EXIT.pass : combineExitCodes(codes);
+}
+
+async function runAll(
+  { cells: plannedRuns, rejected, settings }: BatchRequest,
+  runner: Runner,
+  io: Io,
+): Promise<PlannedRunOutcome[]> {
+  const { out } = settings;
+  const jobs = chooseConcurrency(plannedRuns, settings, runner.machine());
+  if (runner === localRunner) await awaitKernel(plannedRuns, settings, jobs, io);
+  using interrupts = new ProcessSignals();
+  const common = { settings, runner, io, interrupts, invokedAt: new Date().toISOString(), jobs };
+  if (plannedRuns.length === 1) {
+    if (out !== undefined) removeStaleJunit(out);
+    const outcomes = await runQueue(plannedRuns, { ...common, parent: undefined });
+    reportOutcomes({ outcomes, rejected }, settings, undefined, io);
+    return outcomes;
+  }
+  const parent = out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
+  try {
+    if (!settings.quiet && runner.isDetached !== true && runner.lost?.aborted !== true)
+      printBatchHeader(plannedRuns, jobs, parent, io);
+    const outcomes = await runQueue(plannedRuns, { ...common, parent });
+    reportOutcomes({ outcomes, rejected }, settings, parent, io);
+    return outcomes;
+  } finally {
+    if (out === undefined) removeIfEmpty(parent);
+  }
+}
+
+/** The run that is there has one. Should the new one be refused, who collects it would take it for its result. */
+export function removeStaleJunit(directory: string): void {
+  if (!isRunDirectory(directory)) return;
+  readOrDefault(undefined, () => rmSync(join(directory, 'junit.xml'), { force: true }));
+}
+
+function printBatchHeader(
+  plannedRuns: readonly PlannedRun[],
+  jobs: number,
+  parent: string,
+  io: Io,
+): void {
+  const minutes = plannedRuns.reduce((sum, { inputs }) => sum + inputs.plan.longestNs, 0) / 60e9;
+  io.err(
+    `${plannedRuns.length.toString()} runs, ${jobs.toString()} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
+      `in ${parent}\n` +
+      `(to resume after an interrupt, repeat the command with --out ${parent})\n`,
+  );
+}

@@ -1,0 +1,250 @@
+import { join } from 'node:path';
+import { ChaosError, errorMessage } from '../../../errors/chaos-error.ts';
+import { exists } from '../../../linux/fs/read-or-default.ts';
+import { formatRunHeadline } from '../../../report/terminal-summary.ts';
+import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
+import { combineExitCodes, EXIT, exitCodeForOutcome } from '../../exit-code.ts';
+import type { Io } from '../../io.ts';
+import { printError } from '../../print-error.ts';
+import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
+import {
+  findResumableRun,
+  finishBatch,
+  markAsResumable,
+  movePreviousBatch,
+} from './previous-batch.ts';
+import { mayHold } from '../hold-options.ts';
+import { printAndCaptureError } from './rejected-scenario.ts';
+import type { ProcessSignals } from '../../process-signals.ts';
+import { runWithRetries, type PlannedRunContext } from './run-with-retries.ts';
+import { compressEvents } from '../../../runner/compress-log.ts';
+import {
+  findReportPath,
+  shortenPath,
+  UNFINISHED_BATCH_MARKER,
+} from '../../../runner/run-directory.ts';
+import type { FinishedRun, Runner } from '../../../runner/run.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { openBatchProgress, type BatchProgress } from '../progress/batch-progress.ts';
+import { chooseStartOrder } from './concurrency.ts';
+import { formatOutcomeWord, printReport } from '../output/print-report.ts';
+
+/** What became of a cell. */
+export interface PlannedRunOutcome {
+  readonly cell: PlannedRun;
+  readonly code: number;
+  readonly finished: FinishedRun | undefined;
+  readonly note: string;
+  /** why it did not run, as the terminal was told */
+  readonly said?: string;
+  /** why it is here though it did not run now */
+  readonly reuseNote?: string;
+}
+
+export interface BatchContext {
+  readonly settings: RunSettings;
+  readonly runner: Runner;
+  readonly io: Io;
+  readonly interrupts: ProcessSignals;
+  /** when the command began: what all its runs have in common */
+  readonly invokedAt: string;
+  /** runs at once */
+  readonly jobs: number;
+  /** of several runs: the directory that those of each are in */
+  readonly parent: string | undefined;
+}
+
+/** Of all runs that a lost connection has taken; why is said once. */
+const CONNECTION_LOST_NOTE = 'no result';
+
+/** A plain loop over the cells, `jobs` at a time; an interrupt ends it after the runs at hand. */
+export async function runQueue(
+  plannedRuns: readonly PlannedRun[],
+  initialContext: BatchContext,
+): Promise<PlannedRunOutcome[]> {
+  const outcomes: PlannedRunOutcome[] = [];
+  const { settings, parent } = initialContext;
+  // where the user has named it, an earlier loop may have left runs
+  const isRestart = parent !== undefined && settings.out !== undefined;
+  const kept = isRestart
+    ? await prepareBatchDirectory(plannedRuns, parent, initialContext)
+    : undefined;
+  // what goes on is one night
+  const invokedAt = [...(kept?.values() ?? [])][0]?.report.run.invokedAt;
+  const context = { ...initialContext, invokedAt: invokedAt ?? initialContext.invokedAt };
+  using board = await openBoardIfNeeded(plannedRuns, context);
+  const runContext = { ...context, board, io: board?.io ?? context.io };
+  const queue = chooseStartOrder(plannedRuns, context.jobs).values();
+  const worker = async (): Promise<void> => {
+    // one iterator for all workers: each takes what is next
+    for (const index of queue) {
+      const plannedRun = plannedRuns[index];
+      if (plannedRun !== undefined)
+        outcomes[index] = await runOrReuse(plannedRun, kept?.get(plannedRun), runContext);
+    }
+  };
+  await Promise.all(Array.from({ length: context.jobs }, worker));
+  const { lost, isDetached } = context.runner;
+  // what has not been fetched has not failed
+  if (isDetached === true) lost?.throwIfAborted();
+  else if (outcomes.some(({ note }) => note === CONNECTION_LOST_NOTE))
+    printError(lost?.reason, runContext.io);
+  if (parent !== undefined && context.interrupts.received === undefined && lost?.aborted !== true) {
+    finishBatch(outcomes.flatMap(({ finished }) => finished ?? []));
+  }
+  return outcomes;
+}
+
+/** Several runs get one line each, unless a run may be held and needs its prompt. */
+async function openBoardIfNeeded(
+  plannedRuns: readonly PlannedRun[],
+  { parent, settings, io }: BatchContext,
+): Promise<BatchProgress | undefined> {
+  const isAlone = parent === undefined || mayHold(settings);
+  return isAlone ? undefined : await openBatchProgress(plannedRuns.length, io, settings.quiet);
+}
+
+/** What an interrupted loop has left goes on; what a finished one has left makes place. */
+async function prepareBatchDirectory(
+  plannedRuns: readonly PlannedRun[],
+  parent: string,
+  context: BatchContext,
+): Promise<ReadonlyMap<PlannedRun, FinishedRun>> {
+  const { settings, io, interrupts } = context;
+  const kept = new Map<PlannedRun, FinishedRun>();
+  for (const plannedRun of plannedRuns) {
+    const run = await findResumableRun(plannedRun, join(parent, plannedRun.name), context).catch(
+      ignoreChaosError,
+    );
+    if (run !== undefined) kept.set(plannedRun, run);
+    if (interrupts.received !== undefined) return kept;
+  }
+  // only the lab host can say whether they still stand
+  const needsLabHost = ({ name }: PlannedRun): boolean =>
+    context.runner.lost?.aborted === true && exists(join(parent, name, UNFINISHED_BATCH_MARKER));
+  const replaced = plannedRuns.filter(
+    (plannedRun) => !kept.has(plannedRun) && !needsLabHost(plannedRun),
+  );
+  const previousDirectory = movePreviousBatch(replaced, parent, io);
+  if (settings.quiet) return kept;
+  if (kept.size > 0) {
+    io.err(
+      `resuming an interrupted batch: ${String(kept.size)} of ${String(plannedRuns.length)} runs already finished\n`,
+    );
+  }
+  if (previousDirectory !== undefined) {
+    io.err(`moved the previous batch to ${previousDirectory} until the new runs finish\n`);
+  }
+  return kept;
+}
+
+/** What keeps a run from being judged or prepared is said when the cell runs. */
+function ignoreChaosError(error: unknown): undefined {
+  if (!(error instanceof ChaosError)) throw error;
+}
+
+async function runOrReuse(
+  plannedRun: PlannedRun,
+  kept: FinishedRun | undefined,
+  context: BatchContext & Pick<PlannedRunContext, 'board'>,
+): Promise<PlannedRunOutcome> {
+  const { settings, runner, io, interrupts, invokedAt, parent, board } = context;
+  const isBatch = parent !== undefined;
+  const out = isBatch ? join(parent, plannedRun.name) : settings.out;
+  const interrupted = (): PlannedRunOutcome | undefined =>
+    interrupts.exitCode === undefined
+      ? undefined
+      : {
+          cell: plannedRun,
+          code: interrupts.exitCode,
+          finished: undefined,
+          note: 'not started: interrupted',
+        };
+  // a detached run may be done already
+  const interruptedBefore = runner.isDetached === true ? undefined : interrupted();
+  if (interruptedBefore !== undefined) return interruptedBefore;
+  if (kept !== undefined) {
+    const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
+    board?.ended(`${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`);
+    return {
+      cell: plannedRun,
+      code: exitCodeForRun(kept, context),
+      finished: kept,
+      note,
+      reuseNote: note,
+    };
+  }
+  try {
+    const finished = await runWithRetries(plannedRun, {
+      settings,
+      runner,
+      io,
+      interrupts,
+      invokedAt,
+      out,
+      board,
+    });
+    if (isBatch) markAsResumable(finished);
+    printFinishedRun(finished, plannedRun, context);
+    if (isBatch) await compressEvents(finished.directory);
+    const code = exitCodeForRun(finished, context);
+    if (finished.writeError === undefined) return { cell: plannedRun, code, finished, note: '' };
+    const codes = [code, printError(finished.writeError, io)];
+    return {
+      cell: plannedRun,
+      code: combineExitCodes(codes),
+      finished,
+      note: 'reports not written',
+    };
+  } catch (error) {
+    const interruptedDuring = interrupted();
+    if (interruptedDuring !== undefined) return interruptedDuring;
+    if (runner.lost?.aborted === true) {
+      const errorOutput = errorMessage(runner.lost.reason);
+      return {
+        cell: plannedRun,
+        code: EXIT.cannotRunHere,
+        said: errorOutput,
+        finished: undefined,
+        note: CONNECTION_LOST_NOTE,
+      };
+    }
+    if (isBatch) io.err(`${plannedRun.label}:\n`);
+    return {
+      cell: plannedRun,
+      ...printAndCaptureError(error, io),
+      finished: undefined,
+      note: 'did not run',
+    };
+  }
+}
+
+function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchContext): number {
+  if (finished.bug !== null) return EXIT.bug;
+  const { exitCode } = interrupts;
+  const { endReason } = finished.result;
+  // Ctrl-C on a kept lab only ends the lab.
+  const wasKept = settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
+  if (endReason !== 'completed' && !wasKept && exitCode !== undefined) return exitCode;
+  const allowInconclusive = settings['allow-inconclusive'];
+  return exitCodeForOutcome(finished.result.outcome, { allowInconclusive });
+}
+
+/** One run: all that there is to say. Of several a line as each ends; tell-outcomes.ts says what they come to. */
+function printFinishedRun(
+  finished: FinishedRun,
+  plannedRun: PlannedRun,
+  { settings, io, parent, board }: BatchContext & Pick<PlannedRunContext, 'board'>,
+): void {
+  const { directory, report, bug } = finished;
+  if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);
+  board?.ended(
+    `${formatOutcomeWord(report)}  ${plannedRun.label}  ${formatRunHeadline(sanitizeStrings(report))}`,
+  );
+  if (settings.json) return;
+  const isShownInFull = parent === undefined || mayHold(settings);
+  const needsDetails = settings.verbose && report.verdict.outcome !== 'pass';
+  if (!isShownInFull && !needsDetails) return;
+  const reportPath = shortenPath(findReportPath(directory), io.cwd);
+  printReport(report, reportPath, settings, io);
+}

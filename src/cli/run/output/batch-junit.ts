@@ -1,0 +1,56 @@
+import { isAbsolute } from 'node:path';
+import { renderJunit, type JunitEntry } from '../../../report/junit.ts';
+import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenario.ts';
+import type { PlannedRunOutcome } from '../batch/run-queue.ts';
+
+/**
+ * One JUnit document of everything that was asked for: runs, those that did not come to be, scenarios that were refused.
+ * @param cwd what paths of runs start at: CI systems keep files by their path below it
+ */
+export function formatBatchJunit(
+  outcomes: readonly PlannedRunOutcome[],
+  rejected: readonly RejectedScenario[],
+  cwd: string,
+): string {
+  const variantName = ({ cell: plannedRun }: PlannedRunOutcome): string =>
+    [plannedRun.inputs.plan.name, ...formatAssignments(plannedRun)].join('\n');
+  const counts = new Map<string, number>();
+  for (const outcome of outcomes) {
+    const name = variantName(outcome);
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  return renderJunit([
+    ...rejected.map(({ scenario, file, said: errorOutput }): JunitEntry => ({
+      ...{ scenario, file, variant: [], seed: null, type: 'invalid' },
+      ...{ reason: firstErrorLine(errorOutput), details: errorOutput },
+    })),
+    ...outcomes.map((outcome): JunitEntry => {
+      const { cell: plannedRun, finished, note, said: errorOutput = '' } = outcome;
+      const namesSeed = (counts.get(variantName(outcome)) ?? 0) > 1;
+      if (finished !== undefined) {
+        const { report, directory } = finished;
+        const path = shortenPath(findReportPath(directory), cwd);
+        const isBelow = !isAbsolute(path) && !path.startsWith('..');
+        const place = {
+          directory: shortenPath(directory, cwd),
+          report: path,
+          artifact: isBelow ? path : undefined,
+        };
+        return { report, namesSeed, place, kept: outcome.reuseNote };
+      }
+      const { name: scenario, file, seed } = plannedRun.inputs.plan;
+      return {
+        ...{ scenario, file, variant: formatAssignments(plannedRun), seed, namesSeed },
+        type: errorOutput === '' ? 'not started' : 'did not run',
+        reason: errorOutput === '' ? note : firstErrorLine(errorOutput),
+        details: errorOutput,
+      };
+    }),
+  ]);
+}
+
+/** name=value, as on the command line */
+export function formatAssignments({ set }: PlannedRunOutcome['cell']): readonly string[] {
+  return Object.entries(set).map(([name, value]) => `${name}=${value}`);
+}

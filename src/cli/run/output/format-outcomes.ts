@@ -1,0 +1,97 @@
+import { groupBy } from '../../../collections/group-by.ts';
+import { formatCount } from '../../../check/format.ts';
+import { formatRunHeadline } from '../../../report/terminal-summary.ts';
+import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
+import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import type { FinishedRun } from '../../../runner/run.ts';
+import type { Io } from '../../io.ts';
+import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenario.ts';
+import { formatOutcomeWord } from './print-report.ts';
+import type { PlannedRunOutcome } from '../batch/run-queue.ts';
+
+/** All that was asked for: runs, and scenarios of which none could be made. */
+export interface BatchResults {
+  readonly outcomes: readonly PlannedRunOutcome[];
+  readonly rejected: readonly RejectedScenario[];
+}
+
+/** More than these are a line and a path each. */
+const MAX_DETAILED_RUNS = 5;
+const MAX_LISTED_CHECKS = 3;
+
+/** What somebody has to look at: runs that were none, then those that do not pass, each with the path of its report. */
+export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io): string {
+  const problems = outcomes.filter((outcome) => !isPass(outcome));
+  const notRun = problems.filter(({ finished }) => finished === undefined);
+  const ran = problems.flatMap((outcome) =>
+    outcome.finished === undefined ? [] : [{ ...outcome, ran: outcome.finished }],
+  );
+  const isShort = ran.length > MAX_DETAILED_RUNS;
+  return [
+    ...rejected.map(
+      ({ file, said: errorOutput }) => `NOT RUN  ${file}  ${firstErrorLine(errorOutput)}`,
+    ),
+    ...formatNotRun(notRun),
+    ...ran.flatMap(({ cell: plannedRun, ran: run, note }) =>
+      formatRun(plannedRun.label, run, note, { isShort, io }),
+    ),
+  ].join('\n');
+}
+
+function isPass({ finished, note, reuseNote: kept }: PlannedRunOutcome): boolean {
+  const isComplete = note === '' || kept !== undefined;
+  return finished?.report.verdict.outcome === 'pass' && finished.bug === null && isComplete;
+}
+
+/** What kept several from running is said once. */
+function formatNotRun(notRun: readonly PlannedRunOutcome[]): readonly string[] {
+  const reasonFor = ({ note, said: errorOutput = '' }: PlannedRunOutcome): string =>
+    errorOutput === '' ? note : `${note}: ${firstErrorLine(errorOutput)}`;
+  return [...groupBy(notRun, reasonFor)].map(([reason, group]) => {
+    const [first] = group;
+    const label = group.length === 1 ? (first?.cell.label ?? '') : formatCount(group.length, 'run');
+    return `NOT RUN  ${label}  ${reason}`;
+  });
+}
+
+/** Avoids nested parentheses: `kept from a batch (started …)` becomes `(kept from a batch, started …)`. */
+function formatNote(note: string): string {
+  return note === '' ? '' : ` (${note.replace(/ \(([^()]*)\)$/u, ', $1')})`;
+}
+
+function formatRun(
+  label: string,
+  { report: rawReport, directory }: FinishedRun,
+  note: string,
+  { isShort, io }: { readonly isShort: boolean; readonly io: Io },
+): readonly string[] {
+  const report = sanitizeStrings(rawReport);
+  const failed = report.checks.filter(({ outcome }) => outcome === 'fail');
+  const more = failed.length - MAX_LISTED_CHECKS;
+  return [
+    `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`,
+    ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(
+      ({ name, observed }) => `      ✗  ${name}: ${observed}`,
+    ),
+    ...(isShort || more <= 0 ? [] : [`      and ${formatCount(more, 'more check')}`]),
+    `      ${shortenPath(findReportPath(directory), io.cwd)}`,
+  ];
+}
+
+/** '17 others passed', and which of them are of an earlier night */
+export function formatPassedSummary({ outcomes, rejected }: BatchResults): string {
+  const passed = outcomes.filter(isPass);
+  const kept = outcomes.filter((outcome) => outcome.reuseNote !== undefined);
+  const isAll = passed.length === outcomes.length + rejected.length;
+  const count = String(passed.length);
+  return [
+    passed.length === 0
+      ? ''
+      : isAll
+        ? `${passed.length === 2 ? 'Both' : `All ${count}`} runs passed.`
+        : `${count} of ${formatCount(outcomes.length + rejected.length, 'run')} passed.`,
+    ...kept.map(({ cell: plannedRun, reuseNote: reason = '' }) => `${plannedRun.label}  ${reason}`),
+  ]
+    .filter((line) => line !== '')
+    .join('\n');
+}

@@ -1,0 +1,60 @@
+import { appendFileSync, statSync, writeFileSync } from 'node:fs';
+import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
+import { renderBatchMarkdown, type BatchSummaryEntry } from '../../../report/batch-markdown.ts';
+import { MAX_SUMMARY_BYTES } from '../../../report/summary-markdown.ts';
+import { sanitizeStrings } from '../../../report/sanitize-strings.ts';
+import { findReportPath, shortenPath } from '../../../runner/run-directory.ts';
+import type { Io } from '../../io.ts';
+import { firstErrorLine } from '../batch/rejected-scenario.ts';
+import type { BatchResults } from './format-outcomes.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { checkWritable } from './check-writable.ts';
+
+/** Whether `--summary FILE` can be written, asked before the first run and not after the last. */
+export function prepareSummary({ summary: path }: RunSettings, io: Io): void {
+  if (path === undefined) return;
+  const stats = checkWritable('--summary', path, 'summary.md');
+  // if this command is killed, nobody takes what an earlier one has written for its results
+  if (stats?.isFile() === true && !isGithubStepSummary(path, io)) writeFileSync(path, '');
+}
+
+/** One summary of all that was asked for. The file that GitHub gives to a step may have words of others in it, which stay. */
+export function writeSummary(results: BatchResults, { summary: path }: RunSettings, io: Io): void {
+  if (path === undefined) return;
+  const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));
+  if (!isGithubStepSummary(path, io)) {
+    writeFileSync(path, renderBatchMarkdown(entries));
+    return;
+  }
+  const existingBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  appendFileSync(
+    path,
+    `\n${renderBatchMarkdown(entries, Math.max(0, MAX_SUMMARY_BYTES - existingBytes))}`,
+  );
+}
+
+function isGithubStepSummary(path: string, { env }: Io): boolean {
+  return path === env['GITHUB_STEP_SUMMARY'];
+}
+
+function toSummaryEntries(
+  { outcomes, rejected }: BatchResults,
+  cwd: string,
+): readonly BatchSummaryEntry[] {
+  const stripProgramName = (errorOutput: string): string =>
+    [firstErrorLine(errorOutput), ...errorOutput.split('\n').slice(1)]
+      .map(replaceControlCharacters)
+      .join('\n');
+  return [
+    ...rejected.map(({ file, said: errorOutput }) => ({
+      label: file,
+      message: stripProgramName(errorOutput),
+    })),
+    ...outcomes.map(({ cell: { label }, finished, note, said: errorOutput = '' }) => {
+      if (finished === undefined)
+        return { label, message: errorOutput === '' ? note : stripProgramName(errorOutput) };
+      const { report, directory } = finished;
+      return { label, report, path: shortenPath(findReportPath(directory), cwd) };
+    }),
+  ];
+}

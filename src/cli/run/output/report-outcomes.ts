@@ -1,0 +1,103 @@
+import { realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { toSafeJson } from '../../../errors/chaos-error.ts';
+import { groupBy } from '../../../collections/group-by.ts';
+import { formatShellCommand } from '../../../report/format-values.ts';
+import { formatLabeledLine } from '../../../report/paint.ts';
+import {
+  renderRunTableHtml,
+  renderRunTableMarkdown,
+  buildRunTable,
+  renderRunTableText,
+  type RunTable,
+} from '../../../report/run-table.ts';
+import type { Io } from '../../io.ts';
+import { readPageAssets } from '../../../runner/evaluate-run-directory.ts';
+import { shortenPath } from '../../../runner/run-directory.ts';
+import type { FinishedRun } from '../../../runner/run.ts';
+import { formatBatchJunit } from './batch-junit.ts';
+import { formatProblemRuns, formatPassedSummary, type BatchResults } from './format-outcomes.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { tableFileNames } from './table-files.ts';
+import { checkWritable } from './check-writable.ts';
+
+/**
+ * Whether `--junit FILE` can be written, asked before the first run and not after the last. What an earlier command has written
+ * there goes: if this one is killed, nobody takes that for its results.
+ */
+export function prepareJunit(path: string): void {
+  const stats = checkWritable('--junit', path, 'junit.xml');
+  // `/dev/stdout` is where the shell wants it, and may be a file
+  if (stats?.isFile() !== true || /^\/(?:dev|proc)\//u.test(path)) return;
+  writeFileSync(path, '');
+  try {
+    rmSync(realpathSync(path));
+  } catch {
+    // its directory is another's, or it is mounted: empty, it is no result either
+  }
+}
+
+/** What several runs (or one) come to: tables in the terminal, JSON, JUnit. `parent` is where several runs are. */
+export function reportOutcomes(
+  { outcomes, rejected }: BatchResults,
+  settings: RunSettings,
+  parent: string | undefined,
+  io: Io,
+): void {
+  const finished = outcomes.flatMap((outcome) => outcome.finished ?? []);
+  if (settings.json && (outcomes.length > 1 || finished.length > 0)) {
+    const reports = finished.map((item) => item.report);
+    io.out(toSafeJson(outcomes.length === 1 ? reports[0] : reports));
+  }
+  if (settings.junit !== undefined) {
+    writeFileSync(settings.junit, formatBatchJunit(outcomes, rejected, io.cwd));
+  }
+  const tables = parent === undefined ? [] : buildTables(finished, parent);
+  if (parent !== undefined) writeTables(parent, tables);
+  if (settings.json) return;
+  if (outcomes.length + rejected.length < 2) {
+    printOpenHint(finished[0], io);
+    return;
+  }
+  const columns = io.outIsTty ? process.stdout.columns : undefined;
+  const blocks = [
+    formatProblemRuns({ outcomes, rejected }, io),
+    ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
+    formatPassedSummary({ outcomes, rejected }),
+    parent === undefined ? '' : formatLabeledLine('runs', parent),
+  ];
+  io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
+}
+
+/** Only on a terminal: the command is of no use in a CI log. */
+function printOpenHint(run: FinishedRun | undefined, io: Io): void {
+  if (run === undefined || !io.outIsTty) return;
+  const command = formatShellCommand(['chaos', 'open', shortenPath(run.directory, io.cwd)]);
+  io.out(`${formatLabeledLine('open', command)}\n`);
+}
+
+/** Of each scenario that ran several times. */
+function buildTables(finished: readonly FinishedRun[], parent: string): readonly RunTable[] {
+  return [...groupBy(finished, ({ report }) => report.run.scenario).values()]
+    .filter((group) => group.length > 1)
+    .map((group) => buildTable(group, parent));
+}
+
+function buildTable(runs: readonly FinishedRun[], parent: string): RunTable {
+  const links = runs.map(({ directory }) => relative(parent, join(directory, 'report.html')));
+  return buildRunTable(
+    runs.map(({ report }) => report),
+    links,
+  );
+}
+
+/** The runs of a scenario side by side, beside their directories; a scenario that ran once has no table. */
+function writeTables(parent: string, tables: readonly RunTable[]): void {
+  const style = readPageAssets()?.style ?? '';
+  for (const table of tables) {
+    const [json, md, html] = tableFileNames(table.scenario);
+    writeFileSync(join(parent, json), toSafeJson(table));
+    writeFileSync(join(parent, md), renderRunTableMarkdown(table));
+    writeFileSync(join(parent, html), renderRunTableHtml(table, style));
+  }
+}

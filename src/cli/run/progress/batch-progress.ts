@@ -1,0 +1,105 @@
+import { formatKernelChoice } from '../../../kernel/format-choice.ts';
+import type { RunFile } from '../../../events/run-file.ts';
+import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
+import type { Io } from '../../io.ts';
+import { formatUrgentMessage } from './progress.ts';
+import { RunTracker } from './run-tracker.ts';
+import { truncateLine, createScreenIo, openScreen, type Screen } from './screen.ts';
+import { formatClockDuration } from './format-progress.ts';
+
+const HEARTBEAT_MS = 30_000;
+const REDRAW_MS = 250;
+
+/** Several runs: a line for each that is over, and in a terminal one for each at work. */
+export interface BatchProgress extends Disposable {
+  /** for all that is said while runs are at work */
+  readonly io: Io;
+  /** who is told how a run goes on */
+  follow(label: string, run: RunFile): RunProgress;
+  /** a run is over, or will not be */
+  ended(line: string): void;
+}
+
+export async function openBatchProgress(
+  count: number,
+  io: Io,
+  quiet: boolean,
+): Promise<BatchProgress> {
+  if (quiet) {
+    return {
+      ...{ io, follow: () => silentProgress, ended: () => undefined },
+      [Symbol.dispose]: () => undefined,
+    };
+  }
+  return createBatchProgress(count, await openScreen(io), io);
+}
+
+function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgress {
+  const started = performance.now();
+  const activeRuns = new Map<string, RunTracker>();
+  const kernels = new Set<string>();
+  let done = 0;
+  const formatTotals = (): string => {
+    const elapsedMs = performance.now() - started;
+    const remaining =
+      done === 0 ? '' : `, about ${formatClockDuration((elapsedMs / done) * (count - done))} left`;
+    return `${String(done)} of ${String(count)} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+  };
+  const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
+    const running = tracker.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
+    const steps = running.map(({ name }) => name).join(', ');
+    const position = `${formatClockDuration(tracker.nowNs / 1e6)} of about ${formatClockDuration(tracker.estimatedNs / 1e6)}`;
+    return tracker.isReady
+      ? `${label}  ${position}  ${steps}`.trimEnd()
+      : `${label}  ${tracker.phase}`;
+  };
+  const draw = (): void => {
+    const lines = [...activeRuns].map((entry) => `▸  ${formatRunLine(entry)}`);
+    screen.draw(
+      [...lines, `   ${formatTotals()}`].map((line) => truncateLine(line, screen.columns)),
+    );
+  };
+  const timer = screen.isLive
+    ? setInterval(draw, REDRAW_MS)
+    : setInterval(() => {
+        const runs = [...activeRuns].map(formatRunLine).join('; ');
+        screen.print(`   ... ${formatTotals()}${runs === '' ? '' : ` (${runs})`}`);
+      }, HEARTBEAT_MS);
+  timer.unref();
+  return {
+    io: createScreenIo(screen, io),
+    follow(label, run) {
+      const tracker = new RunTracker(run.plan);
+      activeRuns.set(label, tracker);
+      const kernel = formatKernelChoice(run);
+      // nearly always the same for all
+      if (!kernels.has(kernel)) screen.print(kernel);
+      kernels.add(kernel);
+      return {
+        ...silentProgress,
+        message(message) {
+          tracker.update(message);
+          // nobody asks for them here, and they would add up
+          tracker.takeFinishedSteps();
+          const urgent = formatUrgentMessage(message);
+          if (urgent !== undefined) screen.print(`!  ${label}: ${urgent}`);
+        },
+        print: (text) => screen.print(`${label}: ${text}`),
+        [Symbol.dispose]: () => void activeRuns.delete(label),
+      };
+    },
+    ended(line) {
+      done += 1;
+      // a log has room for the whole answer
+      screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);
+      if (!screen.isLive) timer.refresh();
+    },
+    [Symbol.dispose]() {
+      clearInterval(timer);
+      // what comes next is what they come to
+      screen.draw([]);
+      screen.print('');
+      screen[Symbol.dispose]();
+    },
+  };
+}

@@ -1,0 +1,158 @@
+import { formatProgramExit } from '../../../events/exit-events.ts';
+import type { NodeInitExit } from '../../../events/lab-events.ts';
+import type { ConditionState, RunEvent } from '../../../events/events.ts';
+import { formatLabTimestamp } from '../../format-time.ts';
+
+/** One line for people about a transition, without its time; undefined for what is not worth one. */
+export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {
+  switch (event.type) {
+    case 'phase':
+      return event.phase === 'ready' || event.phase === 'settled' ? undefined : event.phase;
+    case 'signal': {
+      const value = event.value === null ? 'unknown' : (formattedValue ?? String(event.value));
+      return `${event.signal} = ${value}${formatSince(event)}`;
+    }
+    case 'ready':
+      return 'ready';
+    case 'never-ready':
+      return `never ready: ${formatUnmetConditions(event.conditions)}`;
+    case 'edge':
+    case 'triggered':
+    case 'target':
+    case 'skipped':
+    case 'node-fault':
+    case 'guard':
+    case 'act':
+      return describeStep(event);
+    case 'gap':
+      return `lost ${event.lost.toString()} records from ${event.source}`;
+    case 'storm-aborted':
+      return `${event.step}: storm stopped, each frame crossed ${event.segment.link} ${event.amplification.toFixed(1)} times (limit ${event.most.toString()})`;
+    case 'recovered':
+      return `recovered at ${(event.since / 1e9).toFixed(1)} s`;
+    case 'not-recovered':
+      return `not recovered: ${formatUnmetConditions(event.conditions)}`;
+    case 'settled':
+      return event.holds ? 'settled' : `not settled: ${formatUnmetConditions(event.conditions)}`;
+    case 'service-exited': {
+      const status = event.signal ?? `code ${event.code?.toString() ?? '?'}`;
+      return `${event.node}: ${event.service} exited (${status})`;
+    }
+    case 'program-exited':
+      return formatProgramExit(event);
+    case 'node-down':
+      return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${formatNodeEnd(event.end)})`}`;
+    case 'not-back':
+      return event.what.join('; ');
+    case 'not-undone':
+      return `could not be undone: ${event.what.join('; ')}`;
+    case 'store-content':
+      return event.records === null
+        ? `${event.ledger}: ${event.member} could not be read (${event.problem ?? 'no answer'})`
+        : undefined;
+    case 'notice':
+      return `${event.node === undefined ? '' : `${event.node}: `}${event.message}`;
+    case 'run-ended':
+      return event.reason === 'completed' ? 'completed' : `ended: ${event.message ?? event.reason}`;
+    case 'run-started':
+    case 'node-up':
+    case 'service-started':
+    case 'signal-declared':
+    case 'in-force':
+    case 'dose':
+    case 'frame':
+    case 'frames-left-out':
+    case 'probe':
+    case 'request-failed':
+    case 'routing-step':
+    case 'routing-timers':
+    case 'routes-changed':
+    case 'flow-started':
+    case 'flow-disordered':
+    case 'store-request':
+    case 'store-closed':
+      return undefined;
+    default:
+      return event satisfies never;
+  }
+}
+
+/** Some changes are detected late: a packet only counts as lost after its timeout. Results use the time of the change. */
+function formatSince({ t, since = t }: Extract<RunEvent, { type: 'signal' }>): string {
+  const changed = formatLabTimestamp(since / 1e6);
+  return changed === formatLabTimestamp(t / 1e6) ? '' : ` (since ${changed})`;
+}
+
+function formatNodeEnd({ code, signal, outOfMemory }: NodeInitExit): string {
+  const status = signal ?? `exit code ${code?.toString() ?? '?'}`;
+  return outOfMemory ? `${status}, out of memory` : status;
+}
+
+type StepEvent = Extract<
+  RunEvent,
+  { type: 'edge' | 'triggered' | 'target' | 'skipped' | 'node-fault' | 'guard' | 'act' }
+>;
+
+function describeStep(event: StepEvent): string | undefined {
+  switch (event.type) {
+    case 'edge':
+      return describeStepBoundary(event);
+    case 'triggered': {
+      const since = `${(event.since / 1e9).toFixed(3)} s`;
+      return `${event.text}, since ${since}: ${event.step} ${event.edge === 'start' ? 'starts' : 'ends'}`;
+    }
+    case 'guard':
+      return `guard ${event.guard} triggered: ${event.text}${event.then === 'stop' ? '; stopping the timeline' : ''}`;
+    case 'act': {
+      const status = event.problem ?? `exit code ${String(event.rc)}`;
+      const expectation =
+        event.rc === event.expected ? '' : ` (expected ${String(event.expected)})`;
+      return `  ${event.argv.join(' ')} (as ${event.node}): ${status}${expectation}`;
+    }
+    case 'target':
+      return `step ${event.step} selected ${event.names.join(', ')} (${event.by})`;
+    case 'skipped': {
+      const waited =
+        event.conditions === undefined ? '' : `: ${formatUnmetConditions(event.conditions)}`;
+      return `step ${event.step} was skipped: ${event.reason}${waited}`;
+    }
+    case 'node-fault':
+      return event.problems.length > 0
+        ? `  ${event.step} ${event.edge}: ${event.problems.join('; ')}`
+        : event.readBack === ''
+          ? undefined
+          : `    ${event.readBack}`;
+    default:
+      return event satisfies never;
+  }
+}
+
+function describeStepBoundary({ step, edge, row }: Extract<StepEvent, { type: 'edge' }>): string {
+  switch (edge) {
+    case 'start':
+      return `step ${step} starts`;
+    case 'on':
+      return `  ${step} on`;
+    case 'off':
+      return `  ${step} off`;
+    case 'end':
+      return `step ${step} ends`;
+    case 'row':
+      return `  ${step} row ${String(row)}`;
+    default:
+      return edge satisfies never;
+  }
+}
+
+function formatUnmetConditions(conditions: readonly ConditionState[]): string {
+  const unmet = conditions.filter((condition) => condition.value !== true);
+  return unmet
+    .map(({ text, signals, shown, because }) => {
+      const values = Object.entries(signals).map(([name, value]) => {
+        return `${name} = ${value === null ? 'unknown' : (shown?.[name] ?? String(value))}`;
+      });
+      const reasons = because === undefined ? '' : `: ${because.join('; ')}`;
+      return (values.length === 0 ? text : `${text} (${values.join(', ')})`) + reasons;
+    })
+    .join('; ');
+}

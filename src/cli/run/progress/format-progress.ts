@@ -1,0 +1,135 @@
+import { formatCount } from '../../../check/format.ts';
+import { formatKernelChoice } from '../../../kernel/format-choice.ts';
+import { extractQuestion } from '../../../report/question.ts';
+import type { RunFile } from '../../../events/run-file.ts';
+import type { TrackedStep, RunTracker } from './run-tracker.ts';
+import { truncateLine } from './screen.ts';
+
+/** Steps that are still to come, below those that go on. */
+const MAX_UPCOMING_STEPS = 5;
+const MAX_NAME_WIDTH = 24;
+
+/** What is asked, and of what. */
+export function formatRunHeader(run: RunFile): readonly string[] {
+  const { plan, docker, noFaults } = run;
+  const question = extractQuestion(plan.about);
+  return [
+    `${plan.name}${question === '' ? '' : `  ${question}`}`,
+    `${formatCount(plan.topology.nodes.length, 'node')}, seed ${String(plan.seed)}; ${formatKernelChoice(run)}`,
+    ...(docker ? [`docker: ${docker.why}`] : []),
+    ...(noFaults ? ['control run: no faults are injected (--no-faults)'] : []),
+  ];
+}
+
+/** A step that is over, with what was not as usual meanwhile, as far as there is room. */
+export function formatFinishedStep(
+  tracker: RunTracker,
+  step: TrackedStep,
+  columns: number,
+): string {
+  const { name, fromNs, toNs, skipped } = step;
+  if (skipped !== undefined) return `-  ${padStepName(tracker, name)}  skipped: ${skipped}`;
+  if (fromNs === null || toNs === null) return `-  ${padStepName(tracker, name)}  did not finish`;
+  const head = `•  ${padStepName(tracker, name)}  ${formatClockDuration((toNs - fromNs) / 1e6).padStart(6)}`;
+  return appendWhileFitting(head, tracker.signals.describePeriod(fromNs, toNs), columns);
+}
+
+/** What goes on at this moment, what is still to come, and how far it is. */
+export function formatLiveLines(
+  tracker: RunTracker,
+  wallMs: WallTimes,
+  columns: number,
+): readonly string[] {
+  if (tracker.isHeld) return [truncateLine(`▸  ${formatTimeProgress(tracker, wallMs)}`, columns)];
+  const now = tracker.nowNs;
+  if (!tracker.isReady) {
+    const pending = tracker.pendingConditions();
+    const isWaiting = tracker.phase === 'waiting until the lab is ready' && pending.length > 0;
+    const activity = isWaiting ? `waiting for ${pending.join(', ')}` : tracker.phase;
+    return [
+      truncateLine(`▸  ${activity}`, columns),
+      `   ${formatClockDuration(wallMs.elapsedMs)} elapsed`,
+    ];
+  }
+  const running = tracker.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
+  const upcoming = tracker.steps.filter(
+    ({ fromNs, toNs, skipped }) => fromNs === null && toNs === null && skipped === undefined,
+  );
+  const unusual = tracker.signals.now();
+  const lines = running.map(({ name, fromNs, maxDurationNs }, i) => {
+    const progress = `${formatClockDuration((now - (fromNs ?? now)) / 1e6).padStart(6)} of ${formatClockDuration(maxDurationNs / 1e6)}`;
+    return appendWhileFitting(
+      `▸  ${padStepName(tracker, name)}  ${progress}`,
+      i === 0 ? unusual : [],
+      columns,
+    );
+  });
+  if (running.length === 0) {
+    const pending = tracker.pendingConditions();
+    const activity = pending.length > 0 ? `waiting for ${pending.join(', ')}` : unusual.join('  ');
+    const name = tracker.isRecovering ? 'recovery' : 'no fault';
+    lines.push(truncateLine(`▸  ${padStepName(tracker, name)}  ${activity}`.trimEnd(), columns));
+  }
+  const next = upcoming.slice(0, MAX_UPCOMING_STEPS).map(({ name, maxDurationNs }) => {
+    return `   ${padStepName(tracker, name)}  ${formatClockDuration(maxDurationNs / 1e6).padStart(6)}`;
+  });
+  const more = upcoming.length - next.length;
+  return [
+    ...lines,
+    ...next,
+    ...(more > 0 ? [`   and ${formatCount(more, 'more step')}`] : []),
+    truncateLine(`   ${formatTimeProgress(tracker, wallMs)}`, columns),
+  ];
+}
+
+export interface WallTimes {
+  /** since the start */
+  readonly elapsedMs: number;
+  /** since ready; null: it is not */
+  readonly sinceReadyMs: number | null;
+}
+
+/** '5m21s of about 7m30s; 0m10s elapsed, about 0m08s left' */
+export function formatTimeProgress(
+  tracker: RunTracker,
+  { elapsedMs, sinceReadyMs: sinceReady }: WallTimes,
+): string {
+  const { nowNs, estimatedNs, isReady } = tracker;
+  if (tracker.isHeld) return 'paused; the lab is still running';
+  if (!isReady) return `${tracker.phase}; ${formatClockDuration(elapsedMs)} elapsed`;
+  const left = estimatedNs - nowNs;
+  const isKnown = sinceReady !== null && nowNs > 0 && left > 0;
+  const remaining = isKnown
+    ? `, about ${formatClockDuration((sinceReady / nowNs) * left)} left`
+    : '';
+  return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedNs / 1e6)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+}
+
+function padStepName({ steps }: RunTracker, name: string): string {
+  const names = [...steps.map((step) => step.name), 'recovery'];
+  const width = Math.min(MAX_NAME_WIDTH, Math.max(...names.map((stepName) => stepName.length)));
+  return name.padEnd(width);
+}
+
+/** Texts that fit beside each other, and how many more there are. */
+function appendWhileFitting(head: string, texts: readonly string[], columns: number): string {
+  let line = head;
+  for (const [i, text] of texts.entries()) {
+    const left = texts.length - i - 1;
+    const longer = `${line}${i === 0 ? '  ' : '; '}${text}`;
+    const available = columns - (left > 0 ? `; ${formatCount(left, 'more signal')}`.length : 0);
+    if (longer.length > available && i > 0)
+      return `${line}; ${formatCount(left + 1, 'more signal')}`;
+    line = longer;
+  }
+  return line;
+}
+
+/** '0m31s', '4m00s', '1h05m' */
+export function formatClockDuration(ms: number): string {
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  const pad = (n: number): string => String(n).padStart(2, '0');
+  if (seconds >= 3600)
+    return `${String(Math.floor(seconds / 3600))}h${pad(Math.floor(seconds / 60) % 60)}m`;
+  return `${String(Math.floor(seconds / 60))}m${pad(seconds % 60)}s`;
+}

@@ -1,0 +1,25 @@
+import type { EngineMessage } from '../../../events/engine-message.ts';
+
+/** Says why a lab is held, how to enter it and how to go on. */
+export function formatHoldMessage({
+  cause,
+  lab,
+  why,
+  on = '',
+}: Extract<EngineMessage, { type: 'lab-open' }>): string {
+  const shell = `   To enter a node from another terminal: chaos lab shell NODE --lab ${lab}${on}`;
+  const lines =
+    cause === 'pause'
+      ? [
+          `${why}: press Enter to continue`,
+          shell,
+          '   The run cannot pass if it is paused after the first step has started, or if you open a shell or run a command.',
+        ]
+      : [
+          why,
+          '   The lab is still up.',
+          shell,
+          `   To stop the lab: Enter, Ctrl-C, or chaos lab down ${lab}`,
+        ];
+  return lines.join('\n');
+}

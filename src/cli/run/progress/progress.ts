@@ -1,0 +1,157 @@
+import type { EngineMessage } from '../../../events/engine-message.ts';
+import type { RunFile } from '../../../events/run-file.ts';
+import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
+import { formatElapsedMs } from '../../format-time.ts';
+import type { Io } from '../../io.ts';
+import { describeEvent } from './describe-event.ts';
+import { formatHoldMessage } from './hold-message.ts';
+import { formatIntroduction } from './introduction.ts';
+import { RunTracker } from './run-tracker.ts';
+import { openScreen, type Screen } from './screen.ts';
+import {
+  formatFinishedStep,
+  formatClockDuration,
+  formatRunHeader,
+  formatTimeProgress,
+  formatLiveLines,
+  type WallTimes,
+} from './format-progress.ts';
+import { createVerboseProgress, type ProgressView } from './verbose-progress.ts';
+
+const HEARTBEAT_MS = 30_000;
+const REDRAW_MS = 250;
+
+export interface ProgressOptions {
+  readonly quiet: boolean;
+  readonly verbose: boolean;
+}
+
+/** What a person sees of a run while it goes on. */
+export async function startProgress(
+  run: RunFile,
+  io: Io,
+  { quiet, verbose }: ProgressOptions,
+  nowMs: () => number = () => performance.now(),
+): Promise<RunProgress> {
+  const enter = waitForEnter(run);
+  if (quiet) {
+    const message = (engineMessage: EngineMessage): void => {
+      if (engineMessage.type === 'lab-open') io.err(`${formatHoldMessage(engineMessage)}\n`);
+    };
+    return { ...silentProgress, ...enter, message };
+  }
+  const screen = await openScreen(io);
+  if (verbose) screen.print(formatIntroduction(run));
+  else screen.print(`${formatRunHeader(run).join('\n')}\n`);
+  const view = verbose ? createVerboseProgress(screen) : createStepProgress(run, screen, nowMs);
+  return {
+    ...view,
+    offerResume: enter.offerResume,
+    [Symbol.dispose]() {
+      enter[Symbol.dispose]();
+      view[Symbol.dispose]();
+      screen[Symbol.dispose]();
+    },
+  };
+}
+
+/** A line on standard input ends a hold. Lines that are typed before the hold are discarded. */
+function waitForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & Disposable {
+  const input = process.stdin;
+  if (!input.isTTY) {
+    // A replay of a paused run goes on at once. A kept lab waits for a signal or for `chaos lab down`.
+    const offerResume = pauseAt === null ? () => () => undefined : silentProgress.offerResume;
+    return { offerResume, [Symbol.dispose]: () => undefined };
+  }
+  let resumeRun: (() => void) | undefined;
+  const onEnter = (): void => resumeRun?.();
+  input.on('data', onEnter).resume();
+  input.unref();
+  return {
+    offerResume(resume) {
+      resumeRun = resume;
+      return () => (resumeRun = undefined);
+    },
+    [Symbol.dispose]() {
+      input.off('data', onEnter);
+      input.pause();
+    },
+  };
+}
+
+/** A line for each step as it ends; in a terminal what goes on below them, elsewhere a sign of life now and then. */
+function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): ProgressView {
+  const tracker = new RunTracker(run.plan);
+  const getWallTimes = createWallClock(tracker, nowMs);
+  const draw = (): void => screen.draw(formatLiveLines(tracker, getWallTimes(), screen.columns));
+  const timer = screen.isLive
+    ? setInterval(draw, REDRAW_MS)
+    : setInterval(
+        () => screen.print(`   ... ${formatTimeProgress(tracker, getWallTimes())}`),
+        HEARTBEAT_MS,
+      );
+  timer.unref();
+  const print = (line: string): void => {
+    screen.print(line);
+    if (!screen.isLive) timer.refresh();
+  };
+  const printFinishedSteps = (all = false): void => {
+    for (const step of tracker.takeFinishedSteps(all))
+      print(formatFinishedStep(tracker, step, screen.columns));
+  };
+  return {
+    message(message) {
+      const wasReady = tracker.isReady;
+      tracker.update(message);
+      if (tracker.isReady && !wasReady)
+        print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)}`);
+      const urgent = formatUrgentMessage(message);
+      if (message.type === 'lab-open') printFinishedSteps(message.cause === 'end');
+      if (urgent !== undefined) print(`!  ${urgent}`);
+      printFinishedSteps(message.type === 'event' && message.event.type === 'run-ended');
+    },
+    print,
+    [Symbol.dispose]() {
+      clearInterval(timer);
+      printFinishedSteps(true);
+      // what comes next is the answer
+      screen.draw([]);
+      screen.print('');
+    },
+  };
+}
+
+function createWallClock(tracker: RunTracker, nowMs: () => number): () => WallTimes {
+  const started = nowMs();
+  let ready: number | null = null;
+  return () => {
+    const now = nowMs();
+    if (tracker.isReady) ready ??= now;
+    return { elapsedMs: now - started, sinceReadyMs: ready === null ? null : now - ready };
+  };
+}
+
+/** What nobody should have to find in the report: it changes what the run is, or asks for something. */
+export function formatUrgentMessage(message: EngineMessage): string | undefined {
+  if (message.type === 'lab-open') return formatHoldMessage(message);
+  if (message.type === 'stood-still') {
+    // below a second it is in the verdict if it matters
+    return message.ms < 1000 ? undefined : `the engine stalled for ${formatElapsedMs(message.ms)}`;
+  }
+  if (message.type !== 'event') return undefined;
+  const { event } = message;
+  switch (event.type) {
+    case 'guard':
+    case 'storm-aborted':
+    case 'program-exited':
+    case 'not-back':
+    case 'not-undone':
+      return describeEvent(event);
+    case 'act':
+      return event.rc === event.expected ? undefined : describeEvent(event)?.trim();
+    case 'node-fault':
+      return event.problems.length === 0 ? undefined : describeEvent(event)?.trim();
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,92 @@
+import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
+import type { Io } from '../../io.ts';
+
+/** Where it is shown how runs go on: lines that stay, and in a terminal a few below them that are drawn anew. */
+export interface Screen extends Disposable {
+  /** somebody watches: `draw` does something */
+  readonly isLive: boolean;
+  /** what a line may be long */
+  readonly columns: number;
+  print(text: string): void;
+  draw(lines: readonly string[]): void;
+}
+
+const DEFAULT_COLUMNS = 80;
+
+export async function openScreen(io: Io): Promise<Screen> {
+  const live = io.errIsTty && io.env['CI'] === undefined && io.env['TERM'] !== 'dumb';
+  return live ? await createLiveScreen(io) : createPlainScreen(io);
+}
+
+function createPlainScreen(io: Io): Screen {
+  return {
+    isLive: false,
+    columns: DEFAULT_COLUMNS,
+    print: (text) => io.err(`${text}\n`),
+    draw: () => undefined,
+    [Symbol.dispose]: () => undefined,
+  };
+}
+
+async function createLiveScreen(io: Io): Promise<Screen> {
+  const { createLogUpdate } = await import('log-update');
+  const terminal = io.terminal ?? process.stderr;
+  const block = createLogUpdate(terminal, { showCursor: true });
+  let drawn: readonly string[] = [];
+  const columns = (): number => (terminal.columns > 0 ? terminal.columns : DEFAULT_COLUMNS);
+  /** A terminal that became narrower has made several lines of one: as many above the block are still there. */
+  const clear = (): void => {
+    const rows = drawn.map((line) => Math.max(1, Math.ceil(line.length / columns())));
+    block.clear();
+    const extraRows = rows.reduce((sum, rowCount) => sum + rowCount - 1, 0);
+    if (extraRows > 0) terminal.write('\u001b[1A\u001b[2K'.repeat(extraRows));
+    drawn = [];
+  };
+  const draw = (lines: readonly string[]): void => {
+    if (drawn.some((line) => line.length > columns())) clear();
+    if (lines.length === 0) {
+      clear();
+      return;
+    }
+    // no line may wrap, nor the block be higher than the terminal
+    const maxRows = terminal.rows > 1 ? terminal.rows - 1 : 1;
+    drawn = lines
+      .slice(-maxRows)
+      .map((line) => truncateLine(replaceControlCharacters(line), columns() - 1));
+    block(drawn.join('\n'));
+  };
+  return {
+    isLive: true,
+    get columns() {
+      return columns();
+    },
+    print(text) {
+      const liveBlock = drawn;
+      clear();
+      io.err(`${text}\n`);
+      draw(liveBlock);
+    },
+    draw,
+    [Symbol.dispose]: clear,
+  };
+}
+
+/** A line that is too long ends with a whole word and '…'. */
+export function truncateLine(line: string, columns: number): string {
+  if (line.length <= columns) return line;
+  const cut = line.slice(0, Math.max(0, columns - 1));
+  const end = cut.lastIndexOf(' ');
+  return `${(end * 2 > columns ? cut.slice(0, end) : cut).trimEnd()}…`;
+}
+
+/** The same streams, for whoever writes while something is drawn. */
+export function createScreenIo(screen: Screen, io: Io): Io {
+  return {
+    ...{ out: io.out, outIsTty: io.outIsTty, errIsTty: io.errIsTty, env: io.env },
+    ...(io.raw !== undefined && { raw: io.raw }),
+    err: (text) => screen.print(text.replace(/\n$/u, '')),
+    get cwd() {
+      return io.cwd;
+    },
+  };
+}

@@ -1,0 +1,102 @@
+import type { RunEvent } from '../../../events/events.ts';
+import type { SignalValue } from '../../../scenario/expression/ast.ts';
+import { formatNs } from '../../../check/format.ts';
+
+type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
+
+interface DisplayedValue {
+  readonly value: SignalValue;
+  readonly shown: string;
+}
+
+interface UnusualPeriod extends DisplayedValue {
+  readonly fromNs: number;
+  toNs: number;
+}
+
+/** What signals are when all is well (at ready), and when each of them was something else. */
+export class UnusualSignals {
+  readonly #paths: readonly string[];
+  readonly #now = new Map<string, DisplayedValue>();
+  readonly #baseline = new Map<string, DisplayedValue>();
+  readonly #periods = new Map<string, UnusualPeriod[]>();
+
+  /** @param paths the first ones are told first */
+  constructor(paths: readonly string[]) {
+    this.#paths = paths;
+  }
+
+  recordChange({ signal, value, since, t }: SignalEvent, shown: string = String(value)): void {
+    const atNs = since ?? t;
+    const last = this.#periods.get(signal)?.at(-1);
+    if (last?.toNs === Infinity) last.toNs = atNs;
+    this.#now.set(signal, { value, shown });
+    const baseline = this.#baseline.get(signal);
+    if (baseline === undefined || value === null || value === baseline.value) return;
+    const periods = this.#periods.get(signal) ?? [];
+    periods.push({ value, shown, fromNs: atNs, toNs: Infinity });
+    this.#periods.set(signal, periods);
+  }
+
+  /** What holds now is how it should be. */
+  ready(): void {
+    for (const [path, value] of this.#now)
+      if (value.value !== null) this.#baseline.set(path, value);
+  }
+
+  value(path: string): SignalValue {
+    return this.#now.get(path)?.value ?? null;
+  }
+
+  /** 'gw.masters = 2', 'ping-b.ok = false': what is not as usual */
+  now(): readonly string[] {
+    return this.#paths.flatMap((path) => {
+      const [value, baseline] = [this.#now.get(path), this.#baseline.get(path)];
+      if (value === undefined || baseline === undefined) return [];
+      if (value.value === null || value.value === baseline.value) return [];
+      return [formatState(path, [value])];
+    });
+  }
+
+  /** 'gw.masters = 2 for 1.9 s in 5 episodes' */
+  describePeriod(fromNs: number, toNs: number): readonly string[] {
+    return this.#paths.flatMap((path) => {
+      const periods = (this.#periods.get(path) ?? []).filter(
+        (period) => period.fromNs < toNs && period.toNs > fromNs,
+      );
+      if (periods.length === 0) return [];
+      const totalNs = periods.reduce((sum, period) => {
+        return sum + Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs);
+      }, 0);
+      const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
+      const times = episodes === 1 ? '' : ` in ${String(episodes)} episodes`;
+      return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${times}`];
+    });
+  }
+
+  /** Nobody asks for what was over by then. */
+  discardBefore(beforeNs: number): void {
+    for (const [path, periods] of this.#periods) {
+      const kept = periods.filter(({ toNs }) => toNs > beforeNs);
+      if (kept.length < periods.length) this.#periods.set(path, kept);
+    }
+  }
+}
+
+/** As an expression would say it; of a number that had several values the least and the most. */
+function formatState(path: string, values: readonly DisplayedValue[]): string {
+  const [first] = values;
+  if (first === undefined) return path;
+  if (typeof first.value === 'boolean') return `${path} = ${String(first.value)}`;
+  const shown = new Set(values.map((item) => item.shown));
+  if (shown.size === 1) return `${path} = ${first.shown}`;
+  if (typeof first.value !== 'number') return `${path} = ${[...shown].slice(0, 3).join(', ')}`;
+  const sorted = [...values].sort((a, b) => Number(a.value) - Number(b.value));
+  return `${path} = ${sorted[0]?.shown ?? ''} to ${sorted.at(-1)?.shown ?? ''}`;
+}
+
+/** To two digits or so: reports have exact figures, with how exactly they are known. */
+function roundDuration(ns: number): number {
+  const unit = ns >= 10e9 ? 1e9 : ns >= 1e9 ? 1e8 : 1e6;
+  return Math.max(unit, Math.round(ns / unit) * unit);
+}

@@ -1,0 +1,120 @@
+import type { EngineMessage } from '../../../events/engine-message.ts';
+import { formatElapsedMs, formatLabTimestamp } from '../../format-time.ts';
+import { describeEvent } from './describe-event.ts';
+import { formatHoldMessage } from './hold-message.ts';
+import type { RunProgress } from '../../../runner/caller.ts';
+import { SignalThrottle } from './signal-throttle.ts';
+import type { Screen } from './screen.ts';
+
+const HEARTBEAT_MS = 10_000;
+const REDRAW_MS = 250;
+
+export type ProgressView = Omit<RunProgress, 'offerResume'>;
+
+/** What changes the status line. */
+interface StatusLineState {
+  labMs: number | null;
+  phase: string;
+  readonly activeSteps: Set<string>;
+  readonly throttle: SignalThrottle;
+}
+
+/** Every transition as a line, with its times; in a terminal a status line below them. */
+export function createVerboseProgress(screen: Screen): ProgressView {
+  const started = performance.now();
+  const elapsed = (): string => formatElapsedMs(performance.now() - started);
+  const status = newStatus();
+  const draw = (): void => screen.draw([`  ${formatStatus(status, elapsed())}`]);
+  const timer = screen.isLive
+    ? setInterval(draw, REDRAW_MS)
+    : setInterval(() => screen.print(`  ... ${formatStatus(status, elapsed())}`), HEARTBEAT_MS);
+  timer.unref();
+  return {
+    message(message) {
+      const lines = formatMessage(status, message, elapsed());
+      for (const line of lines) screen.print(line);
+      if (lines.length > 0 && !screen.isLive) timer.refresh();
+    },
+    print: (text) => screen.print(text),
+    [Symbol.dispose]: () => clearInterval(timer),
+  };
+}
+
+function newStatus(): StatusLineState {
+  return {
+    labMs: null,
+    phase: 'starting',
+    activeSteps: new Set(),
+    throttle: new SignalThrottle(),
+  };
+}
+
+function applyMessage(status: StatusLineState, message: EngineMessage): string | undefined {
+  switch (message.type) {
+    case 'beat':
+      status.labMs = message.labMs;
+      return undefined;
+    case 'progress':
+      status.phase = message.text;
+      return message.text;
+    case 'stood-still':
+      // below a second it is in the verdict if it matters
+      return message.ms < 1000
+        ? undefined
+        : `the engine stalled for ${formatElapsedMs(message.ms)}`;
+    case 'lab-open':
+      return formatHoldMessage(message);
+    case 'lab-closed':
+    case 'held':
+    case 'late':
+    case 'log-failed':
+    case 'done':
+    case 'talk':
+    case 'heard':
+      return undefined;
+    case 'event': {
+      const { event } = message;
+      status.labMs = event.t / 1e6;
+      if (event.type === 'phase') status.phase = event.phase;
+      if (event.type === 'ready') status.phase = 'ready';
+      if (event.type === 'edge' && event.edge === 'start') status.activeSteps.add(event.step);
+      if (event.type === 'edge' && event.edge === 'end') status.activeSteps.delete(event.step);
+      return describeEvent(event, message.shown);
+    }
+    default:
+      return message satisfies never;
+  }
+}
+
+/** What a message is worth: nothing, a line, or several where signals were summed up before. */
+function formatMessage(
+  status: StatusLineState,
+  message: EngineMessage,
+  elapsed: string,
+): readonly string[] {
+  const text = applyMessage(status, message);
+  const { throttle } = status;
+  const event = message.type === 'event' ? message.event : undefined;
+  const isSuppressed =
+    event?.type === 'signal' && text !== undefined && throttle.suppress(event, text);
+  // whoever reads that a step begins or ends sees what was there before
+  const isBoundary =
+    event?.type === 'run-ended' ||
+    (event?.type === 'edge' && (event.edge === 'start' || event.edge === 'end'));
+  const nowNs = isBoundary ? undefined : (status.labMs ?? -Infinity) * 1e6;
+  const messageLines = text === undefined || isSuppressed ? [] : [text];
+  return [...throttle.takeSummaries(nowNs), ...messageLines].map(
+    (line) => formatPrefix(status, message, elapsed) + line,
+  );
+}
+
+function formatPrefix(status: StatusLineState, message: EngineMessage, elapsed: string): string {
+  const labMs = message.type === 'event' ? message.event.t / 1e6 : status.labMs;
+  return `  ${(labMs === null ? '' : formatLabTimestamp(labMs)).padStart(11)}  ${elapsed.padStart(10)}  `;
+}
+
+function formatStatus(status: StatusLineState, elapsed: string): string {
+  const steps = [...status.activeSteps].join(', ');
+  const lab = status.labMs === null ? '' : `lab time ${formatLabTimestamp(status.labMs)}, `;
+  return `${lab}elapsed ${elapsed}: ${status.phase}${steps === '' ? '' : ` (${steps})`}`;
+}

@@ -1,0 +1,115 @@
+import { join } from 'node:path';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { RunSet } from '../history/gate.ts';
+import { selectLatestResults, withoutReplays } from '../history/latest-results.ts';
+import { groupIntoBatches, type RunBatch } from '../history/batches.ts';
+import { exists } from '../linux/fs/read-or-default.ts';
+import { HISTORY_FILE } from '../runner/history-file.ts';
+import { findHistory, type FoundHistory } from '../runner/read-history.ts';
+
+/**
+ * `reports`: all runs in it. `reports@last`, `reports@previous`, `reports@2026-12-20`: those of a night.
+ * `reports@earlier`: of all nights but the last. A night in which nothing could run is a night too.
+ * @throws ChaosError 'not-found', 'usage'
+ */
+export function selectRuns(text: string): RunSet {
+  const { directory, night: batch } = parseRunSelector(text);
+  const history = findHistory(directory);
+  const { notRun = [] } = history.data;
+  const runs = withoutReplays(history.data.runs);
+  const batches = groupIntoBatches(runs, notRun);
+  if (batches.length === 0) {
+    throw new ChaosError('usage', `there are no runs in ${directory}`, {
+      hint: 'give a run directory, or a directory of runs',
+    });
+  }
+  const selected = batch === undefined ? batches : selectBatches(batches, batch);
+  if (selected.length === 0) throw missingBatchError(directory, batch ?? '', batches);
+  const commands = new Set(selected.flatMap((entry) => entry.commands));
+  // A plain directory means the runs that are in it, so the history of runs that later ones replaced is left out.
+  const replaced = new Set(
+    history.lines.flatMap(({ run, isKept }) =>
+      run.isGone === true && isKept !== true ? [run] : [],
+    ),
+  );
+  const isSelected = ({ invokedAt }: { invokedAt: string }): boolean => commands.has(invokedAt);
+  const selectedRuns = runs.filter(
+    (run) => isSelected(run) && (batch !== undefined || !replaced.has(run)),
+  );
+  const newest = selected.at(-1) === batches.at(-1) ? batches.at(-1) : undefined;
+  return {
+    runs: selectedRuns,
+    notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
+    unreadable: newest === undefined ? [] : findUnreadable(directory, history, newest),
+  };
+}
+
+function missingBatchError(
+  directory: string,
+  name: string,
+  batches: readonly RunBatch[],
+): ChaosError {
+  if (name === 'previous' || name === 'earlier') {
+    return new ChaosError(
+      'usage',
+      `${directory} has only one batch, so there is no earlier batch to compare with`,
+      {
+        hint: 'commands less than an hour apart form one batch, unless they repeat a run; to compare runs of one batch, give their run directories',
+      },
+    );
+  }
+  const starts = batches.slice(-5).map(({ at }) => at);
+  const minutes = starts.map((at) => at.slice(0, 16));
+  const times =
+    new Set(minutes).size === minutes.length ? minutes : starts.map((at) => at.slice(0, 19));
+  const names = new Set(['last', ...(batches.length > 1 ? ['previous', 'earlier'] : []), ...times]);
+  return new ChaosError('usage', `${directory} has no batch '${name}'`, {
+    hint: `after the @, use one of ${[...names].join(', ')}`,
+  });
+}
+
+/** The damaged records that may belong to the newest night, or be a newer one. */
+function findUnreadable(
+  directory: string,
+  history: FoundHistory,
+  newest: RunBatch,
+): readonly string[] {
+  const lines = history.written.unreadable
+    .filter(({ next }) => next === undefined || newest.commands.includes(next))
+    .map(({ line }) => `${join(directory, HISTORY_FILE)}:${String(line)}`);
+  const [line] = lines;
+  const more = lines.length > 1 ? ` (and ${String(lines.length - 1)} more lines)` : '';
+  return [
+    ...(line === undefined
+      ? []
+      : [`${line}${more} is damaged or was written by a newer version, so a run may be missing`]),
+    ...history.unreadable.map(
+      (relativePath) => `${join(directory, relativePath)} has no readable report.json or run.json`,
+    ),
+  ];
+}
+
+/** A directory may have an @ in its name. */
+export function parseRunSelector(text: string): {
+  readonly directory: string;
+  readonly night?: string;
+} {
+  const [, directory, batch] = /^(.+)@([^@/]+)$/s.exec(text) ?? [];
+  return directory === undefined || batch === undefined || exists(text)
+    ? { directory: text }
+    : { directory, night: batch };
+}
+
+function selectBatches(batches: readonly RunBatch[], name: string): readonly RunBatch[] {
+  if (name === 'last') return batches.slice(-1);
+  if (name === 'previous') return batches.slice(-2, -1);
+  if (name === 'earlier') return batches.slice(0, -1);
+  return /^\d{4}-/.test(name) ? batches.filter(({ at }) => at.startsWith(name)) : [];
+}
+
+/** '10%' -> 0.1 */
+export function parseTolerance(text: string): number {
+  const [, percent] = /^(\d+(?:\.\d+)?)\s*%$/.exec(text.trim()) ?? [];
+  if (percent !== undefined) return Number(percent) / 100;
+  throw new ChaosError('usage', `--tolerance: expected a percentage such as 10%, not '${text}'`);
+}

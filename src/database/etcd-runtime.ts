@@ -1,0 +1,170 @@
+import { Agent, request, type IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import { z } from 'zod';
+import type { DatabaseAdapter, DatabaseSession } from './database.ts';
+
+/**
+ * Codes of gRPC by which etcd says that it has not even tried. Others come for proposals that may still be applied, such as
+ * UNAVAILABLE (14), or have been: a write that fills the quota is stored, and told RESOURCE_EXHAUSTED (8).
+ */
+const NOT_APPLIED_CODES: Readonly<Record<number, string>> = {
+  3: 'INVALID_ARGUMENT',
+  5: 'NOT_FOUND',
+  7: 'PERMISSION_DENIED',
+  9: 'FAILED_PRECONDITION',
+  12: 'UNIMPLEMENTED',
+  16: 'UNAUTHENTICATED',
+};
+
+export class EtcdError extends Error {
+  readonly code: number;
+
+  constructor(code: number, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** Of rpc.proto as the gateway writes it: bytes are base64, 64-bit numbers are text, and what is empty is left out. */
+const revisionSchema = z.string().regex(/^\d+$/).transform(Number);
+const putResponseSchema = z.object({ header: z.object({ revision: revisionSchema }) });
+const rangeResponseSchema = z.object({
+  kvs: z
+    .array(
+      z.object({
+        key: z.string(),
+        value: z.string().default(''),
+        version: z.string(),
+        mod_revision: revisionSchema,
+      }),
+    )
+    .default([]),
+});
+const errorResponseSchema = z.object({ code: z.int(), message: z.string().default('') });
+
+export const etcdAdapter: DatabaseAdapter = {
+  open: (socket, ledger) => Promise.resolve(new EtcdSession(socket, ledger)),
+  classifyError(error) {
+    if (!(error instanceof EtcdError)) return undefined;
+    const codeName = NOT_APPLIED_CODES[error.code];
+    return codeName === undefined
+      ? { told: 'unknown', problem: `gRPC ${String(error.code)}` }
+      : { told: 'failed', problem: codeName };
+  },
+};
+
+/** A record is a key; written again it is a key of version 2. */
+class EtcdSession implements DatabaseSession {
+  readonly #agent: Agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  readonly #prefix: string;
+  #lastRevision = 0;
+
+  constructor(socket: Socket, ledger: string) {
+    this.#prefix = `chaos/${ledger}`;
+    this.#agent.createConnection = () => socket;
+  }
+
+  async append({ client, record }: { client: string; record: number }): Promise<void> {
+    await this.#put(`${this.#prefix}/records/${client}/${String(record)}`, String(record));
+  }
+
+  async write(register: string, value: string): Promise<void> {
+    const response = await this.#put(`${this.#prefix}/registers/${register}`, value);
+    // The store's revision after a put is the `mod_revision` of the key.
+    this.#lastRevision = putResponseSchema.parse(response).header.revision;
+  }
+
+  async read(register: string): Promise<string | null> {
+    const key = toBase64(`${this.#prefix}/registers/${register}`);
+    const { kvs } = rangeResponseSchema.parse(await this.#post('range', { key }));
+    const [found] = kvs;
+    this.#lastRevision = found?.mod_revision ?? 0;
+    return found === undefined ? null : fromBase64(found.value);
+  }
+
+  lastRevision(): number {
+    return this.#lastRevision;
+  }
+
+  /** `serializable`: what this member has itself, without asking the others. */
+  async records(): ReturnType<DatabaseSession['records']> {
+    const prefix = `${this.#prefix}/records/`;
+    const { kvs } = rangeResponseSchema.parse(
+      await this.#post('range', {
+        key: toBase64(prefix),
+        // the key after all that begin with the prefix: '0' comes after '/'
+        range_end: toBase64(`${this.#prefix}/records0`),
+        serializable: true,
+        keys_only: true,
+        sort_order: 'ASCEND',
+        sort_target: 'CREATE',
+      }),
+    );
+    return kvs.flatMap(({ key, version }) => {
+      const [client = '', record] = fromBase64(key).slice(prefix.length).split('/');
+      return Array.from({ length: Number(version) }, () => ({ client, record: Number(record) }));
+    });
+  }
+
+  async removeData(): Promise<void> {
+    // all keys that begin with the prefix and a slash: '0' comes after it
+    const [key, end] = [`${this.#prefix}/`, `${this.#prefix}0`];
+    await this.#post('deleterange', { key: toBase64(key), range_end: toBase64(end) });
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #put(key: string, value: string): Promise<unknown> {
+    return this.#post('put', { key: toBase64(key), value: toBase64(value) });
+  }
+
+  #post(method: string, body: object): Promise<unknown> {
+    const text = JSON.stringify(body);
+    return new Promise((resolve, reject) => {
+      const httpRequest = request({
+        agent: this.#agent,
+        method: 'POST',
+        path: `/v3/kv/${method}`,
+        headers: {
+          host: 'etcd',
+          'content-type': 'application/json',
+          'content-length': Buffer.byteLength(text),
+        },
+      });
+      httpRequest.once('error', reject);
+      httpRequest.once('response', (response) => {
+        readResponse(response).then(resolve, reject);
+      });
+      httpRequest.end(text);
+    });
+  }
+}
+
+async function readResponse(response: IncomingMessage): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk);
+  const text = Buffer.concat(chunks).toString('utf8');
+  if (response.statusCode === 200) return JSON.parse(text) as unknown;
+  const errorBody = errorResponseSchema.safeParse(tryParseJson(text));
+  // no code of etcd's: something between has answered
+  if (!errorBody.success) throw new Error(`HTTP ${String(response.statusCode)}`);
+  throw new EtcdError(errorBody.data.code, errorBody.data.message);
+}
+
+function tryParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return undefined;
+  }
+}
+
+function toBase64(text: string): string {
+  return Buffer.from(text).toString('base64');
+}
+
+function fromBase64(encoded: string): string {
+  return Buffer.from(encoded, 'base64').toString('utf8');
+}

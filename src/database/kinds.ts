@@ -1,0 +1,27 @@
+import type { DatabaseKind } from './database.ts';
+
+/** Every store that the probe `ledger` writes to. */
+
+export const etcd: DatabaseKind = {
+  about: 'etcd, through the HTTP gateway of the v3 API',
+  port: 2379,
+  load: async () => (await import('./etcd-runtime.ts')).etcdAdapter,
+};
+
+export const mariadb: DatabaseKind = {
+  about: 'MariaDB or MySQL, as the user root',
+  port: 3306,
+  load: async () => (await import('./mariadb-runtime.ts')).mariadbAdapter,
+};
+
+export const postgres: DatabaseKind = {
+  about: 'PostgreSQL, as the user postgres',
+  port: 5432,
+  load: async () => (await import('./postgres-runtime.ts')).postgresAdapter,
+};
+
+export const redis: DatabaseKind = {
+  about: 'Redis, without a password',
+  port: 6379,
+  load: async () => (await import('./redis-runtime.ts')).redisAdapter,
+};

@@ -1,0 +1,145 @@
+import type { Socket } from 'node:net';
+import pg from 'pg';
+import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.ts';
+
+/**
+ * SQLSTATEs after which the statement may be committed all the same. Every other error ended its transaction. A server that
+ * shuts down gives up waiting for its standbys, with what it has committed.
+ */
+const MAYBE_COMMITTED_CODES = ['40003', '57P01', '57P02'];
+const CONNECTION_EXCEPTION = /^08/;
+const UNDEFINED_TABLE = '42P01';
+/** somebody else makes the tables at this moment */
+const CONCURRENT_CREATE_CODES = ['23505', '42P07', '42710'];
+
+const CREATE_TABLES = `
+  create table if not exists chaos_records
+    (place bigserial, ledger text, client text, record int);
+  create table if not exists chaos_registers
+    (ledger text, name text, value text, primary key (ledger, name))`;
+
+const DROP_IF_EMPTY = `
+  do $$ begin
+    lock table chaos_records, chaos_registers in access exclusive mode;
+    if not exists (select from chaos_records) and not exists (select from chaos_registers) then
+      drop table chaos_records, chaos_registers;
+    end if;
+  end $$`;
+
+export const postgresAdapter: DatabaseAdapter = {
+  async open(socket, ledger) {
+    const client = new pg.Client({
+      stream: () => stubConnect(socket),
+      host: 'postgres',
+      user: 'postgres',
+      database: 'postgres',
+      application_name: 'chaos',
+    });
+    // whoever waits for an answer is told as well
+    client.on('error', () => undefined);
+    await client.connect();
+    return new PostgresLedgerSession(client, ledger);
+  },
+  classifyError(error) {
+    if (!(error instanceof pg.DatabaseError) || error.code === undefined) return undefined;
+    const { code } = error;
+    const mayBeCommitted = MAYBE_COMMITTED_CODES.includes(code) || CONNECTION_EXCEPTION.test(code);
+    return { told: mayBeCommitted ? 'unknown' : 'failed', problem: `SQLSTATE ${code}` };
+  },
+};
+
+/** The library connects whatever it is given. */
+function stubConnect(socket: Socket): Socket {
+  socket.connect = () => {
+    process.nextTick(() => socket.emit('connect'));
+    return socket;
+  };
+  return socket;
+}
+
+class PostgresLedgerSession implements DatabaseSession {
+  readonly #client: pg.Client;
+  readonly #ledger: string;
+
+  constructor(client: pg.Client, ledger: string) {
+    this.#client = client;
+    this.#ledger = ledger;
+  }
+
+  async append({ client, record }: StoredRecord): Promise<void> {
+    const sql = 'insert into chaos_records (ledger, client, record) values ($1, $2, $3)';
+    await this.#executeWrite(sql, [client, record]);
+  }
+
+  async write(register: string, value: string): Promise<void> {
+    await this.#executeWrite(
+      `insert into chaos_registers values ($1, $2, $3)
+       on conflict (ledger, name) do update set value = excluded.value`,
+      [register, value],
+    );
+  }
+
+  async read(register: string): Promise<string | null> {
+    const sql = 'select value from chaos_registers where ledger = $1 and name = $2';
+    const [row] = await this.#queryRows<{ readonly value: string }>(sql, [register]);
+    return row?.value ?? null;
+  }
+
+  async records(): Promise<readonly StoredRecord[]> {
+    return this.#queryRows<StoredRecord>(
+      'select client, record from chaos_records where ledger = $1 order by place',
+      [],
+    );
+  }
+
+  async removeData(): Promise<void> {
+    await this.#queryRows('delete from chaos_records where ledger = $1', []);
+    await this.#queryRows('delete from chaos_registers where ledger = $1', []);
+    try {
+      await this.#client.query(DROP_IF_EMPTY);
+    } catch (error) {
+      if (getSqlState(error) !== UNDEFINED_TABLE) throw error;
+    }
+  }
+
+  close(): void {
+    void this.#client.end().catch(() => undefined);
+  }
+
+  /** The first write of all makes the tables. */
+  async #executeWrite(sql: string, values: readonly unknown[]): Promise<void> {
+    const parameters = [this.#ledger, ...values];
+    try {
+      await this.#client.query(sql, parameters);
+    } catch (error) {
+      if (getSqlState(error) !== UNDEFINED_TABLE) throw error;
+      await this.#createTables();
+      await this.#client.query(sql, parameters);
+    }
+  }
+
+  async #createTables(): Promise<void> {
+    try {
+      await this.#client.query(CREATE_TABLES);
+    } catch (error) {
+      if (!CONCURRENT_CREATE_CODES.includes(getSqlState(error) ?? '')) throw error;
+    }
+  }
+
+  /** Where there is no table, nothing was ever written. */
+  async #queryRows<Row extends pg.QueryResultRow>(
+    sql: string,
+    values: readonly unknown[],
+  ): Promise<readonly Row[]> {
+    try {
+      return (await this.#client.query<Row>(sql, [this.#ledger, ...values])).rows;
+    } catch (error) {
+      if (getSqlState(error) === UNDEFINED_TABLE) return [];
+      throw error;
+    }
+  }
+}
+
+function getSqlState(error: unknown): string | undefined {
+  return error instanceof pg.DatabaseError ? error.code : undefined;
+}

@@ -1,0 +1,68 @@
+import { AbstractConnector, Redis, ReplyError } from 'ioredis';
+import type { DatabaseAdapter, DatabaseSession } from './database.ts';
+
+/** The first word of an error is its code. A server that answers with an error has not done what it was asked, but for these. */
+const MAYBE_APPLIED_CODES = ['UNBLOCKED'];
+
+export const redisAdapter: DatabaseAdapter = {
+  async open(socket, ledger) {
+    /** A new one would go another way than the client's node. */
+    class ExistingSocketConnector extends AbstractConnector {
+      constructor() {
+        super(0);
+      }
+      connect(): Promise<typeof socket> {
+        this.stream = socket;
+        return Promise.resolve(socket);
+      }
+    }
+    const client = new Redis({
+      Connector: ExistingSocketConnector,
+      lazyConnect: true,
+      protocol: 2,
+      enableReadyCheck: false,
+      enableOfflineQueue: false,
+      disableClientInfo: true,
+      maxRetriesPerRequest: 0,
+      retryStrategy: () => null,
+    });
+    // whoever waits for an answer is told as well
+    client.on('error', () => undefined);
+    await client.connect();
+    return createSession(client, `chaos:${ledger}`);
+  },
+  classifyError(error) {
+    if (!(error instanceof ReplyError)) return undefined;
+    const [code = ''] = (error as Error).message.split(' ');
+    return { told: MAYBE_APPLIED_CODES.includes(code) ? 'unknown' : 'failed', problem: code };
+  },
+};
+
+function createSession(client: Redis, prefix: string): DatabaseSession {
+  return {
+    async append({ client: name, record }) {
+      await client.rpush(`${prefix}:records`, `${name}/${String(record)}`);
+    },
+    async write(register, value) {
+      await client.set(`${prefix}:register:${register}`, value);
+    },
+    read: (register) => client.get(`${prefix}:register:${register}`),
+    async records() {
+      const entries = await client.lrange(`${prefix}:records`, 0, -1);
+      return entries.map((text) => {
+        const [name = '', record] = text.split('/');
+        return { client: name, record: Number(record) };
+      });
+    },
+    async removeData() {
+      const keys = [`${prefix}:records`];
+      const registers = client.scanStream({ match: `${prefix}:register:*`, count: 1000 });
+      for await (const found of registers as AsyncIterable<string[]>) keys.push(...found);
+      // one by one: in a Redis Cluster they are in different places
+      for (const key of new Set(keys)) await client.del(key);
+    },
+    close() {
+      client.disconnect();
+    },
+  };
+}

@@ -1,0 +1,237 @@
+import { groupBy } from '../collections/group-by.ts';
+import { directionKey, neutralState, NEUTRAL_NETEM } from './direction-state.ts';
+import type {
+  TrafficClassState,
+  DirectionState,
+  DropRule,
+  ImpairRule,
+  JoinRule,
+  LossModel,
+  NetemSettings,
+  SendRule,
+} from './direction-state.ts';
+import { frameClassKey } from './frame-class-key.ts';
+import type { Impairment, DesiredEffect } from './desired-effect.ts';
+
+/**
+ * Composition: what all active faults want together of one direction of one wire. A function of the *set* of wants:
+ * their order and grouping make no difference.
+ *
+ * | several at once | become |
+ * |---|---|
+ * | cut, carrier | the set of reasons: open again when the last is gone |
+ * | loss, drop | one rule and counters each, one after the other: losses combine as independent |
+ * | send, join | each for itself |
+ * | duplicate | decided independently, at most one copy: 1 - (1-p1)(1-p2) |
+ * | delay | the sum |
+ * | jitter | the sum of independent variables (delay-table.ts) |
+ * | corrupt | 1 - (1-p1)(1-p2) |
+ * | rate, limit | the smallest |
+ * | gemodel, 4-state, reorder, slot | one at a time: more are refused (refuseCombination) |
+ * | impair with a class of frames | a frame gets what all its classes want, after what is wanted of every frame |
+ */
+
+/** The desired state of every direction that somebody wants something of, by `directionKey`, in order of key. */
+export function composeStates(
+  effects: readonly DesiredEffect[],
+): ReadonlyMap<string, DirectionState> {
+  const byDirection = groupBy(effects, directionKey);
+  return new Map(
+    [...byDirection]
+      .sort(([a], [b]) => compareText(a, b))
+      .map(([key, group]) => [key, composeCached(group)]),
+  );
+}
+
+const stateCache = new Map<string, DirectionState>();
+const MAX_CACHED_STATES = 4096;
+
+/** At an edge most directions stay as they are: theirs is the very same state as before, and costs next to nothing. */
+function composeCached(effects: readonly DesiredEffect[]): DirectionState {
+  const key = JSON.stringify(effects);
+  let state = stateCache.get(key);
+  if (state === undefined) {
+    if (stateCache.size >= MAX_CACHED_STATES) stateCache.clear();
+    state = composeDirection(effects);
+    stateCache.set(key, state);
+  }
+  return state;
+}
+
+function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
+  const [first] = effects;
+  if (first === undefined)
+    throw new Error('cannot compose the state of a link direction from an empty list');
+  const impairs = effects.filter((effect) => effect.kind === 'impair');
+  const drops: DropRule[] = effects.filter((effect) => effect.kind === 'drop').map(toDropRule);
+  const duplicates: DropRule[] = [];
+  const netem: ImpairRule[] = [];
+  for (const { fault, match, impairment, changes } of impairs) {
+    const { lossRatio, duplicateRatio, ...rest } = impairment;
+    if (lossRatio !== undefined) {
+      drops.push({ fault, match, ratio: lossRatio, ...(changes && { changes }) });
+    }
+    if (duplicateRatio !== undefined) duplicates.push({ fault, match, ratio: duplicateRatio });
+    if (hasQdiscImpairment(impairment)) netem.push({ fault, match, impairment: rest });
+  }
+  const rules = sortRules(netem);
+  const whole = rules.filter((rule) => matchesAllFrames(rule)).map((rule) => rule.impairment);
+  return {
+    ...neutralState(first.link, first.direction),
+    carrier: faultsOfKind(effects, 'carrier'),
+    cut: faultsOfKind(effects, 'cut'),
+    drops: sortRules(drops),
+    duplicates: sortRules(duplicates),
+    joins: sortByFault(effects.filter((effect) => effect.kind === 'join').map(toJoinRule)),
+    sends: sortByFault(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
+    impairs: rules,
+    rateBitPerSec: minPositive(whole.map((each) => each.rateBitPerSec)),
+    limitPackets: minPositive(whole.map((each) => each.limitPackets)),
+    whole: { ...composeNetem(whole), rateBitPerSec: 0 },
+    classes: composeClasses(rules),
+  };
+}
+
+function toDropRule(effect: DesiredEffect & { readonly kind: 'drop' }): DropRule {
+  const { fault, match, ratio, answer } = effect;
+  return { fault, match, ratio, ...(answer !== undefined && { answer }) };
+}
+
+function toJoinRule({ fault, to }: DesiredEffect & { readonly kind: 'join' }): JoinRule {
+  return { fault, to: { link: to.link, direction: to.direction } };
+}
+
+function toSendRule(effect: DesiredEffect & { readonly kind: 'send' }): SendRule {
+  const { fault, frames, perSecond, countAt, mostAmplified } = effect;
+  return { fault, frames, perSecond, countAt, mostAmplified };
+}
+
+function sortByFault<R extends { readonly fault: string }>(rules: readonly R[]): readonly R[] {
+  return rules
+    .map((rule) => ({ rule, key: `${rule.fault}\0${canonicalJson(rule)}` }))
+    .sort((a, b) => compareText(a.key, b.key))
+    .map(({ rule }) => rule);
+}
+
+function faultsOfKind(
+  effects: readonly DesiredEffect[],
+  kind: DesiredEffect['kind'],
+): readonly string[] {
+  return [
+    ...new Set(effects.filter((effect) => effect.kind === kind).map((effect) => effect.fault)),
+  ].sort(compareText);
+}
+
+export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }): boolean {
+  return frameClassKey(rule.match) === '';
+}
+
+/** Members that are rules of nftables. */
+const RULE_FIELDS: ReadonlySet<string> = new Set([
+  'lossRatio',
+  'duplicateRatio',
+] satisfies (keyof Impairment)[]);
+
+/** It asks for more than rules can do. */
+export function hasQdiscImpairment(impairment: Impairment): boolean {
+  return Object.entries(impairment).some(
+    ([name, value]) => value !== undefined && !RULE_FIELDS.has(name),
+  );
+}
+
+/** Does netem have to be there? A link's own rate and queue are done without it. */
+export function needsNetem(effect: DesiredEffect): boolean {
+  if (effect.kind !== 'impair') return false;
+  const { limitPackets: _, rateBitPerSec, ...rest } = effect.impairment;
+  return hasQdiscImpairment(rest) || (rateBitPerSec !== undefined && !matchesAllFrames(effect));
+}
+
+function composeClasses(rules: readonly ImpairRule[]): readonly TrafficClassState[] {
+  const classes = new Map<string, { match: ImpairRule['match']; impairments: Impairment[] }>();
+  for (const { match, impairment } of rules) {
+    const key = frameClassKey(match);
+    if (key === '') continue;
+    const entry = classes.get(key) ?? { match, impairments: [] };
+    entry.impairments.push(impairment);
+    classes.set(key, entry);
+  }
+  return [...classes]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([key, { match, impairments }]) => ({ key, match, impairments }));
+}
+
+/** Several impairments of the same frames as one netem. What can't be one is refused before (refuseCombination). */
+export function composeNetem(impairments: readonly Impairment[]): NetemSettings {
+  const slots = impairments.filter((each) => each.slotMaxNs !== undefined);
+  const reorders = impairments.filter((each) => each.reorderRatio !== undefined);
+  return {
+    ...NEUTRAL_NETEM,
+    delayNs: sum(impairments.map((each) => each.delayNs)),
+    jitters: impairments
+      .filter((each) => (each.jitterNs ?? 0) > 0)
+      .map((each) => ({
+        jitterNs: each.jitterNs ?? 0,
+        distribution: each.distribution ?? 'uniform',
+      }))
+      .sort((a, b) => a.jitterNs - b.jitterNs || compareText(a.distribution, b.distribution)),
+    loss: lossModel(impairments),
+    corruptRatio: combineProbabilities(impairments.map((each) => each.corruptRatio)),
+    reorderRatio: reorders[0]?.reorderRatio ?? 0,
+    reorderGap: reorders.length === 0 ? 0 : (reorders[0]?.reorderGap ?? 1),
+    rateBitPerSec: minPositive(impairments.map((each) => each.rateBitPerSec)),
+    slotMinNs: slots[0]?.slotMinNs ?? 0,
+    slotMaxNs: slots[0]?.slotMaxNs ?? 0,
+  };
+}
+
+function lossModel(impairments: readonly Impairment[]): LossModel {
+  for (const { gemodel, fourState } of impairments) {
+    if (gemodel !== undefined) return { type: 'gemodel', ...gemodel };
+    if (fourState !== undefined) return { type: 'four-state', ...fourState };
+  }
+  return { type: 'none' };
+}
+
+function sum(values: readonly (number | undefined)[]): number {
+  return values.reduce<number>((total, value) => total + (value ?? 0), 0);
+}
+
+/** 1 - (1-p1)(1-p2)..., in order of size: a product of floating-point numbers depends on the order. */
+function combineProbabilities(ratios: readonly (number | undefined)[]): number {
+  const positive = ratios.filter((ratio): ratio is number => ratio !== undefined && ratio > 0);
+  positive.sort((a, b) => a - b);
+  if (positive.length < 2) return positive[0] ?? 0;
+  return 1 - positive.reduce((kept, ratio) => kept * (1 - ratio), 1);
+}
+
+/** the smallest that is given; 0 when none is */
+function minPositive(values: readonly (number | undefined)[]): number {
+  const positive = values.filter((value): value is number => value !== undefined && value > 0);
+  return positive.length === 0 ? 0 : Math.min(...positive);
+}
+
+/** One order for any set of rules: by fault, then by class and figures. */
+function sortRules<R extends { readonly fault: string; readonly match: ImpairRule['match'] }>(
+  rules: readonly R[],
+): readonly R[] {
+  const key = (rule: R): string =>
+    `${rule.fault}\0${frameClassKey(rule.match)}\0${canonicalJson(rule)}`;
+  return rules
+    .map((rule) => ({ rule, key: key(rule) }))
+    .sort((a, b) => compareText(a.key, b.key))
+    .map(({ rule }) => rule);
+}
+
+/** JSON with the keys in order: {a, b} and {b, a} are the same value. */
+function canonicalJson(value: unknown): string {
+  return JSON.stringify(value, (_, inner: unknown) =>
+    typeof inner === 'object' && inner !== null && !Array.isArray(inner)
+      ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => compareText(a, b)))
+      : inner,
+  );
+}
+
+/** By code unit: the same on every machine, whatever its locale. */
+function compareText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}

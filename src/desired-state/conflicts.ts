@@ -1,0 +1,76 @@
+import { hasQdiscImpairment } from './compose.ts';
+import { directionKey } from './direction-state.ts';
+import { frameClassKey } from './frame-class-key.ts';
+import { MAX_CLASSES } from './steering.ts';
+import type { Impairment, DesiredEffect } from './desired-effect.ts';
+
+export interface FaultConflict {
+  readonly message: string;
+  /** the two faults (`<step>` or `<step>#<index>`) that don't go together */
+  readonly faults: readonly [string, string];
+}
+
+/** What a netem can do once, and what to say when two faults want it of the same frames at the same time. */
+const EXCLUSIVE_IMPAIRMENTS: readonly {
+  readonly asks: (impairment: Impairment) => boolean;
+  readonly message: string;
+}[] = [
+  {
+    asks: ({ gemodel, fourState }) => gemodel !== undefined || fourState !== undefined,
+    message:
+      'only one loss model (gemodel or state) can be active for the same packets at a time; random loss and burst loss can be combined',
+  },
+  {
+    asks: ({ reorderRatio }) => reorderRatio !== undefined,
+    message: "only one 'reorder' can be active for the same packets at a time",
+  },
+  {
+    asks: ({ slotMaxNs }) => slotMaxNs !== undefined,
+    message: "only one 'slot' can be active for the same packets at a time",
+  },
+];
+
+/** The first pair of wants that can't be in force together, or undefined. For `validate`, before anything starts. */
+export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConflict | undefined {
+  const byNetem = new Map<string, { fault: string; impairment: Impairment }[]>();
+  const classes = new Map<string, Map<string, string>>();
+  for (const effect of effects) {
+    if (effect.kind !== 'impair') continue;
+    const direction = directionKey(effect);
+    const key = frameClassKey(effect.match);
+    const sharing = byNetem.get(`${direction} ${key}`) ?? [];
+    sharing.push(effect);
+    byNetem.set(`${direction} ${key}`, sharing);
+    // loss and duplication are rules: they need no band of their own
+    if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
+    const faultByClass = classes.get(direction) ?? new Map<string, string>();
+    if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);
+    classes.set(direction, faultByClass);
+  }
+  for (const sharing of byNetem.values()) {
+    const conflict = findNetemConflict(sharing);
+    if (conflict !== undefined) return conflict;
+  }
+  for (const faultByClass of classes.values()) {
+    const faults = [...faultByClass.values()];
+    if (faults.length > MAX_CLASSES) {
+      return {
+        message: `at most ${MAX_CLASSES} traffic classes can be impaired in one direction of a link at a time`,
+        faults: [faults[0] ?? '', faults[MAX_CLASSES] ?? ''],
+      };
+    }
+  }
+  return undefined;
+}
+
+function findNetemConflict(
+  sharing: readonly { readonly fault: string; readonly impairment: Impairment }[],
+): FaultConflict | undefined {
+  for (const { asks, message } of EXCLUSIVE_IMPAIRMENTS) {
+    const [first, second] = sharing.filter(({ impairment }) => asks(impairment));
+    if (first !== undefined && second !== undefined) {
+      return { message, faults: [first.fault, second.fault] };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,32 @@
+import type { DirectionState } from './direction-state.ts';
+import type { FrameClass, Impairment, WireDirection } from './desired-effect.ts';
+
+/** How the active faults change which frames arrive, in one direction of a link. Partial loss is not included. */
+export interface Obstacle extends WireDirection {
+  /** Classes of which every frame is lost. The empty class matches all frames. */
+  readonly lost: readonly FrameClass[];
+  /** Classes that an impairment may block completely, such as a loss model that never recovers. */
+  readonly mayBeLost: readonly FrameClass[];
+  /** Directions whose far ends get a copy of each frame. */
+  readonly copiedTo: readonly WireDirection[];
+}
+
+/** Returns one obstacle, or none if the direction carries every class of frames. */
+export function findObstacles(state: DirectionState): readonly Obstacle[] {
+  const { link, direction, cut, drops, impairs, joins } = state;
+  const lost =
+    cut.length > 0 ? [{}] : drops.filter(({ ratio }) => ratio === 1).map(({ match }) => match);
+  const mayBeLost = impairs
+    .filter(({ impairment }) => mayBlock(impairment))
+    .map(({ match }) => match);
+  const copiedTo = joins.map(({ to }) => to);
+  const isClear = lost.length + mayBeLost.length + copiedTo.length === 0;
+  return isClear ? [] : [{ link, direction, lost, mayBeLost, copiedTo }];
+}
+
+function mayBlock({ corruptRatio, gemodel, fourState }: Impairment): boolean {
+  if (corruptRatio === 1) return true;
+  if (gemodel?.lossBad === 1 && gemodel.r === 0) return true;
+  if (gemodel?.lossGood === 1 && (gemodel.lossBad === 1 || gemodel.p === 0)) return true;
+  return fourState?.p31 === 0 && (fourState.p32 === 0 || fourState.p23 === 1);
+}

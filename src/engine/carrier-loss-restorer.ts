@@ -1,0 +1,128 @@
+import { errorMessage } from '../errors/chaos-error.ts';
+import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
+import { isPoweredOff, type StartedLab } from '../lab/lab.ts';
+import { isStaticProtocol } from '../undo/network-state/messages.ts';
+import { getNeighborInterfaceIndex, listProxyNeighbors } from '../undo/network-state/neighbors.ts';
+import { isStaticNextHop, listNextHops, findNextHopsOn } from '../undo/network-state/next-hops.ts';
+import type { NextHopObject } from '../undo/network-state/next-hops.ts';
+import { restoreNetwork } from '../undo/network-state/restore.ts';
+import { listRoutes, type RouteMessage } from '../undo/network-state/route-message.ts';
+import { saveRoutes } from '../undo/network-state/save.ts';
+import { withNodeNetlink } from '../undo/network.ts';
+import type { SavedNetwork } from '../undo/undo-action.ts';
+import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
+
+interface NodeNetworkSnapshot {
+  nextHops: readonly NextHopObject[];
+  readonly routes: readonly RouteMessage[];
+  proxies: readonly Buffer[];
+  /** What the kernel has deleted, by the index of the interface that has no carrier. */
+  readonly lost: Map<number, SavedNetwork>;
+}
+
+/**
+ * Restores the static configuration that the kernel deletes when an interface loses carrier: next-hop objects, the routes
+ * that use them, and proxy ARP and NDP entries. This also happens in nodes that a fault does not name, such as the
+ * neighbors of a stopped node. The kernel sends no notification, so the configuration is recorded in advance.
+ */
+export class CarrierLossRestorer {
+  readonly #lab: StartedLab;
+  readonly #nodes = new Map<string, NodeNetworkSnapshot>();
+  readonly #failures: string[] = [];
+  #restoring: Promise<unknown> = Promise.resolve();
+
+  constructor(lab: StartedLab) {
+    this.#lab = lab;
+    for (const { name } of lab.topology.nodes) this.record(name);
+  }
+
+  /**
+   * Call this after anything that may have changed the node's configuration. Interfaces that a user's command has shut
+   * down are not restored; `isLinkFault` says that a fault has shut them down.
+   */
+  record(name: string, isLinkFault = false): void {
+    const node = this.#lab.node(name);
+    if (isPoweredOff(node)) return;
+    const snapshot = this.#nodes.get(name);
+    const lost = snapshot?.lost ?? new Map<number, SavedNetwork>();
+    withNodeNetlink(node, (socket) => {
+      if (snapshot !== undefined && snapshot.nextHops.length + snapshot.proxies.length > 0) {
+        // the report of a carrier loss may still be on its way
+        for (const link of socket.dump(dumpLinks(), decodeLink)) {
+          if ((link.adminUp || isLinkFault) && !link.carrier)
+            recordCarrierLoss(snapshot, link.index);
+        }
+      }
+      const nextHops = listNextHops(socket)
+        .filter(isStaticNextHop)
+        .map((nextHop) => withLostMembers(nextHop, snapshot));
+      const all = nextHops.length === 0 ? [] : listRoutes(socket);
+      const routes = all.filter(
+        (route) => route.nextHopId !== 0 && isStaticProtocol(route.protocol),
+      );
+      this.#nodes.set(name, { nextHops, routes, proxies: listProxyNeighbors(socket), lost });
+    });
+  }
+
+  onReport(report: LinkNamespaceReport): void {
+    if (report.type !== 'link') return;
+    const { node: name, ifindex, gone, adminUp, carrier } = report;
+    const snapshot = this.#nodes.get(name);
+    if (snapshot === undefined) return;
+    const lost = snapshot.lost.get(ifindex);
+    if (gone || isPoweredOff(this.#lab.node(name))) {
+      // a node that boots again runs its own setup commands
+      snapshot.lost.delete(ifindex);
+      snapshot.nextHops = snapshot.nextHops.filter(({ index }) => index !== ifindex);
+      snapshot.proxies = snapshot.proxies.filter(
+        (body) => getNeighborInterfaceIndex(body) !== ifindex,
+      );
+    } else if (carrier && lost !== undefined) {
+      snapshot.lost.delete(ifindex);
+      this.#restore(name, ifindex, report.interface, lost);
+    } else if (adminUp && !carrier) recordCarrierLoss(snapshot, ifindex);
+  }
+
+  /** Waits for restorations in progress, and returns those that have failed. */
+  async failures(): Promise<readonly string[]> {
+    await this.#restoring;
+    return this.#failures;
+  }
+
+  #restore(name: string, index: number, device: string, saved: SavedNetwork): void {
+    const node = this.#lab.node(name);
+    const restored = restoreNetwork(node, saved)
+      .then(() => {
+        this.record(name);
+      })
+      .catch((error: unknown) => {
+        // a link that has lost carrier again is restored when it returns
+        if (isPoweredOff(node) || this.#nodes.get(name)?.lost.has(index) === true) return;
+        this.#failures.push(`${name}:${device}: ${errorMessage(error)}`);
+      });
+    this.#restoring = Promise.all([this.#restoring, restored]);
+  }
+}
+
+function recordCarrierLoss(snapshot: NodeNetworkSnapshot, index: number): void {
+  const nextHops = findNextHopsOn(snapshot.nextHops, new Set([index]));
+  const proxies = snapshot.proxies.filter((body) => getNeighborInterfaceIndex(body) === index);
+  if (nextHops.length + proxies.length === 0 || snapshot.lost.has(index)) return;
+  const routes = snapshot.routes.filter((route) =>
+    nextHops.some(({ id }) => id === route.nextHopId),
+  );
+  snapshot.lost.set(index, {
+    ...saveRoutes(routes, nextHops),
+    neighbors: proxies.map((body) => body.toString('base64')),
+  });
+}
+
+/** While members of a group are lost, its earlier record is kept, because that has their order. */
+function withLostMembers(
+  nextHop: NextHopObject,
+  snapshot: NodeNetworkSnapshot | undefined,
+): NextHopObject {
+  if (snapshot === undefined || snapshot.lost.size === 0) return nextHop;
+  const earlier = snapshot.nextHops.find(({ id }) => id === nextHop.id);
+  return earlier !== undefined && earlier.members.size > nextHop.members.size ? earlier : nextHop;
+}

@@ -1,0 +1,98 @@
+import { closeSync, openSync } from 'node:fs';
+import { resizeTmpfs } from '../linux/syscall/mount.ts';
+import { processesInNetns } from '../linux/process/processes.ts';
+import { formatServicePid, getNodeService } from '../fault/node/process-runtime.ts';
+import { execLogPath } from '../lab/exec-lines.ts';
+import { COMMAND_SERVICE } from '../lab/node-command.ts';
+import type { StartedLab, StartedNode } from '../lab/lab.ts';
+import { executeUndo } from '../undo/execute.ts';
+import { RestartTracker } from '../undo/restart-tracker.ts';
+import type { NodeRef, UndoAction } from '../undo/undo-action.ts';
+import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-context.ts';
+
+/** Undoing in the engine, which holds the nodes of its lab. */
+export class EngineUndoContext implements UndoContext, EngineUndo {
+  /** given when it is up */
+  lab: StartedLab | null = null;
+  readonly engine: EngineUndo = this;
+  readonly #restarts = new RestartTracker(this);
+  readonly #runDirectory: string | undefined;
+
+  /** @param runDirectory without it, the output of restarted programs is not logged */
+  constructor(runDirectory?: string) {
+    this.#runDirectory = runDirectory;
+  }
+
+  async execute(action: UndoAction): Promise<string> {
+    const message = await executeUndo(action, this);
+    await this.#restarts.track(action);
+    return message;
+  }
+
+  /** Describes the restarted programs that differ from the killed ones. Call it before `endedAgain`. */
+  restartDifferences(): Promise<readonly string[]> {
+    return this.#restarts.findDifferences();
+  }
+
+  /** At the end of a run: what was started again, and has ended since. */
+  endedAgain(): Promise<readonly string[]> {
+    return this.#restarts.findExited();
+  }
+
+  /** Without power there is nothing to undo: it boots with what it was given. */
+  node({ name }: NodeRef): Promise<UndoNode | AbsentNode> {
+    const node = this.#node(name);
+    if (node.power?.isOn !== false) return Promise.resolve(node);
+    const keepsFiles = node.container !== undefined;
+    return Promise.resolve({ absent: true, reason: 'is powered off', keepsFiles });
+  }
+
+  async startService(name: string, service: string): Promise<string> {
+    const node = this.#node(name);
+    const daemon = getNodeService(node, service);
+    if (daemon.pid !== null) return `${name}: ${service} is running ${formatServicePid(daemon)}`;
+    // it starts with everything else then
+    if (node.power?.isOn === false) return `${name}: is powered off`;
+    await daemon.start();
+    return `${name}: ${service} restarted ${formatServicePid(daemon)}`;
+  }
+
+  runWithLog(name: string, argv: readonly string[]): boolean {
+    const node = this.#node(name);
+    // Docker must start the processes of a container, and it does not keep the output of background programs.
+    if (node.container !== undefined || this.#runDirectory === undefined) return false;
+    const log = openSync(execLogPath(this.#runDirectory, name), 'a');
+    try {
+      // The caller notices a failure, because the program does not appear.
+      node.spawn(argv, { stdio: ['ignore', log, log] }).once('error', () => undefined);
+    } finally {
+      closeSync(log);
+    }
+    return true;
+  }
+
+  async turnOn(name: string): Promise<string> {
+    const node = this.#node(name);
+    await node.power?.turnOn();
+    return `${name}: powered on, ${processesInNetns(node.netnsFd).length} processes`;
+  }
+
+  servicePid(name: string, service: string): number | null {
+    return getNodeService(this.#node(name), service).pid;
+  }
+
+  /** The command of a lab file may be over soon. */
+  daemons(name: string): readonly string[] {
+    const names = this.#node(name).services.map((service) => service.name);
+    return names.filter((service) => service !== COMMAND_SERVICE);
+  }
+
+  resize(mountPoint: string, bytes: number): void {
+    resizeTmpfs(mountPoint, bytes);
+  }
+
+  #node(name: string): StartedNode {
+    if (this.lab === null) throw new Error(`${name}: the lab is not up`);
+    return this.lab.node(name);
+  }
+}

@@ -1,0 +1,23 @@
+import { getPossibleTargets } from '../fault/planned-fault.ts';
+import { faultKinds } from '../fault/registry.ts';
+import type { LabContext } from '../lab/lab.ts';
+import type { EngineFile } from '../events/engine-file.ts';
+
+/** What the steps of a run will do in its nodes, as far as these must be raised for it. */
+export function getFaultEnvironment({
+  plan,
+}: Pick<EngineFile, 'plan'>): Required<Pick<LabContext, 'environmentOf'>> {
+  const faults = plan.steps.flatMap((step) => step.faults);
+  return {
+    environmentOf(node, service) {
+      const nodeFaults = faults.filter((fault) =>
+        getPossibleTargets(fault).some(({ nodes = [] }) => nodes.includes(node)),
+      );
+      const environments = nodeFaults.map(({ kind: name, params }) => {
+        const kind = faultKinds[name];
+        return kind?.acts === 'node' ? kind.environmentOf?.(params, service) : undefined;
+      });
+      return Object.assign({}, ...environments) as Readonly<Record<string, string>>;
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import type { Plan } from '../plan/plan.ts';
+import { getSignalPaths } from '../scenario/expression/evaluate.ts';
+import type { RunEvent } from '../events/events.ts';
+
+/** A person who watches wants transitions: of signals that the scenario asks about, of steps, of services. */
+export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean {
+  const triggers = plan.steps.flatMap(({ starts, ends, guard }) => [
+    ...(guard?.conditions ?? []),
+    ...(starts?.type === 'when' ? starts.conditions : []),
+    ...(ends?.type === 'condition' ? ends.conditions : []),
+  ]);
+  const { ready, settled, measures, checks } = plan;
+  const conditions = [...ready.that, ...settled, ...measures, ...checks, ...triggers];
+  const usedSignals = new Set(
+    conditions.flatMap((condition) => getSignalPaths(condition.expression)),
+  );
+  return (event) => {
+    switch (event.type) {
+      case 'signal':
+        return usedSignals.has(event.signal);
+      case 'edge':
+        // a trace has thousands
+        return event.edge !== 'row';
+      case 'triggered':
+      case 'skipped':
+      case 'target':
+      case 'guard':
+      case 'act':
+      case 'ready':
+      case 'never-ready':
+      case 'recovered':
+      case 'not-recovered':
+      case 'phase':
+      case 'gap':
+      case 'storm-aborted':
+      case 'notice':
+      case 'settled':
+      case 'service-exited':
+      case 'program-exited':
+      case 'node-fault':
+      case 'not-back':
+      case 'not-undone':
+      case 'node-down':
+      case 'run-ended':
+        return true;
+      case 'store-content':
+        return event.records === null;
+      case 'run-started':
+      case 'node-up':
+      case 'service-started':
+      case 'signal-declared':
+      case 'in-force':
+      case 'dose':
+      case 'frame':
+      case 'frames-left-out':
+      case 'probe':
+      case 'request-failed':
+      case 'routing-step':
+      case 'routing-timers':
+      case 'routes-changed':
+      case 'flow-started':
+      case 'flow-disordered':
+      case 'store-request':
+      case 'store-closed':
+        return false;
+      default:
+        return event satisfies never;
+    }
+  };
+}

@@ -1,0 +1,80 @@
+import type { EngineMessage } from '../events/engine-message.ts';
+import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
+
+const SAMPLE_INTERVAL_MS = 100;
+/** Timers are late by less on a machine that has time for us. */
+const MIN_STALL_MS = 50;
+
+export interface PaceMonitorContext {
+  /** lab ns */
+  readonly now: () => number;
+  /** ms of CPU time that this process has had */
+  readonly busyMs: () => number;
+  readonly tell: (message: EngineMessage) => void;
+}
+
+/**
+ * Whether the machine keeps up with the real clock, from *ready* to the end of what is watched. An engine that was
+ * stopped, or that shares its machine with too much, sends late and sees late; what it computed itself meanwhile is no
+ * fault of the machine. In the warp clock nothing can be late.
+ */
+export class PaceMonitor {
+  readonly #context: PaceMonitorContext;
+  #timer: NodeJS.Timeout | undefined;
+  #originNs: number | null = null;
+  #lastSampleNs = 0;
+  #busyMs = 0;
+  #late = { count: 0, maxNs: 0 };
+
+  constructor(context: PaceMonitorContext) {
+    this.#context = context;
+  }
+
+  /** t = 0 */
+  startAt(originNs: number): void {
+    const { now, busyMs } = this.#context;
+    this.#originNs = originNs;
+    this.#lastSampleNs = now();
+    this.#busyMs = busyMs();
+    this.#timer = setInterval(() => {
+      this.sample();
+    }, SAMPLE_INTERVAL_MS);
+  }
+
+  report(report: LinkNamespaceReport): void {
+    if (this.#originNs === null || report.type !== 'stream' || report.lateSends === 0) return;
+    this.#late.count += report.lateSends;
+    this.#late.maxNs = Math.max(this.#late.maxNs, report.maxLateNs);
+  }
+
+  /** Say what was late since the last time. */
+  flush(): void {
+    if (this.#late.count > 0) this.#sendLateCount();
+  }
+
+  /** Nothing matters any more. Says so even if nothing was late: who finds no word of it knows that nobody looked. */
+  end(): void {
+    if (this.#originNs !== null) this.sample();
+    clearInterval(this.#timer);
+    this.#originNs = null;
+    this.#sendLateCount();
+  }
+
+  sample(): void {
+    const { now, busyMs, tell: send } = this.#context;
+    const [nowNs, busyNowMs] = [now(), busyMs()];
+    const lateMs = (nowNs - this.#lastSampleNs) / 1e6 - SAMPLE_INTERVAL_MS;
+    const ms = Math.round(lateMs - (busyNowMs - this.#busyMs));
+    this.#lastSampleNs = nowNs;
+    this.#busyMs = busyNowMs;
+    if (ms < MIN_STALL_MS) return;
+    const labMs = Math.round((nowNs - (this.#originNs ?? 0)) / 1e6);
+    send({ type: 'stood-still', labMs, ms });
+  }
+
+  #sendLateCount(): void {
+    const { count, maxNs } = this.#late;
+    this.#late = { count: 0, maxNs: 0 };
+    this.#context.tell({ type: 'late', count, maxMs: Math.ceil(maxNs / 1e6) });
+  }
+}

@@ -1,0 +1,99 @@
+import { errorMessage } from '../../errors/chaos-error.ts';
+import type { StartedLab } from '../../lab/lab.ts';
+import type { PlannedAction, PlannedStep } from '../../plan/plan.ts';
+import type { LinkNamespace } from '../../wire/link-namespace.ts';
+import { Agenda, type SleepUntil } from './agenda.ts';
+import type { EventLog } from '../event-log.ts';
+import { shiftByPause, type TimelinePause } from './pause.ts';
+import type { TimelinePlacement } from './place-steps.ts';
+
+/** What a person reads of a command's output: its end. */
+const MAX_OUTPUT_CHARACTERS = 2000;
+
+export interface ActionRunnerContext {
+  readonly steps: readonly PlannedStep[];
+  readonly linkNamespace: LinkNamespace;
+  readonly log: EventLog;
+  readonly sleepUntil: SleepUntil;
+  /** a moment since ready in lab ns */
+  readonly toLabNs: (atNs: number) => number;
+  readonly onStepStart: (step: string, atNs: number) => void;
+  readonly onStepEnd: (step: string, toLabNs: number) => void;
+  /** `isDone` may have changed */
+  readonly onProgress: () => void;
+}
+
+/** `act:` steps: commands of an operator. Several may go on at a time; each is a step from its start to its end. */
+export class ActionRunner {
+  readonly #context: ActionRunnerContext;
+  readonly #agenda: Agenda<PlannedStep>;
+
+  constructor(context: ActionRunnerContext) {
+    this.#context = context;
+    this.#agenda = new Agenda(context.sleepUntil, context.onProgress);
+  }
+
+  get isDone(): boolean {
+    return this.#agenda.isDone;
+  }
+
+  plan(placement: TimelinePlacement, pause: TimelinePause | null = null): void {
+    const items = this.#context.steps.flatMap((step) => {
+      const placed = step.act === undefined ? undefined : placement.get(step.id);
+      if (placed?.type !== 'placed') return [];
+      return shiftByPause({ key: step.id, atNs: placed.step.startNs, task: step }, pause);
+    });
+    this.#agenda.plan(items.sort((a, b) => a.atNs - b.atNs));
+  }
+
+  finish(): void {
+    this.#agenda.finish();
+  }
+
+  async run(lab: StartedLab, signal: AbortSignal): Promise<void> {
+    await this.#agenda.run((step, atNs) => this.#runStep(step, atNs, lab, signal), signal);
+  }
+
+  async #runStep(
+    { id, act }: PlannedStep,
+    atNs: number,
+    lab: StartedLab,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (act === undefined) return;
+    const { linkNamespace, log, toLabNs, onStepStart, onStepEnd } = this.#context;
+    const scheduled = toLabNs(atNs);
+    const from = linkNamespace.now();
+    onStepStart(id, atNs);
+    log.add(from, { type: 'edge', step: id, edge: 'start', scheduled, from, to: from });
+    const result = await runActionCommand(act, lab, signal);
+    const to = linkNamespace.now();
+    const { node, argv, rc: expected } = act;
+    log.add(to, { type: 'act', step: id, node, argv, expected, ...result, from, to });
+    log.add(to, { type: 'edge', step: id, edge: 'end', scheduled: to, from: to, to });
+    onStepEnd(id, to);
+  }
+}
+
+interface ActionCommandResult {
+  readonly rc: number | null;
+  readonly output: string;
+  readonly problem?: string;
+}
+
+async function runActionCommand(
+  { node, argv, withinNs }: PlannedAction,
+  lab: StartedLab,
+  signal: AbortSignal,
+): Promise<ActionCommandResult> {
+  try {
+    const timeoutMs = Math.ceil(withinNs / 1e6);
+    const result = await lab.node(node).exec(argv, { timeoutMs, signal });
+    const output = (result.stdout + result.stderr).slice(-MAX_OUTPUT_CHARACTERS);
+    if (result.code !== null) return { rc: result.code, output };
+    return { rc: null, output, problem: `killed by ${result.signal ?? 'a signal'}` };
+  } catch (error) {
+    const problem = errorMessage(error);
+    return { rc: null, output: '', problem };
+  }
+}

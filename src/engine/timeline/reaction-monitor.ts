@@ -1,0 +1,70 @@
+import { formatFaultName } from '../../fault/fault-name.ts';
+import type { FaultSpan } from '../../fault/fault.ts';
+import type {
+  GetReactionListener,
+  ReactionCounts,
+  ReactionListener,
+  MeasureReaction,
+} from '../../fault/reaction.ts';
+import { getPossibleTargets } from '../../fault/planned-fault.ts';
+import { faultKinds } from '../../fault/registry.ts';
+import type { StartedLab } from '../../lab/lab.ts';
+import type { Topology } from '../../lab/topology.ts';
+import type { ControlFrame } from '../../observe/decode/frame.ts';
+import type { Plan } from '../../plan/plan.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
+
+/**
+ * Whether those to whom faults speak do as these say. Kinds know how to look (`heeded`), and are told here what is heard
+ * on the wires and of the nodes.
+ */
+export class ReactionMonitor {
+  readonly #listeners = new Map<unknown, ReactionListener>();
+  readonly #checks = new Map<string, MeasureReaction>();
+
+  /** Before the lab is raised: what its nodes say then is heard, too. */
+  async prepare({ steps, topology }: Pick<Plan, 'steps' | 'topology'>): Promise<void> {
+    const getListener: GetReactionListener = <L extends ReactionListener>(
+      Class: new (topology: Topology) => L,
+    ): L => {
+      const listener = (this.#listeners.get(Class) as L | undefined) ?? new Class(topology);
+      this.#listeners.set(Class, listener);
+      return listener;
+    };
+    for (const step of steps) {
+      for (const [index, fault] of step.faults.entries()) {
+        const kind = faultKinds[fault.kind];
+        if (kind?.acts !== 'wire' || kind.heeded === undefined) continue;
+        const start = await kind.heeded.load();
+        for (const target of getPossibleTargets(fault).flatMap(({ directions }) => directions)) {
+          this.#checks.set(
+            getCheckKey(formatFaultName(step, index), target),
+            start(fault.params, target, getListener),
+          );
+        }
+      }
+    }
+  }
+
+  onReady(lab: StartedLab, now: () => number): void {
+    for (const listener of this.#listeners.values()) listener.onReady?.(lab, now);
+  }
+
+  onFrame(frame: ControlFrame): void {
+    for (const listener of this.#listeners.values()) listener.onFrame?.(frame);
+  }
+
+  onReport(report: LinkNamespaceReport): void {
+    for (const listener of this.#listeners.values()) listener.onReport?.(report);
+  }
+
+  /** null: that cannot be seen of this fault. `inForce`: lab ns */
+  measure(fault: string, target: WireDirection, activePeriod: FaultSpan): ReactionCounts | null {
+    return this.#checks.get(getCheckKey(fault, target))?.(activePeriod) ?? null;
+  }
+}
+
+function getCheckKey(fault: string, { link, direction }: WireDirection): string {
+  return `${fault} ${link} ${direction}`;
+}

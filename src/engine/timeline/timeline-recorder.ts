@@ -1,0 +1,114 @@
+import { parseFaultName } from '../../fault/fault-name.ts';
+import type { TimelineBoundary } from './boundaries.ts';
+import type { FaultSpan } from '../../fault/fault.ts';
+import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
+import type { VerificationCollector } from './verification-collector.ts';
+import type { EventLog } from '../event-log.ts';
+import type { GuardTrip, StepTracker } from './step-tracker.ts';
+import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
+
+type AppliedBoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+
+/** What the timeline did, as events. */
+export class TimelineRecorder {
+  readonly verifications: VerificationCollector;
+  /** lab ns of t = 0 */
+  originNs = 0;
+  readonly #log: EventLog;
+  readonly #tracker: StepTracker;
+  readonly #skipped = new Set<string>();
+
+  constructor(log: EventLog, tracker: StepTracker, verifications: VerificationCollector) {
+    this.#log = log;
+    this.#tracker = tracker;
+    this.verifications = verifications;
+  }
+
+  /** @param activeOf when the faults of a step were in force */
+  edge(
+    boundary: TimelineBoundary,
+    report: AppliedBoundaryReport,
+    getActivePeriods: (step: string) => readonly FaultSpan[],
+  ): void {
+    const { fromNs, toNs, scheduledNs: scheduled } = report;
+    for (const { step, edge: kind, placed, row, fault } of boundary.changes) {
+      if (!this.#tracker.isInjected(step)) continue;
+      if (placed !== undefined) this.#logTargets(placed, fromNs);
+      if (kind === 'start' || kind === 'end') this.#logTrigger(boundary.atNs, step, kind, fromNs);
+      const rowFields = {
+        ...(row !== undefined && { row }),
+        ...(fault !== undefined && { fault }),
+      };
+      const times = { scheduled, from: fromNs, to: toNs };
+      this.#log.add(fromNs, { type: 'edge', step, edge: kind, ...rowFields, ...times });
+      if (kind !== 'end') continue;
+      const active = getActivePeriods(step).map((span) => ({
+        fromNs: this.originNs + span.fromNs,
+        toNs: this.originNs + span.toNs,
+      }));
+      for (const verification of this.verifications.getStepEvents(step, active))
+        this.#log.add(toNs, verification);
+    }
+    // within a burst fault wires change hundreds of times; the read-back is worth its lines when a step changes
+    const changed = boundary.changes.filter((change) => this.#tracker.isInjected(change.step));
+    const step = [...new Set(changed.map((change) => change.step))].join(' ');
+    if (step === '') return;
+    for (const { link, direction, readBack } of report.inForce) {
+      this.#log.add(toNs, { type: 'in-force', step, link, direction, readBack });
+    }
+  }
+
+  logStormAborted(report: Extract<LinkNamespaceReport, { type: 'storm-aborted' }>): void {
+    const { tNs, fault, link, direction, segment, amplification, most } = report;
+    const { step, index } = parseFaultName(fault);
+    const location = { step, fault: index, link, direction, segment };
+    this.#log.add(tNs, { type: 'storm-aborted', ...location, amplification, most });
+  }
+
+  #logTargets({ id, faults }: PlacedStep, labNs: number): void {
+    for (const [fault, { target, live, picked = [] }] of faults.entries()) {
+      const base = { type: 'target', step: id, fault, ...target } as const;
+      for (const { key, names, of } of picked) {
+        const by = `${key}: pick ${String(names.length)} of ${String(of)}`;
+        this.#log.add(labNs, { ...base, by, names });
+      }
+      if (live === undefined) continue;
+      const found = Object.entries(live.choices).find(([, choice]) => choice === target);
+      this.#log.add(labNs, {
+        ...base,
+        by: `${live.key}: now ${live.signal}`,
+        names: [found?.[0] ?? ''],
+      });
+    }
+  }
+
+  guard(step: string, { guard, text, sinceNs }: GuardTrip, labNs: number): void {
+    const { name, then } = guard;
+    const since = this.originNs + sinceNs;
+    this.#log.add(labNs, { type: 'guard', guard: name, step, then, text, since });
+  }
+
+  /** Steps that will not be injected, each once. */
+  skipped(placement: TimelinePlacement): void {
+    for (const [step, placed] of placement) {
+      if (placed.type !== 'skipped' || this.#skipped.has(step)) continue;
+      this.#skipped.add(step);
+      const { reason, atNs, hasFired, guard } = placed;
+      const conditions = hasFired === true ? undefined : this.#tracker.getTriggerConditions(step);
+      const details = {
+        reason,
+        ...(guard !== undefined && { guard }),
+        ...(conditions && { conditions }),
+      };
+      const event = { type: 'skipped', step, ...details } as const;
+      this.#log.add(this.originNs + atNs, event);
+    }
+  }
+
+  #logTrigger(atNs: number, step: string, edge: 'start' | 'end', labNs: number): void {
+    const trigger = this.#tracker.getTrigger(step, edge, atNs);
+    if (trigger === undefined) return;
+    const since = this.originNs + trigger.sinceNs;
+    this.#log.add(labNs, { type: 'triggered', step, edge, text: trigger.text, since });
+  }
+}

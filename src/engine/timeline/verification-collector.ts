@@ -1,0 +1,86 @@
+import type { FaultSpan } from '../../fault/fault.ts';
+import { faultKinds } from '../../fault/registry.ts';
+import { formatFaultName, parseFaultName } from '../../fault/fault-name.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { computeMeasuredEffect } from '../../desired-state/measured-effect.ts';
+import type { ExpectedEffect } from '../../desired-state/desired-effect.ts';
+import type { VerificationReport } from '../../wire/link-namespace.ts';
+import type { FaultVerificationEvent } from '../../events/events.ts';
+import type { ReactionMonitor } from './reaction-monitor.ts';
+
+/** The last counters of every fault on every direction, and what was asked of it. */
+export class VerificationCollector {
+  readonly #reports = new Map<string, VerificationReport>();
+  readonly #expectedEffects = new Map<string, readonly ExpectedEffect[]>();
+  readonly #reactions: ReactionMonitor;
+
+  constructor({ steps }: Pick<Plan, 'steps'>, reactions: ReactionMonitor) {
+    this.#reactions = reactions;
+    for (const step of steps) {
+      for (const [index, fault] of step.faults.entries()) {
+        const effects = faultKinds[fault.kind]?.asks?.(fault.params) ?? [];
+        this.#expectedEffects.set(formatFaultName(step, index), effects);
+      }
+    }
+  }
+
+  /** Counters only grow while a step lasts: a later report stands for the earlier ones. */
+  add(report: VerificationReport): void {
+    const { fault, link, direction, quantity } = report;
+    this.#reports.set(`${fault} ${quantity} ${link} ${direction}`, report);
+  }
+
+  /** @param active when its faults were in force, lab ns */
+  getStepEvents(step: string, active: readonly FaultSpan[]): readonly FaultVerificationEvent[] {
+    const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
+    const last = active.at(-1);
+    return [...this.#reports.values()]
+      .filter((report) => parseFaultName(report.fault).step === step)
+      .flatMap((report) => {
+        const verification = this.#toVerificationEvent(report, activeNs);
+        const reaction = last && this.#toReactionEvent(report, verification, last);
+        return reaction === undefined ? [verification] : [verification, reaction];
+      });
+  }
+
+  /** Beside what was sent: whether anybody took notice. */
+  #toReactionEvent(
+    { fault: name, quantity }: VerificationReport,
+    { type, step, fault, link, direction }: FaultVerificationEvent,
+    span: FaultSpan,
+  ): FaultVerificationEvent | undefined {
+    if (quantity !== 'sent') return undefined;
+    const reaction = this.#reactions.measure(name, { link, direction }, span);
+    if (reaction === null) return undefined;
+    const values = {
+      quantity: 'heeded',
+      asked: 1,
+      measured: reaction.hit / Math.max(1, reaction.seen),
+    };
+    return { type, step, fault, link, direction, ...values, ...reaction };
+  }
+
+  #toVerificationEvent(report: VerificationReport, activeNs: number): FaultVerificationEvent {
+    const { fault, link, direction, quantity, seen, hit, near } = report;
+    const { step, index } = parseFaultName(fault);
+    const asked = this.#expectedEffects.get(fault)?.find((effect) => effect.quantity === quantity);
+    const estimate = computeMeasuredEffect(asked, { seen, hit }, activeNs);
+    const measured = report.measured === undefined ? estimate.measured : report.measured;
+    const interval = report.interval ?? estimate.interval;
+    return {
+      type: 'dose',
+      step,
+      fault: index,
+      link,
+      direction,
+      quantity,
+      asked: report.asked ?? estimate.asked,
+      measured,
+      ...(interval !== null && { interval }),
+      seen,
+      hit,
+      ...(near !== undefined && { near }),
+      ...(asked !== undefined && 'dependence' in asked && { dependence: asked.dependence }),
+    };
+  }
+}

@@ -1,0 +1,148 @@
+import { ChaosError } from '../errors/chaos-error.ts';
+import { decodeFrame } from '../observe/decode/decode.ts';
+import type { ControlFrame } from '../observe/decode/frame.ts';
+import type { Watch, WatchContext } from '../observe/watch.ts';
+import { observerKind } from '../observe/registry.ts';
+import { findProbeKind } from '../probe/registry.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { LabEvent, StartedLab } from '../lab/lab.ts';
+import type { LinkNamespace, LinkNamespaceReport } from '../wire/link-namespace.ts';
+import type { UndoJournal } from '../undo/journal.ts';
+import type { EventLog } from './event-log.ts';
+import { FrameLog } from './frame-log.ts';
+import { repeat } from './repeat.ts';
+import type { SignalBoard } from './signal-board.ts';
+
+export interface WatchManagerContext {
+  readonly plan: Plan;
+  readonly linkNamespace: LinkNamespace;
+  readonly log: EventLog;
+  readonly board: SignalBoard;
+  readonly signal: AbortSignal;
+  readonly journal: UndoJournal;
+  /** who else wants every control frame */
+  readonly onFrame: (frame: ControlFrame) => void;
+  /** what went wrong in a watch: it ends the run */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/**
+ * Every observer and probe of the run. Reports of the room that come before they are started are kept and given to
+ * them then: the state that the lab came up with is part of what they must know.
+ */
+export class WatchManager {
+  readonly #context: WatchManagerContext;
+  readonly #frames: FrameLog;
+  #watches: Watch[] = [];
+  readonly #byId = new Map<string, Watch>();
+  readonly #preparations: (() => void | Promise<void>)[] = [];
+  readonly #labListeners: ((event: LabEvent) => void)[] = [];
+  #bufferedReports: LinkNamespaceReport[] | null = [];
+
+  constructor(context: WatchManagerContext) {
+    this.#context = context;
+    this.#frames = new FrameLog(context.log);
+  }
+
+  report(report: LinkNamespaceReport): void {
+    if (this.#bufferedReports !== null) {
+      this.#bufferedReports.push(report);
+      return;
+    }
+    this.#deliver(report);
+  }
+
+  async start(lab: StartedLab): Promise<void> {
+    const { plan } = this.#context;
+    for (const { id, kind, params } of plan.observers) {
+      const start = await observerKind(kind)?.load();
+      this.#add(id, await start?.(params, this.#createContext(id, lab)));
+    }
+    for (const { id, kind, params, ok } of plan.probes) {
+      const start = await findProbeKind(kind)?.load();
+      this.#add(id, await start?.(params, ok, this.#createContext(id, lab)));
+    }
+    const buffered = this.#bufferedReports ?? [];
+    this.#bufferedReports = null;
+    for (const report of buffered) this.#deliver(report);
+  }
+
+  onLabEvent(event: LabEvent): void {
+    for (const listener of this.#labListeners) listener(event);
+  }
+
+  /** Lets watches prepare for the timeline of a lab that was ready at `readyNs`. Gives the moment at which it can begin. */
+  async prepare(readyNs: number): Promise<number> {
+    if (this.#preparations.length === 0) return readyNs;
+    await Promise.all(this.#preparations.map(async (body) => body()));
+    return this.#context.linkNamespace.now();
+  }
+
+  #add(id: string, watch: Watch | undefined): void {
+    if (watch === undefined)
+      throw new ChaosError('bug', `no observer or probe was created for '${id}'`);
+    this.#watches.push(watch);
+    this.#byId.set(id, watch);
+  }
+
+  /** Why a signal is not what one would want; also when it is no longer watched. */
+  readonly explain = (path: string): readonly string[] => {
+    const end = path.search(/[.[]/);
+    return this.#byId.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
+  };
+
+  /** Until what is watched is known up to a moment: an outage that began just before it is one. */
+  async waitUntilKnown(toNs: number): Promise<void> {
+    await Promise.all(this.#watches.flatMap((watch) => watch.known?.(toNs) ?? []));
+  }
+
+  /** Like `known`, but only for the probes that provide these signals. */
+  async waitUntilProbesKnown(paths: readonly string[], toNs: number): Promise<void> {
+    const probes = this.#context.plan.probes.filter(({ id }) =>
+      paths.some((path) => path.startsWith(`${id}.`)),
+    );
+    await Promise.all(probes.flatMap(({ id }) => this.#byId.get(id)?.known?.(toNs) ?? []));
+  }
+
+  async stop(): Promise<void> {
+    const watches = this.#watches;
+    await Promise.all(watches.map((watch) => watch.stop()));
+    this.#watches = [];
+    this.#frames.close(this.#context.linkNamespace.now());
+  }
+
+  #deliver(report: LinkNamespaceReport): void {
+    for (const watch of this.#watches) watch.onReport?.(report);
+    if (report.type === 'frames-left-out') this.#frames.addOmitted(report);
+    if (report.type !== 'frame') return;
+    const frame = decodeFrame(report);
+    if (frame === undefined) return;
+    this.#frames.add(frame);
+    this.#context.onFrame(frame);
+    for (const watch of this.#watches) watch.onFrame?.(frame);
+  }
+
+  #createContext(id: string, lab: StartedLab): WatchContext {
+    const { linkNamespace, board, log, signal, journal, onFailure } = this.#context;
+    return {
+      id,
+      lab,
+      linkNamespace,
+      signal,
+      set: (path, value, atNs, sinceNs) => {
+        board.set(path, value, atNs, sinceNs);
+      },
+      emit: (atNs, event) => {
+        log.add(atNs, event);
+      },
+      beforeTimeline: (body) => this.#preparations.push(body),
+      onLabEvent: (listener) => this.#labListeners.push(listener),
+      limitResolution: (resolutionNs) =>
+        board.limitResolution(id, resolutionNs, linkNamespace.now()),
+      journal: (step) => journal.scope(`watch ${id}`, signal).step(step),
+      every: (periodNs, body, firstNs = linkNamespace.now() + periodNs) => {
+        repeat({ linkNamespace, signal, periodNs, firstNs, body, onFailure });
+      },
+    };
+  }
+}

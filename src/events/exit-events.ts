@@ -1,0 +1,46 @@
+import type { ExitStatus } from '../errors/exit-status.ts';
+
+/**
+ * How a program runs in its node.
+ * - service: the node's `cmd`, a daemon of its image, or the first process of its container
+ * - background: started with `&`, or a daemon that detached itself
+ * - child: started and supervised by another program
+ */
+export type ProgramRole = 'service' | 'background' | 'child';
+
+/** A program ended abnormally, and neither a fault nor a timeout had killed it. */
+export interface ProgramExited {
+  readonly type: 'program-exited';
+  readonly node: string;
+  /** the service name, or else the process name */
+  readonly program: string;
+  readonly role: ProgramRole;
+  /** `code` and `signal` are both null if the kernel does not report the exit status */
+  readonly code: number | null;
+  readonly signal: string | null;
+  /** its last lines of output; null if chaos cannot read its output */
+  readonly output: readonly string[] | null;
+}
+
+/** For example 'a: cmd exited with code 3. Last output: fatal'. */
+export function formatProgramExit({
+  node,
+  program,
+  role,
+  code,
+  signal,
+  output,
+}: ProgramExited): string {
+  const kind = { service: '', background: 'background program ', child: 'child process ' }[role];
+  return `${node}: ${kind}${program} ${formatStatus({ code, signal })}${formatOutput(output)}`;
+}
+
+function formatStatus({ code, signal }: ExitStatus): string {
+  if (signal !== null) return `was terminated by ${signal}`;
+  return code === null ? 'exited with an unknown status' : `exited with code ${code}`;
+}
+
+function formatOutput(output: ProgramExited['output']): string {
+  if (output === null) return ' (its output was not captured)';
+  return output.length === 0 ? ' without any output' : `. Last output: ${output.join(' | ')}`;
+}

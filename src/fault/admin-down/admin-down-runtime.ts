@@ -1,0 +1,63 @@
+import { decodeLink, dumpLinks, setLinkUp } from '../../linux/rtnetlink/link.ts';
+import type { LinkMessage } from '../../linux/rtnetlink/link.ts';
+import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import { saveInterface } from '../../undo/network-state/save.ts';
+import { withNodeNetlink } from '../../undo/network.ts';
+import type { InjectNodeFault } from '../inject.ts';
+
+/**
+ * Runs the equivalent of `ip link set DEV down` for every endpoint of the target. The kernel then deletes configuration
+ * from the interface and from the interfaces on top of it. Healing restores the static part; daemons restore their own.
+ */
+export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, heeded }) => {
+  const { endpoints } = fault.target;
+  const alreadyDown: string[] = [];
+  for (const endpoint of endpoints) {
+    const colon = endpoint.indexOf(':');
+    const node = lab.node(endpoint.slice(0, colon));
+    const name = endpoint.slice(colon + 1);
+    const link = findLink(node, name);
+    if (link === undefined) throw new Error(`interface ${endpoint} does not exist`);
+    const { index, adminUp: wasUp } = link;
+    if (!wasUp) alreadyDown.push(endpoint);
+    await undo.step({
+      about: `${endpoint}: bring the interface up`,
+      apply: () => {
+        withNodeNetlink(node, (socket) => {
+          socket.request([setLinkUp(index, false, endpoint)]);
+        });
+        if (findLink(node, name)?.adminUp !== false) throw new Error(`${endpoint} is still up`);
+      },
+      undo: {
+        ...{ do: 'interface-up', node: toNodeRef(node), interface: name, index, wasUp },
+        ...withNodeNetlink(node, (socket) => saveInterface(socket, index)),
+      },
+    });
+    heeded(() =>
+      !isPoweredOff(node) && findLink(node, name)?.adminUp === true
+        ? `${endpoint} came up again before the fault ended`
+        : undefined,
+    );
+  }
+  const wasAlreadyDown = (endpoint: string): boolean =>
+    alreadyDown.some((down) => down === endpoint || areLinked(lab, down, endpoint));
+  if (alreadyDown.length > 0 && endpoints.every(wasAlreadyDown)) {
+    heeded(
+      () => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`,
+    );
+  }
+  return endpoints.map((endpoint) => `${endpoint} down`).join(', ');
+};
+
+function areLinked({ topology }: StartedLab, ...endpoints: readonly string[]): boolean {
+  return topology.links.some(({ a, b }) =>
+    [a, b].every((end) => endpoints.includes(`${end.node}:${end.interface}`)),
+  );
+}
+
+function findLink(node: StartedNode, name: string): LinkMessage | undefined {
+  return withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).find(
+    (link) => link.name === name,
+  );
+}

@@ -1,0 +1,103 @@
+import { z } from 'zod';
+import type { StartedNode } from '../../lab/lab.ts';
+import { isSameSinceTime } from '../../observe/clients/bird-dialect.ts';
+import { execOrThrow } from '../../undo/node-actions.ts';
+import { listBirdInstances, findBirdSocket, queryBirdOrThrow } from '../node/bird-runtime.ts';
+import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
+import { VTYSH } from '../node/frr-config-runtime.ts';
+
+export interface DaemonBgpSession {
+  /** FRR's name for the neighbor, or the name of BIRD's protocol. Unique within a VRF. */
+  readonly name: string;
+  readonly vrf: string;
+  readonly address: string;
+  readonly isEstablished: boolean;
+  /** Changes when the session goes down and comes back. */
+  readonly incarnation: string;
+}
+
+export interface BgpDaemon {
+  /** The sessions of all VRFs. */
+  sessions(): Promise<readonly DaemonBgpSession[]>;
+  reset(sessions: readonly DaemonBgpSession[], isAll: boolean): Promise<void>;
+  isSameIncarnation(a: string, b: string): boolean;
+}
+
+export const DEFAULT_BGP_VRF = 'default';
+
+/** @throws when the node runs neither FRR's bgpd nor BIRD */
+export function getBgpDaemon(node: StartedNode): BgpDaemon {
+  if (runsFrrDaemon(node, 'bgpd')) return createFrrDaemon(node);
+  if (findBirdSocket(node) !== undefined) return createBirdDaemon(node);
+  throw new Error(`${node.name}: neither bgpd nor BIRD is running`);
+}
+
+const frrNeighborSchema = z.object({
+  bgpState: z.string(),
+  hostForeign: z.string().optional(),
+  portLocal: z.number().optional(),
+  portForeign: z.number().optional(),
+  connectionsDropped: z.number(),
+});
+/** Each VRF lists its id and name next to its neighbors. */
+const frrVrfsSchema = z.record(
+  z.string(),
+  z.record(z.string(), z.union([frrNeighborSchema, z.string(), z.number()])),
+);
+
+function createFrrDaemon(node: StartedNode): BgpDaemon {
+  return {
+    async sessions() {
+      const { stdout } = await execOrThrow(node, [
+        ...VTYSH,
+        '-c',
+        'show bgp vrf all neighbors json',
+      ]);
+      const vrfs = frrVrfsSchema.safeParse(JSON.parse(stdout)).data;
+      if (vrfs === undefined) throw new Error(`${node.name}: cannot parse bgpd's neighbor list`);
+      return Object.entries(vrfs).flatMap(([vrf, neighbors]) =>
+        Object.entries(neighbors).flatMap(([name, each]) => {
+          if (typeof each !== 'object') return [];
+          const { bgpState, hostForeign = 'Unknown', portLocal, portForeign } = each;
+          return {
+            ...{ name, vrf, isEstablished: bgpState === 'Established' },
+            address: hostForeign === 'Unknown' ? name : hostForeign,
+            // bgpd deletes a dynamic neighbor together with its counter, so the ports count too
+            incarnation: [each.connectionsDropped, portLocal, portForeign].join(),
+          };
+        }),
+      );
+    },
+    async reset(sessions, isAll) {
+      const commands = sessions.map(
+        ({ vrf, name }) => `clear bgp vrf ${vrf} ${isAll ? '*' : name}`,
+      );
+      await execOrThrow(node, [
+        ...VTYSH,
+        ...[...new Set(commands)].flatMap((each) => ['-c', each]),
+      ]);
+    },
+    isSameIncarnation: (a, b) => a === b,
+  };
+}
+
+function createBirdDaemon(node: StartedNode): BgpDaemon {
+  return {
+    async sessions() {
+      return (await listBirdInstances(node)).flatMap(({ name, type, text }) => {
+        // a protocol with a neighbor range has no session; it spawns a protocol for each neighbor
+        const address = /^\s+Neighbor address:\s+([^\s%]+)/mu.exec(text)?.[1];
+        if (type !== 'BGP' || address === undefined) return [];
+        return {
+          ...{ name, address, vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_BGP_VRF },
+          isEstablished: /^\s+BGP state:\s+Established/mu.test(text),
+          incarnation: / up +(.*?) +Established/u.exec(text)?.[1] ?? '',
+        };
+      });
+    },
+    async reset(sessions) {
+      for (const { name } of sessions) await queryBirdOrThrow(node, `restart '${name}'`);
+    },
+    isSameIncarnation: isSameSinceTime,
+  };
+}

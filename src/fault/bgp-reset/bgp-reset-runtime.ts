@@ -1,0 +1,65 @@
+import { isIP } from 'node:net';
+import { setTimeout as wait } from 'node:timers/promises';
+import { canonicalAddress } from '../../net/ip-address.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import type { BgpResetParams } from './bgp-reset.ts';
+import {
+  getBgpDaemon,
+  DEFAULT_BGP_VRF,
+  type BgpDaemon,
+  type DaemonBgpSession,
+} from './bgp-daemon-runtime.ts';
+
+const MAX_POLLS = 20;
+const POLL_MS = 50;
+
+export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { neighbor } = context.fault.params as BgpResetParams;
+  const daemon = getBgpDaemon(node);
+  const isAll = neighbor === '*';
+  const neighborAddress = isIP(neighbor) === 0 ? neighbor : canonicalAddress(neighbor);
+  const matching = (await daemon.sessions()).filter(
+    ({ address }) => isAll || address === neighborAddress,
+  );
+  if (matching.length === 0) {
+    throw new Error(`${node.name} has no BGP neighbor${isAll ? '' : ` ${neighbor}`}`);
+  }
+  const sessions = matching.filter(({ isEstablished }) => isEstablished);
+  if (sessions.length === 0)
+    throw new Error(`${node.name} has no established BGP session to reset`);
+  await context.undo.step({
+    about: `${node.name}: nothing to undo (the sessions reconnect automatically)`,
+    apply: () => daemon.reset(sessions, isAll),
+    undo: { do: 'nothing' },
+  });
+  const survivors = await findSurvivingSessions(daemon, sessions, context.signal);
+  if (survivors.length > 0) {
+    throw new Error(
+      `${node.name}: the reset did not end the ${survivors.map(formatSession).join(', ')}`,
+    );
+  }
+  return sessions.map((session) => `${node.name}: ${formatSession(session)} dropped`).join('; ');
+});
+
+/** The sessions that stay up. Daemons answer first and reset afterwards, so this waits a little. */
+async function findSurvivingSessions(
+  daemon: BgpDaemon,
+  sessions: readonly DaemonBgpSession[],
+  signal: AbortSignal,
+): Promise<readonly DaemonBgpSession[]> {
+  let survivors = sessions;
+  for (let poll = 1; ; poll++) {
+    const established = (await daemon.sessions()).filter(({ isEstablished }) => isEstablished);
+    survivors = survivors.filter(({ name, vrf, incarnation }) => {
+      const current = established.find((each) => each.name === name && each.vrf === vrf);
+      return current !== undefined && daemon.isSameIncarnation(current.incarnation, incarnation);
+    });
+    if (survivors.length === 0 || poll === MAX_POLLS) return survivors;
+    await wait(POLL_MS, undefined, { signal });
+  }
+}
+
+function formatSession({ address, vrf }: DaemonBgpSession): string {
+  return `session with ${address}${vrf === DEFAULT_BGP_VRF ? '' : ` in VRF ${vrf}`}`;
+}

@@ -1,0 +1,53 @@
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout as wait } from 'node:timers/promises';
+import { toNodeRef } from '../../undo/refs.ts';
+import { formatProcessName } from '../../undo/processes.ts';
+import {
+  SKEW_CACHE_MS,
+  skewFilePath,
+  faketimeLibraryPath,
+  type ClockSkewParams,
+} from './clock-skew.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { resolveNodePath } from '../../linux/fs/node-path.ts';
+import { watchReads } from '../../linux/fs/watch-reads.ts';
+import { findMainProcesses } from '../node/process-runtime.ts';
+
+export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { fault, undo, signal, heeded } = context;
+  const { service, ahead, behind } = fault.params as ClockSkewParams;
+  const [process] = findMainProcesses(node, { service });
+  if (process === undefined) throw new Error(`${node.name}: ${service} is not running`);
+  const loaded = readFileSync(`/proc/${process.pid}/maps`, 'utf8').includes(faketimeLibraryPath());
+  if (!loaded) throw new Error(`${node.name}: ${service} was started without libfaketime`);
+  const path = resolveNodePath(node, skewFilePath(service));
+  let wasRead: (() => boolean) | undefined;
+  const seconds = ((ahead ?? 0) - (behind ?? 0)) / 1e9;
+  await undo.step({
+    about: `${node.name}: restore the clock of ${service}`,
+    apply: async () => {
+      writeFileSync(path, `${seconds < 0 ? '' : '+'}${seconds}`);
+      // The daemon may run as any user.
+      chmodSync(path, 0o644);
+      wasRead = watchReads(path);
+      await wait(SKEW_CACHE_MS, undefined, { signal });
+    },
+    undo: {
+      do: 'file',
+      node: toNodeRef(node),
+      path: skewFilePath(service),
+      base64: null,
+      made: [],
+      // a file that is gone leaves it with what it knows
+      meanwhile: { text: '+0', ms: SKEW_CACHE_MS },
+      shown: `${node.name}: the clock of ${service} is restored`,
+    },
+  });
+  heeded(() =>
+    wasRead?.() === false
+      ? `${service} on ${node.name} did not read the clock during the fault`
+      : undefined,
+  );
+  return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${seconds < 0 ? '' : '+'}${seconds} s`;
+});

@@ -1,0 +1,135 @@
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { resolveNodePath } from '../../linux/fs/node-path.ts';
+import { processesInNetns, readProcess } from '../../linux/process/processes.ts';
+import { watchReads } from '../../linux/fs/watch-reads.ts';
+import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef, toProcessRef } from '../../undo/refs.ts';
+import { formatFileChecksum, readFileOrNull } from '../../undo/node-actions.ts';
+import { withNodeNetlink } from '../../undo/network.ts';
+import type { UndoActionOf } from '../../undo/undo-action.ts';
+import type { ConfigParams } from './config.ts';
+import { changeFrrConfig, validateFrrCommands } from '../node/frr-config-runtime.ts';
+import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { getNodeService } from '../node/process-runtime.ts';
+
+export const injectConfig: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { vtysh, undo = [] } = context.fault.params as ConfigParams;
+  if (vtysh === undefined) return replaceFile(node, context);
+  // all of them, or none where FRR does not know one, or could not take them back
+  for (const lines of [vtysh, undo]) await validateFrrCommands(node, lines);
+  if (vtysh.some((line) => SAVES_CONFIG.test(line))) await backUpSavedConfig(node, context);
+  const change = await changeFrrConfig(node, context, vtysh, undo);
+  checkInterfaces(node, vtysh, context);
+  return change;
+});
+
+/** `interface NAME`, also abbreviated. */
+const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
+
+/** FRR accepts lines for a missing interface. They have an effect only if the interface appears during the fault. */
+function checkInterfaces(
+  node: StartedNode,
+  lines: readonly string[],
+  { heeded }: NodeFaultContext,
+): void {
+  const exists = (name: string): boolean =>
+    !isPoweredOff(node) &&
+    withNodeNetlink(node, (socket) => socket.dump(dumpLinks(), decodeLink)).some(
+      (link) => link.name === name,
+    );
+  const names = [...lines.join('\n').matchAll(INTERFACE_LINE)].map(([, name = '']) => name);
+  for (const name of new Set(names)) {
+    if (exists(name)) continue;
+    heeded(() => (exists(name) ? undefined : `${node.name} has no interface ${name}`));
+  }
+}
+
+/** `write memory` and `copy running-config startup-config`, also abbreviated. */
+const SAVES_CONFIG = /^\s*(?:do\s+)?(?:wr\w*|copy?)(?:\s|$)/mu;
+const FRR_DIRECTORY = '/etc/frr';
+
+/** Lines that save the configuration would outlive the fault: a daemon that restarts later would load them. */
+async function backUpSavedConfig(node: StartedNode, { undo }: NodeFaultContext): Promise<void> {
+  // FRR writes frr.conf or one file for each daemon, and keeps the previous version of each as .sav
+  const names = readdirSync(resolveNodePath(node, FRR_DIRECTORY)).filter(
+    (name) => name.endsWith('.conf') && name !== 'vtysh.conf',
+  );
+  for (const name of new Set(['frr.conf', ...names])) {
+    for (const path of [`${FRR_DIRECTORY}/${name}`, `${FRR_DIRECTORY}/${name}.sav`]) {
+      const base64 = readFileOrNull(resolveNodePath(node, path))?.toString('base64') ?? null;
+      await undo.step({
+        about: `${node.name}: restore ${path}`,
+        apply: () => undefined,
+        undo: { do: 'file', node: toNodeRef(node), path, base64, made: [] },
+      });
+    }
+  }
+}
+
+async function replaceFile(node: StartedNode, context: NodeFaultContext): Promise<string> {
+  const { file = '', text = '', reload } = context.fault.params as ConfigParams;
+  const path = resolveNodePath(node, file);
+  const before = readFileOrNull(path);
+  let wasRead: (() => boolean) | undefined;
+  let newChecksum = '';
+  await context.undo.step({
+    about: `${node.name}: ${before === null ? 'remove' : 'restore'} ${file}`,
+    apply: () => {
+      mkdirSync(dirname(path), { recursive: true });
+      // what exists keeps its owner and its mode
+      writeFileSync(path, text);
+      newChecksum = formatFileChecksum(readFileOrNull(path));
+      wasRead = watchReads(path);
+      const pid = reload === undefined ? null : getNodeService(node, reload).pid;
+      if (pid !== null) process.kill(pid, 'SIGHUP');
+    },
+    undo: {
+      do: 'file',
+      node: toNodeRef(node),
+      path: file,
+      base64: before === null ? null : before.toString('base64'),
+      made: findMissingDirectories(node, file),
+      ...(reload !== undefined && { reload: getReloadTarget(node, reload) }),
+    },
+  });
+  if (reload !== undefined || hasProcesses(node)) {
+    context.heeded(() => {
+      if (wasRead?.() !== false) return undefined;
+      const hint =
+        reload === undefined
+          ? "set 'reload' to the daemon that should read it"
+          : `${reload} does not reread it on SIGHUP`;
+      return `no process in ${node.name} read ${file} during the fault (${hint})`;
+    });
+  }
+  return `${node.name}: ${file} ${newChecksum}, was ${formatFileChecksum(before)}`;
+}
+
+/** Beside its init, which reads nothing: in a node without, a file is for whoever looks. */
+function hasProcesses({ netnsFd, initPid, container }: StartedNode): boolean {
+  return container !== undefined || processesInNetns(netnsFd).some(({ pid }) => pid !== initPid);
+}
+
+/** Those that a file needs and that are not there, the innermost first. */
+function findMissingDirectories(node: StartedNode, file: string): readonly string[] {
+  const missing: string[] = [];
+  for (
+    let directory = dirname(file);
+    !existsSync(resolveNodePath(node, directory));
+    directory = dirname(directory)
+  )
+    missing.push(directory);
+  return missing;
+}
+
+function getReloadTarget(
+  node: StartedNode,
+  service: string,
+): NonNullable<UndoActionOf<'file'>['reload']> {
+  const { pid } = getNodeService(node, service);
+  const daemon = pid === null ? undefined : readProcess(pid);
+  return { service, process: daemon === undefined ? null : toProcessRef(daemon) };
+}

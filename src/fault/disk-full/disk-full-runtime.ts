@@ -1,0 +1,116 @@
+import { existsSync, readFileSync, statfsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { resizeTmpfs } from '../../linux/syscall/mount.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import { execOrThrow } from '../../undo/node-actions.ts';
+import type { UndoScope } from '../../undo/journal.ts';
+import type { UndoActionOf } from '../../undo/undo-action.ts';
+import type { DiskFullParams } from './disk-full.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { resolveNodePath } from '../../linux/fs/node-path.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+
+/** a tmpfs counts in pages, and a size of 0 is none at all (tmpfs(5)) */
+const PAGE_BYTES = 4096;
+
+/** A tmpfs that can be given another size. */
+interface ResizableTmpfs {
+  /** where the engine sees it */
+  readonly enginePath: string;
+  readonly location: Pick<UndoActionOf<'size'>, 'at' | 'in'>;
+  resize(bytes: number): Promise<void>;
+}
+
+export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
+  const { path, free } = fault.params as DiskFullParams;
+  const volume = findVolume(node, path);
+  const before = statfsSync(volume.enginePath);
+  const usedBytes = (before.blocks - before.bfree) * before.bsize;
+  const totalBytes = before.blocks * before.bsize;
+  const bytes = usedBytes + Math.ceil(free / PAGE_BYTES) * PAGE_BYTES;
+  await undo.step({
+    about: `${node.name}: restore the size of ${path} to ${totalBytes} bytes`,
+    apply: () => volume.resize(Math.max(bytes, PAGE_BYTES)),
+    undo: { do: 'size', node: toNodeRef(node), path, bytes: totalBytes, ...volume.location },
+  });
+  // an empty one cannot have a size of 0: it has a page, and something that fills it
+  if (bytes === 0) await fillPage(node, path, undo);
+  return `${node.name}: ${path}: ${formatFreeSpace(volume)}, was ${before.bfree * before.bsize} bytes`;
+});
+
+async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promise<void> {
+  const file = join(path, '.chaos-disk-full');
+  await undo.step({
+    about: `${node.name}: remove ${file}`,
+    apply: () => {
+      writeFileSync(resolveNodePath(node, file), Buffer.alloc(PAGE_BYTES));
+    },
+    undo: { do: 'file', node: toNodeRef(node), path: file, base64: null, made: [], shown: '' },
+  });
+}
+
+function formatFreeSpace({ enginePath: seen }: ResizableTmpfs): string {
+  const { bfree, bsize } = statfsSync(seen);
+  return `${bfree * bsize} bytes free`;
+}
+
+/** @throws when the path is on no tmpfs, and on no overlay over one */
+function findVolume(node: StartedNode, path: string): ResizableTmpfs {
+  const mount = findMount(node, path);
+  if (mount.type === 'tmpfs') {
+    return {
+      enginePath: resolveNodePath(node, mount.at),
+      location: { at: mount.at, in: 'node' },
+      resize: async (bytes) => {
+        const argv = ['mount', '-o', `remount,size=${bytes}`, mount.at];
+        await execOrThrow(node, argv);
+      },
+    };
+  }
+  if (mount.type !== 'overlay' || typeof node.memoryFd !== 'number') {
+    const hint = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
+    throw new Error(
+      `${node.name}: cannot fill ${path}, because its filesystem (${mount.type}) is shared with other nodes; ${hint}`,
+    );
+  }
+  const at = `/proc/self/fd/${node.memoryFd}`;
+  return {
+    enginePath: at,
+    location: { at, in: 'engine' },
+    resize: (bytes) => {
+      resizeTmpfs(at, bytes);
+      return Promise.resolve();
+    },
+  };
+}
+
+interface NodeMount {
+  readonly at: string;
+  readonly type: string;
+}
+
+/** The mount that a path of the node is on: the last of those with the longest prefix, proc(5) mountinfo. */
+function findMount({ initPid, name }: StartedNode, path: string): NodeMount {
+  if (initPid === null) {
+    const hint = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
+    throw new Error(`${name} has no private filesystem; ${hint}`);
+  }
+  if (!existsSync(resolveInRoot(`/proc/${initPid}/root`, path))) {
+    throw new Error(`${name}: ${path} does not exist`);
+  }
+  const lines = readFileSync(`/proc/${initPid}/mountinfo`, 'utf8').trimEnd().split('\n');
+  const mounts = lines.map((line): NodeMount => {
+    const [mountFields = '', filesystemFields = ''] = line.split(' - ');
+    const [type = ''] = filesystemFields.split(' ');
+    return { at: mountFields.split(' ')[4] ?? '', type };
+  });
+  const candidates = mounts.filter(({ at }) => at === '/' || `${path}/`.startsWith(`${at}/`));
+  const found = candidates.reduce<NodeMount | undefined>(
+    (best, mount) => (best === undefined || mount.at.length >= best.at.length ? mount : best),
+    undefined,
+  );
+  if (found === undefined) throw new Error(`${name}: nothing is mounted at ${path}`);
+  return found;
+}

@@ -1,0 +1,93 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { spawn, type ChildProcess } from 'node:child_process';
+import { dieWithParent } from '../../linux/process/die-with-parent.ts';
+import type { ProcessInfo } from '../../linux/process/processes.ts';
+import { toProcessRef } from '../../undo/refs.ts';
+import { formatProcessName, TRACED_CALLS, readTracerPid } from '../../undo/processes.ts';
+import type { DiskSlowParams } from './disk-slow.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { findProcessTrees } from '../node/process-runtime.ts';
+import { formatProcessTarget } from '../node/process-target.ts';
+
+const ATTACH_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 2;
+
+export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { delay, ...target } = context.fault.params as DiskSlowParams;
+  const processes = findProcessTrees(node, target);
+  let tracer: SyncDelayTracer | undefined;
+  await context.undo.step({
+    about: `${node.name}: detach strace from ${processes.map(formatProcessName).join(', ')}`,
+    apply: async () => {
+      tracer = new SyncDelayTracer(processes, Math.round(delay / 1e3));
+      await tracer.waitUntilAttached(context.signal);
+    },
+    undo: { do: 'untrace', processes: processes.map(toProcessRef) },
+    release: () => tracer?.stop(),
+    describeUndo: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were delayed`,
+  });
+  context.heeded(() => {
+    if (tracer?.calls !== 0) return undefined;
+    return `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
+  });
+  return `${node.name}: strace delays the sync calls of ${processes.map(formatProcessName).join(', ')}`;
+});
+
+/** strace(1): of the engine's own pid namespace, so that it is no process of the node. */
+class SyncDelayTracer {
+  readonly #child: ChildProcess;
+  readonly #traced: readonly ProcessInfo[];
+  readonly #exited: Promise<unknown>;
+  #stderrTail = '';
+  calls = 0;
+
+  constructor(processes: readonly ProcessInfo[], delayUs: number) {
+    this.#traced = processes;
+    const pidArguments = processes.flatMap(({ pid }) => ['-p', pid.toString()]);
+    const expressions = [
+      `trace=${TRACED_CALLS}`,
+      `inject=${TRACED_CALLS}:delay_exit=${delayUs}`,
+      'signal=none',
+    ];
+    const strace = [
+      'strace',
+      '-f',
+      '-qqq',
+      ...expressions.flatMap((each) => ['-e', each]),
+      ...pidArguments,
+    ];
+    // it ends with the engine, and lets go then
+    const [program, ...argv] = dieWithParent(strace);
+    this.#child = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#exited = new Promise((resolve) => {
+      this.#child.once('exit', resolve);
+      this.#child.once('error', resolve);
+    });
+    this.#child.stderr?.on('data', (data: Buffer) => {
+      const text = data.toString('utf8');
+      this.calls += text.split('(DELAYED)').length - 1;
+      this.#stderrTail = (this.#stderrTail + text).slice(-500);
+    });
+  }
+
+  async waitUntilAttached(signal: AbortSignal): Promise<void> {
+    for (
+      let waitedMs = 0;
+      this.#traced.some((traced) => readTracerPid(traced) === 0);
+      waitedMs += POLL_INTERVAL_MS
+    ) {
+      const { exitCode } = this.#child;
+      if (exitCode !== null || waitedMs >= ATTACH_TIMEOUT_MS) {
+        throw new Error(`strace failed to attach: ${this.#stderrTail.trim()}`);
+      }
+      await wait(POLL_INTERVAL_MS, undefined, { signal });
+    }
+  }
+
+  async stop(): Promise<void> {
+    // it detaches from what it traces
+    this.#child.kill('SIGTERM');
+    await this.#exited;
+  }
+}

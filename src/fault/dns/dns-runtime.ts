@@ -1,0 +1,257 @@
+import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
+import { readFileSync } from 'node:fs';
+import { setTimeout as wait } from 'node:timers/promises';
+import { deleteRedirectedUdp } from '../../linux/netlink/conntrack.ts';
+import { libc, SystemCallError } from '../../linux/syscall/libc.ts';
+import { AF, SOCK } from '../../linux/socket/socket-options.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import { runNft } from '../../undo/network.ts';
+import {
+  buildAddressAnswer,
+  buildErrorAnswer,
+  isInDnsZone,
+  RCODE,
+  readQuestion,
+  withTtl,
+  type DnsQuestion,
+} from '../../observe/decode/dns-message.ts';
+import { changesAnswer } from './changes-answer.ts';
+import { findDnsDaemonAddress } from './daemon-address.ts';
+import type { DnsFaultParams } from './dns.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+
+const DNS_PORT = 53;
+/** the first that is free from here on */
+const FIRST_PORT = 53_053;
+const PORT_RANGE = 100;
+const DEFAULT_TTL_S = 60;
+/** How long the end of the fault waits for the daemon to answer the queries that it still has. */
+const DRAIN_MS = 1000;
+const DRAIN_POLL_MS = 5;
+/** How long the verification waits for a query in flight, if nothing has shown an effect yet. */
+const VERIFY_MS = 100;
+
+export const injectDns: InjectNodeFault = injectInEachNode(
+  async (node, { fault, undo, heeded, notice }) => {
+    const configured = fault.params as DnsFaultParams;
+    const sockets = node.inNet(() => readFileSync('/proc/thread-self/net/udp', 'utf8'));
+    const params = { ...configured, resolver: findDnsDaemonAddress(configured.resolver, sockets) };
+    const { fd, port } = bindUdpInNode(node);
+    const table = `inet chaos-dns-${port}`;
+    const proxy = new DnsFaultProxy(params, fd, bindUdpInNode(node).fd, () => {
+      notice?.(
+        node.name,
+        "during the fault, the name server sees the proxy's address instead of the client's. Answers that depend on the client address (GeoDNS, views, ACLs) can change for any name.",
+      );
+    });
+    const redirectRules = `table ${table} { chain in { type nat hook prerouting priority -110; udp dport ${DNS_PORT} fib daddr type local redirect to :${port}; }; }`;
+    await undo.step({
+      about: `${node.name}: nft delete table ${table}`,
+      apply: () => {
+        runNft(node, redirectRules);
+      },
+      undo: { do: 'remove-table', node: toNodeRef(node), table },
+      release: async () => {
+        try {
+          if (isPoweredOff(node)) return;
+          // New queries go to the daemon again. The last answers still need NAT, which the chain and a `ct` rule keep on.
+          runNft(
+            node,
+            `table ${table} { chain in {}; }; flush table ${table}; add rule ${table} in ct state new`,
+          );
+          await proxy.drain();
+          // in a node with NAT of its own, a client that keeps its source port would stay redirected
+          node.inNet(() => {
+            deleteRedirectedUdp(port);
+          });
+        } finally {
+          proxy.close();
+        }
+      },
+      describeUndo: () =>
+        `${node.name}: the fault changed the answer to ${proxy.changed} of ${proxy.queries} queries`,
+    });
+    heeded(async () => {
+      if (proxy.changed === 0) await proxy.awaitReplies(VERIFY_MS);
+      if (proxy.changed > 0) return undefined;
+      if (proxy.queries > 0 && proxy.replies === 0) {
+        return `the name server of ${node.name} did not answer at ${params.resolver}:${DNS_PORT}; set 'resolver' to an address that it listens on`;
+      }
+      if (proxy.hits > 0) return `no answer from ${node.name} differed from the real answer`;
+      return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
+    });
+    return `${node.name}: queries are redirected to a proxy on port ${port}, which forwards them to ${params.resolver}`;
+  },
+);
+
+/** A UDP socket in the node's network namespace, of both families: Node cannot bind one there by itself. */
+function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port: number } {
+  return node.inNet(() => {
+    const fd = libc.socket(AF.INET6, SOCK.DGRAM | SOCK.CLOEXEC, 0);
+    for (let port = FIRST_PORT; ; port++) {
+      const address = Buffer.alloc(28); // struct sockaddr_in6, any address
+      address.writeUInt16LE(AF.INET6, 0);
+      address.writeUInt16BE(port, 2);
+      try {
+        libc.bind(fd, address, address.length);
+        return { fd, port };
+      } catch (error) {
+        const isInUse = error instanceof SystemCallError && error.code === 'EADDRINUSE';
+        if (!isInUse || port >= FIRST_PORT + PORT_RANGE) throw error;
+      }
+    }
+  });
+}
+
+interface PendingDnsQuery {
+  readonly from: RemoteInfo;
+  readonly question: DnsQuestion;
+  readonly isHit: boolean;
+  /** The client already has the fault's answer. The daemon's reply is only compared with it. */
+  readonly isAnswered: boolean;
+}
+
+/** Between those who ask and the daemon that knows. */
+class DnsFaultProxy {
+  readonly #params: DnsFaultParams;
+  readonly #clients: Socket;
+  readonly #daemon: Socket;
+  readonly #pending = new Map<number, PendingDnsQuery>();
+  /** Sends a delayed answer, by its timer. */
+  readonly #delayed = new Map<NodeJS.Timeout, () => void>();
+  #isDraining = false;
+  #lastId = 0;
+  /** Called before the first reply of the daemon is passed on to a client. */
+  #onFirstRelay: (() => void) | undefined;
+  queries = 0;
+  /** Queries that the fault applies to. */
+  hits = 0;
+  replies = 0;
+  changed = 0;
+
+  constructor(
+    params: DnsFaultParams,
+    clientsFd: number,
+    daemonFd: number,
+    onFirstRelay: () => void,
+  ) {
+    this.#onFirstRelay = onFirstRelay;
+    this.#params = params;
+    this.#clients = createUdpSocket(clientsFd);
+    this.#daemon = createUdpSocket(daemonFd);
+    this.#clients.on('message', (query, from) => {
+      this.#handleQuery(query, from);
+    });
+    this.#daemon.on('message', (reply) => {
+      this.#handleReply(reply);
+    });
+  }
+
+  /** Sends the delayed answers at once, and waits for the answers that the daemon still owes. */
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    for (const send of this.#delayed.values()) send();
+    // at least once, because sending is asynchronous and queries may be waiting in the socket
+    for (let waitedMs = 0; waitedMs < DRAIN_MS; waitedMs += DRAIN_POLL_MS) {
+      await wait(DRAIN_POLL_MS);
+      if ([...this.#pending.values()].every(({ isAnswered }) => isAnswered)) return;
+    }
+  }
+
+  async awaitReplies(timeoutMs: number): Promise<void> {
+    for (
+      let waitedMs = 0;
+      waitedMs < timeoutMs && this.#pending.size > 0;
+      waitedMs += DRAIN_POLL_MS
+    ) {
+      await wait(DRAIN_POLL_MS);
+    }
+  }
+
+  close(): void {
+    for (const timer of this.#delayed.keys()) clearTimeout(timer);
+    for (const socket of [this.#clients, this.#daemon]) {
+      try {
+        socket.close();
+      } catch {
+        // it is closed: healing twice is as good as once
+      }
+    }
+  }
+
+  #handleQuery(query: Buffer, from: RemoteInfo): void {
+    const question = readQuestion(query);
+    if (question === undefined) return;
+    this.queries++;
+    const { name, answer: kind } = this.#params;
+    const isHit = name === undefined || isInDnsZone(question.name, name);
+    const response = isHit ? this.#forgeAnswer(query, question) : undefined;
+    const isAnswered = response !== undefined;
+    const applies = isAnswered || (isHit && (kind === 'slow' || kind === 'ttl'));
+    if (applies) this.hits++;
+    if (isAnswered) this.#clients.send(response, from.port, from.address);
+    // ids of different clients may be the same
+    this.#lastId = (this.#lastId + 1) & 0xffff;
+    this.#pending.set(this.#lastId, { from, question, isHit: applies, isAnswered });
+    const forwarded = Buffer.from(query);
+    forwarded.writeUInt16BE(this.#lastId, 0);
+    this.#daemon.send(forwarded, DNS_PORT, `::ffff:${this.#params.resolver}`);
+  }
+
+  /** What needs no daemon. */
+  #forgeAnswer(query: Buffer, question: DnsQuestion): Buffer | undefined {
+    const { answer: kind, address = '', ttl } = this.#params;
+    const ttlS = ttl === undefined ? DEFAULT_TTL_S : Math.round(ttl / 1e9);
+    switch (kind) {
+      case 'servfail':
+      case 'nxdomain':
+        return buildErrorAnswer(query, question, RCODE[kind]);
+      case 'wrong':
+        return buildAddressAnswer(query, question, address, ttlS);
+      case 'slow':
+      case 'ttl':
+        return undefined;
+      default:
+        return kind satisfies never;
+    }
+  }
+
+  #handleReply(message: Buffer): void {
+    if (message.length < 2) return;
+    const pending = this.#pending.get(message.readUInt16BE(0));
+    if (pending === undefined) return;
+    this.#pending.delete(message.readUInt16BE(0));
+    this.replies++;
+    if (pending.isHit && changesAnswer(this.#params, message)) this.changed++;
+    if (pending.isAnswered) return;
+    this.#onFirstRelay?.();
+    this.#onFirstRelay = undefined;
+    const { answer: kind, delay = 0, ttl = 0 } = this.#params;
+    const reply =
+      pending.isHit && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
+    const response = Buffer.from(reply);
+    response.writeUInt16BE(pending.question.id, 0);
+    const { port, address } = pending.from;
+    if (!pending.isHit || kind !== 'slow' || this.#isDraining) {
+      this.#clients.send(response, port, address);
+      return;
+    }
+    const send = (): void => {
+      clearTimeout(timer);
+      this.#delayed.delete(timer);
+      this.#clients.send(response, port, address);
+    };
+    const timer = setTimeout(send, delay / 1e6);
+    this.#delayed.set(timer, send);
+  }
+}
+
+function createUdpSocket(fd: number): Socket {
+  const socket = createSocket('udp6');
+  // a client that is gone answers with an error; it is not ours to mind
+  socket.on('error', () => undefined);
+  socket.bind({ fd });
+  return socket;
+}

@@ -1,0 +1,19 @@
+import { toNodeRef } from '../../undo/refs.ts';
+import { execOrThrow, summarizeOutput } from '../../undo/node-actions.ts';
+import type { ExecParams } from './exec.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+
+export const injectExec: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { argv, undo, rc } = context.fault.params as ExecParams;
+  let output = '';
+  await context.undo.step({
+    about: `${node.name}: ${undo.length === 0 ? 'nothing to undo' : undo.join(' ')}`,
+    apply: async () => {
+      output = summarizeOutput(await execOrThrow(node, argv, rc, context.signal));
+    },
+    undo:
+      undo.length === 0 ? { do: 'nothing' } : { do: 'run', node: toNodeRef(node), argv: undo, rc },
+  });
+  return `${node.name}: ${argv.join(' ')}${output === '' ? '' : `: ${output}`}`;
+});

@@ -1,0 +1,119 @@
+import type { NodeService, StartedNode } from '../../lab/lab.ts';
+import { sendSignal, type ProcessInfo } from '../../linux/process/processes.ts';
+import { predictSignalEffect } from '../../linux/process/signal-effect.ts';
+import { formatProcessName } from '../../undo/processes.ts';
+import type { TerminatedProgram, UndoAction } from '../../undo/undo-action.ts';
+import type { KillParams } from './kill.ts';
+import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import {
+  expectExit,
+  findMainProcesses,
+  findProcessTrees,
+  getNodeService,
+  buildServiceRestartAction,
+  waitForProcessExit,
+  waitForServiceExit,
+} from '../node/process-runtime.ts';
+import { buildRestartActions } from './restart-actions-runtime.ts';
+
+/** Signals that daemons have handlers for, and end by all the same. */
+const TERMINATING_SIGNALS: readonly string[] = [
+  'KILL',
+  'TERM',
+  'INT',
+  'QUIT',
+  'ABRT',
+  'SEGV',
+  'BUS',
+];
+
+export const injectKill: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const params = context.fault.params as KillParams;
+  const service = params.service === undefined ? undefined : getNodeService(node, params.service);
+  // its children would hear of its end, and say goodbye to their neighbours
+  const processes = (params.signal === 'KILL' ? findProcessTrees : findMainProcesses)(node, params);
+  const terminating = findTerminating(node, processes, params);
+  const terminates = terminating.length > 0;
+  const shouldRestart = params.restart && terminates;
+  const programName = service?.name ?? params.process ?? '';
+  const actions = shouldRestart ? buildUndoActions(node, service, params) : [];
+  const [undo = { do: 'nothing', ended: listTerminated(node, terminating) }, ...more] = actions;
+  const about = shouldRestart
+    ? `${node.name}: start ${programName}`
+    : `${node.name}: nothing to undo`;
+  // Each restart is in the journal before the first signal is sent.
+  for (const each of more) await context.undo.step({ about, apply: () => undefined, undo: each });
+  await context.undo.step({
+    about,
+    apply: () => signalProcesses(node, processes, terminating, params, context),
+    undo,
+  });
+  // Only SIGKILL is certain to be the cause: a handler of another signal may exit or crash.
+  const ended = params.signal === 'KILL' ? 'ended by' : 'ended after';
+  const outcome = terminates ? ended : 'received';
+  const restartNote = terminates && !params.restart ? ' (no restart)' : '';
+  return `${node.name}: ${processes.map(formatProcessName).join(', ')} ${outcome} SIG${params.signal}${restartNote}`;
+});
+
+/**
+ * Those that will end.
+ * @throws when one will not even notice: then nothing is tested
+ */
+function findTerminating(
+  node: StartedNode,
+  processes: readonly ProcessInfo[],
+  { signal }: KillParams,
+): readonly ProcessInfo[] {
+  return processes.filter((target) => {
+    const effect = predictSignalEffect(target.pid, `SIG${signal}`);
+    if (effect === 'ignores') {
+      throw new Error(`${node.name}: ${formatProcessName(target)} ignores SIG${signal}`);
+    }
+    return effect === 'ends' || TERMINATING_SIGNALS.includes(signal);
+  });
+}
+
+/** Those of the daemons among them as well. */
+function listTerminated(
+  node: StartedNode,
+  processes: readonly ProcessInfo[],
+): readonly TerminatedProgram[] {
+  const pids = processes.map(({ pid }) => pid);
+  const daemons = node.services.filter(({ pid }) => pid !== null && pids.includes(pid));
+  const names = [...daemons.map(({ name }) => name), ...processes.map(({ command }) => command)];
+  return [...new Set(names)].map((name) => ({ node: node.name, name }));
+}
+
+function buildUndoActions(
+  node: StartedNode,
+  service: NodeService | undefined,
+  params: KillParams,
+): readonly UndoAction[] {
+  return service === undefined
+    ? buildRestartActions(node, findMainProcesses(node, params))
+    : [buildServiceRestartAction(node, service)];
+}
+
+async function signalProcesses(
+  node: StartedNode,
+  processes: readonly ProcessInfo[],
+  terminating: readonly ProcessInfo[],
+  { signal: name }: KillParams,
+  { signal }: NodeFaultContext,
+): Promise<void> {
+  const services = node.services.filter((service) =>
+    terminating.some(({ pid }) => pid === service.pid),
+  );
+  expectExit(node, terminating, `SIG${name}`);
+  // several as one: none may act on the end of another
+  if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGSTOP');
+  for (const target of processes) sendSignal(target, `SIG${name}`);
+  if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGCONT');
+  for (const target of terminating) {
+    if (!(await waitForProcessExit(target, signal))) {
+      throw new Error(`${formatProcessName(target)} did not exit after SIG${name}`);
+    }
+  }
+  for (const service of services) await waitForServiceExit(service, terminating, signal);
+}

@@ -1,0 +1,91 @@
+import { basename } from 'node:path';
+import {
+  listAncestors,
+  descendants,
+  listProcesses,
+  type ProcessInfo,
+} from '../../linux/process/processes.ts';
+import type { NodeService, StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import { readProcessAttributes } from '../../undo/restart-differences.ts';
+import { saveProgram, type SavedProgram } from '../../undo/saved-program.ts';
+import type { UndoAction } from '../../undo/undo-action.ts';
+import { COMM_CHARS, buildServiceRestartAction } from '../node/process-runtime.ts';
+
+/**
+ * The undo acts that start running processes again after they have been killed. The main process of a service is started as that
+ * service. A process whose ancestor is also killed is left to that ancestor.
+ */
+export function buildRestartActions(
+  node: StartedNode,
+  targets: readonly ProcessInfo[],
+): readonly UndoAction[] {
+  const pids = new Set(targets.map(({ pid }) => pid));
+  const actions: UndoAction[] = [];
+  const programs: SavedProgram[] = [];
+  for (const target of targets) {
+    const ancestors = listAncestors(target);
+    if (ancestors.some(({ pid }) => pids.has(pid))) continue;
+    const targetService = findServiceAmong(node, [target]);
+    if (targetService !== undefined) {
+      actions.push(buildServiceRestartAction(node, targetService));
+      continue;
+    }
+    const service = findServiceAmong(node, ancestors);
+    const program = {
+      ...saveProgram(target, node.initPid),
+      attributes: readProcessAttributes(target.pid),
+    };
+    const line = service === undefined ? findExecLine(node, program) : undefined;
+    if (line === undefined)
+      programs.push({
+        ...program,
+        ...(service !== undefined && {
+          service: service.name,
+          siblings: listServiceProcesses(service),
+        }),
+      });
+    else
+      actions.push({
+        do: 'run',
+        node: toNodeRef(node),
+        argv: line,
+        rc: 0,
+        starts: program.command,
+      });
+  }
+  return programs.length === 0
+    ? actions
+    : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
+}
+
+/** The descendants of a service, and the orphans that are still in its session. */
+function listServiceProcesses({ pid: main }: NodeService): NonNullable<SavedProgram['siblings']> {
+  const all = listProcesses();
+  const members = all
+    .filter(({ pid, session }) => pid === main || session === main)
+    .flatMap(({ pid }) => descendants(pid, all));
+  return [...new Set(members)].map(({ pid, startTicks }) => ({ pid, startTicks }));
+}
+
+/** Only services that chaos has started count. In an attached lab, every process name is a service. */
+function findServiceAmong(
+  node: StartedNode,
+  processes: readonly ProcessInfo[],
+): NodeService | undefined {
+  return node.services.find(
+    (service) => service.logPath !== undefined && processes.some(({ pid }) => pid === service.pid),
+  );
+}
+
+/** The `exec` line that started a daemon with a changed process title, such as `nginx`, if exactly one line runs that program. */
+function findExecLine(
+  { topology }: StartedNode,
+  { command, unknown }: SavedProgram,
+): readonly string[] | undefined {
+  if (unknown === undefined || topology.settings?.user !== undefined) return undefined;
+  const lines = topology.exec.filter(
+    ([name = '']) => basename(name).slice(0, COMM_CHARS) === command,
+  );
+  return lines.length === 1 ? lines[0] : undefined;
+}

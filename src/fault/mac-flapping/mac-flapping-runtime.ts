@@ -1,0 +1,29 @@
+import type { StartReactionCheck } from '../reaction.ts';
+import { NeighborTracker, type NodeNeighborEntry } from '../wire/neighbor-tracker-runtime.ts';
+import { SwitchTracker } from '../wire/switch-tracker-runtime.ts';
+import type { MacFlappingParams } from './mac-flapping.ts';
+
+/** Did the switch at the end of the wire learn the address there, having had it elsewhere or nowhere? */
+export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
+  { of: mac },
+  direction,
+  getListener,
+) => {
+  const [neighbors, switches] = [getListener(NeighborTracker), getListener(SwitchTracker)];
+  return ({ fromNs }) => {
+    const port = switches.findIngressPort(direction);
+    if (port === undefined) return null;
+    const portIndexes = switches.getInterfaceIndexes(port);
+    const isSpoofedEntry = (each: NodeNeighborEntry): boolean =>
+      each.node === port.node && each.address === null && each.mac === mac;
+    const isOnPort = ({ index }: NodeNeighborEntry): boolean => portIndexes.includes(index);
+    return neighbors.measureReaction(fromNs, (learned, present) => {
+      // in another VLAN it may be known elsewhere, and stay so
+      const isElsewhere = present.some((each) => isSpoofedEntry(each) && !isOnPort(each));
+      return learned.some((each) => {
+        if (!isSpoofedEntry(each) || !each.present || !isOnPort(each)) return false;
+        return each.before === undefined ? !isElsewhere : !isOnPort(each.before);
+      });
+    });
+  };
+};

@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import type { ProcessInfo } from '../../linux/process/processes.ts';
+import { toProcessRef } from '../../undo/refs.ts';
+import { formatProcessName, setSoftLimit, readSoftLimit } from '../../undo/processes.ts';
+import type { MemoryPressureParams } from './memory-pressure.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { findProcessTrees } from '../node/process-runtime.ts';
+
+export const injectMemoryPressure: InjectNodeFault = injectInEachNode(
+  async (node, { fault, undo }) => {
+    const { headroom, ...target } = fault.params as MemoryPressureParams;
+    const messages: string[] = [];
+    for (const member of findProcessTrees(node, target)) {
+      const before = readSoftLimit(member);
+      const usedBytes = readVirtualSizeBytes(member);
+      await undo.step({
+        about: `${node.name}: restore the address space limit of ${formatProcessName(member)} to ${before}`,
+        apply: () => {
+          setSoftLimit(member, (usedBytes + headroom).toString());
+        },
+        undo: {
+          do: 'address-space',
+          node: node.name,
+          process: toProcessRef(member),
+          limit: before,
+        },
+      });
+      messages.push(
+        `${formatProcessName(member)}: uses ${usedBytes} bytes, limit ${readSoftLimit(member)}`,
+      );
+    }
+    return `${node.name}: ${messages.join(', ')}`;
+  },
+);
+
+/** What RLIMIT_AS counts: VmSize of /proc/<pid>/status, in kB */
+function readVirtualSizeBytes({ pid }: ProcessInfo): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(/^VmSize:\s+(\d+) kB$/mu.exec(status)?.[1] ?? 0) * 1024;
+}

@@ -1,0 +1,35 @@
+import { processesInNetns } from '../../linux/process/processes.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { createDockerClient } from '../../undo/docker.ts';
+import type { ContainerRef } from '../../undo/undo-action.ts';
+import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { freezeProcesses } from '../node/freezer-runtime.ts';
+
+/** The processes; that nothing passes its wires is wanted of the room. */
+export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
+  if (node.container !== undefined) return pauseContainer(node, node.container, context);
+  const processes = processesInNetns(node.netnsFd);
+  if (processes.length === 0)
+    return `${node.name}: no processes to pause; its links drop all packets`;
+  return freezeProcesses(node, processes, context);
+});
+
+/** By Docker, which knows it then: all processes at once, and those that they are about to make. */
+async function pauseContainer(
+  { name, netnsFd }: StartedNode,
+  containerRef: ContainerRef,
+  { undo }: NodeFaultContext,
+): Promise<string> {
+  const container = (await createDockerClient(containerRef.docker)).getContainer(containerRef.id);
+  await undo.step({
+    about: `${name}: unpause the container`,
+    apply: async () => {
+      await container.pause();
+    },
+    undo: { do: 'container', node: name, container: containerRef, want: 'unpaused' },
+  });
+  const { State } = await container.inspect();
+  const count = processesInNetns(netnsFd).length;
+  return `${name}: container is ${State.Status}, ${count} processes frozen`;
+}

@@ -1,0 +1,18 @@
+import { readFileSync } from 'node:fs';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { parseListeningPaths } from '../../observe/clients/listening-sockets-runtime.ts';
+
+/** The path, inside the node, of a listening Unix socket. This finds a daemon no matter who started it. */
+export function findSocketInNode({ initPid }: StartedNode, pattern: RegExp): string | undefined {
+  const sockets = readOrDefault('', () =>
+    readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'),
+  );
+  return parseListeningPaths(sockets)
+    .filter((path) => pattern.test(path))
+    .sort()[0];
+}
+
+export function runsFrrDaemon(node: StartedNode, daemon: 'zebra' | 'bgpd'): boolean {
+  return findSocketInNode(node, new RegExp(`/${daemon}\\.vty$`, 'u')) !== undefined;
+}

@@ -1,0 +1,140 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { readProcess, sendSignal, type ProcessInfo } from '../../linux/process/processes.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { toProcessRef } from '../../undo/refs.ts';
+import { moveToCgroup, formatProcessName } from '../../undo/processes.ts';
+import type { FrozenCgroup, UndoActionOf } from '../../undo/undo-action.ts';
+import type { NodeFaultContext } from '../inject.ts';
+
+const CGROUP_ROOT = '/sys/fs/cgroup';
+const FREEZE_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 1;
+
+/** Makes processes stand still. */
+export interface Freezer {
+  /** 'cgroup freezer' or 'SIGSTOP' */
+  readonly method: string;
+  /** what lets them go on, for good */
+  readonly undo: UndoActionOf<'go-on'>;
+  /** Resolves when none of them runs any more. */
+  freeze(): Promise<void>;
+  /** Between freeze and undo: let them go on for a while (false), or stand still again. */
+  setFrozen(frozen: boolean): void;
+}
+
+/**
+ * In the embedded kernel, whose cgroups are nobody else's, the freezer of cgroup v2: a frozen process cannot tell, and
+ * neither can its parent. On the host's kernel a cgroup would outlive the sandbox when that is killed: SIGSTOP.
+ */
+export function createFreezer(name: string, processes: readonly ProcessInfo[]): Freezer {
+  return runsInEmbeddedKernel()
+    ? new CgroupFreezer(name, processes)
+    : new SigstopFreezer(processes);
+}
+
+/** Processes of a node stand still until the fault ends; how long, is told then. */
+export async function freezeProcesses(
+  node: StartedNode,
+  processes: readonly ProcessInfo[],
+  { undo, now }: NodeFaultContext,
+): Promise<string> {
+  const freezer = createFreezer(`${node.name}-${processes[0]?.pid ?? 0}`, processes);
+  let fromNs = 0;
+  await undo.step({
+    about: `${node.name}: resume ${processes.map(formatProcessName).join(', ')}`,
+    apply: async () => {
+      await freezer.freeze();
+      fromNs = now();
+    },
+    undo: freezer.undo,
+    describeUndo: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
+  });
+  return `${node.name}: ${processes.map(formatProcessName).join(', ')} paused (${freezer.method})`;
+}
+
+let isEmbeddedCached: boolean | undefined;
+
+/** Are we in the embedded kernel? */
+export function runsInEmbeddedKernel(): boolean {
+  isEmbeddedCached ??= /^vendor_id\s*:\s*User Mode Linux$/mu.test(
+    readFileSync('/proc/cpuinfo', 'utf8'),
+  );
+  return isEmbeddedCached;
+}
+
+class CgroupFreezer implements Freezer {
+  readonly method = 'cgroup freezer';
+  readonly undo: UndoActionOf<'go-on'>;
+  readonly #group: FrozenCgroup;
+
+  constructor(name: string, processes: readonly ProcessInfo[]) {
+    const directory = join(CGROUP_ROOT, `chaos-${name.replaceAll(/[^\w-]/gu, '_')}`);
+    // Each process must return to its cgroup afterwards, or its container's limits would no longer apply.
+    const originalCgroups = processes.map(({ pid }) => [pid, readCgroupDirectory(pid)] as const);
+    this.#group = { directory, homes: originalCgroups };
+    this.undo = { do: 'go-on', processes: processes.map(toProcessRef), group: this.#group };
+  }
+
+  async freeze(): Promise<void> {
+    const { directory, homes: originalCgroups } = this.#group;
+    mkdirSync(directory, { recursive: true });
+    for (const [pid] of originalCgroups) moveToCgroup(directory, pid);
+    this.setFrozen(true);
+    for (let waitedMs = 0; !this.#isFrozen(); waitedMs += POLL_INTERVAL_MS) {
+      if (waitedMs >= FREEZE_TIMEOUT_MS)
+        throw new Error(`cgroup ${directory} did not freeze in time`);
+      await wait(POLL_INTERVAL_MS);
+    }
+  }
+
+  setFrozen(frozen: boolean): void {
+    writeFileSync(join(this.#group.directory, 'cgroup.freeze'), frozen ? '1' : '0');
+  }
+
+  #isFrozen(): boolean {
+    const events = readFileSync(join(this.#group.directory, 'cgroup.events'), 'utf8');
+    return /^frozen 1$/mu.test(events);
+  }
+}
+
+/** Its directory; the root for a process that has just ended. */
+function readCgroupDirectory(pid: number): string {
+  try {
+    // cgroups(7): of version 2 there is one line
+    const path = /^0::(.*)$/mu.exec(readFileSync(`/proc/${pid.toString()}/cgroup`, 'utf8'))?.[1];
+    return join(CGROUP_ROOT, path ?? '');
+  } catch {
+    return CGROUP_ROOT;
+  }
+}
+
+class SigstopFreezer implements Freezer {
+  readonly method = 'SIGSTOP';
+  readonly undo: UndoActionOf<'go-on'>;
+  readonly #processes: readonly ProcessInfo[];
+
+  constructor(processes: readonly ProcessInfo[]) {
+    this.#processes = processes;
+    this.undo = { do: 'go-on', processes: processes.map(toProcessRef), group: null };
+  }
+
+  async freeze(): Promise<void> {
+    this.setFrozen(true);
+    for (let waitedMs = 0; this.#processes.some(isRunning); waitedMs += POLL_INTERVAL_MS) {
+      if (waitedMs >= FREEZE_TIMEOUT_MS)
+        throw new Error('the processes did not stop after SIGSTOP');
+      await wait(POLL_INTERVAL_MS);
+    }
+  }
+
+  setFrozen(frozen: boolean): void {
+    for (const target of this.#processes) sendSignal(target, frozen ? 'SIGSTOP' : 'SIGCONT');
+  }
+}
+
+/** proc(5): T is stopped, t is stopped by a tracer, Z has ended */
+function isRunning({ pid }: ProcessInfo): boolean {
+  return !['T', 't', 'Z', undefined].includes(readProcess(pid)?.state);
+}

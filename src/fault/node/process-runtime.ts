@@ -1,0 +1,133 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { markKilled } from '../../linux/process/kill-tree.ts';
+import { isShell } from '../../linux/process/process-details.ts';
+import {
+  listAncestors,
+  descendants,
+  isAlive,
+  listProcesses,
+  readNamespaceId,
+  processesInNetns,
+  readProcess,
+  type ProcessInfo,
+} from '../../linux/process/processes.ts';
+import type { NodeService, StartedNode } from '../../lab/lab.ts';
+import type { UndoAction } from '../../undo/undo-action.ts';
+import type { ProcessTarget } from './process-target.ts';
+
+/** How long a process may take to follow a signal that ends it. */
+export const PROCESS_EXIT_TIMEOUT_MS = 10_000;
+/** A wrapper that exits later than this after the kill has failed for another reason. */
+const WRAPPER_EXIT_TIMEOUT_MS = PROCESS_EXIT_TIMEOUT_MS + 2000;
+const POLL_INTERVAL_MS = 2;
+/** TASK_COMM_LEN without its NUL, proc(5) */
+export const COMM_CHARS = 15;
+
+/** '(pid 42)' */
+export function formatServicePid({ pid }: NodeService): string {
+  return pid === null ? '(no process)' : `(pid ${pid})`;
+}
+
+/** @throws when the node has no such daemon */
+export function getNodeService(node: StartedNode, name: string): NodeService {
+  const service = node.services.find((each) => each.name === name);
+  if (service === undefined) throw new Error(`${node.name} has no service '${name}'`);
+  return service;
+}
+
+/**
+ * The processes that are meant: a daemon's main process, or those of a name. By pid.
+ * @throws when there is none: what hits nothing must not pass for done
+ */
+export function findMainProcesses(
+  node: StartedNode,
+  { service, process: name }: ProcessTarget,
+): readonly ProcessInfo[] {
+  if (service !== undefined) {
+    const { pid } = getNodeService(node, service);
+    const found = pid === null ? undefined : readProcess(pid);
+    if (found === undefined) throw new Error(`${node.name}: ${service} is not running`);
+    return [found];
+  }
+  const comm = (name ?? '').slice(0, COMM_CHARS);
+  const found = processesInNetns(node.netnsFd).filter(({ command }) => command === comm);
+  if (found.length > 0) return found;
+  if (runsInPidNamespace(node, comm)) {
+    throw new Error(
+      `${node.name}: process '${name ?? ''}' runs in a nested network namespace, where faults cannot select it by name. Run it as the node's cmd and select it with service: cmd, or use an exec fault.`,
+    );
+  }
+  throw new Error(`${node.name}: no process named '${name ?? ''}' is running`);
+}
+
+function runsInPidNamespace({ initPid }: StartedNode, comm: string): boolean {
+  const namespace = initPid === null ? undefined : readNamespaceId(initPid, 'pid');
+  if (namespace === undefined || namespace === readNamespaceId('self', 'pid')) return false;
+  return listProcesses().some(
+    ({ pid, command, state }) =>
+      command === comm && state !== 'Z' && readNamespaceId(pid, 'pid') === namespace,
+  );
+}
+
+/** The same with all that they have started. */
+export function findProcessTrees(node: StartedNode, target: ProcessTarget): readonly ProcessInfo[] {
+  const all = listProcesses();
+  const trees = findMainProcesses(node, target).flatMap(({ pid }) => descendants(pid, all));
+  return [...new Map(trees.map((each) => [each.pid, each])).values()];
+}
+
+/** Programs that run one command and exit with its status. */
+const WRAPPERS = /^(?:tini|dumb-init|docker-init|timeout|time|flock|su|sudo|runuser|npm\b.*)$/u;
+
+/** Records that a fault is about to end these processes. Their descendants and their wrappers may exit with them. */
+export function expectExit(
+  node: StartedNode,
+  targets: readonly ProcessInfo[],
+  signal: string,
+): void {
+  const all = listProcesses();
+  markKilled(
+    targets.flatMap(({ pid }) => descendants(pid, all)),
+    signal,
+  );
+  const inNode = new Set(processesInNetns(node.netnsFd).map(({ pid }) => pid));
+  for (const target of targets) {
+    const ancestors = listAncestors(target);
+    const end = ancestors.findIndex(
+      ({ pid, command }) => !inNode.has(pid) || !(isShell(pid) || WRAPPERS.test(command)),
+    );
+    markKilled(end < 0 ? ancestors : ancestors.slice(0, end), signal, WRAPPER_EXIT_TIMEOUT_MS);
+  }
+}
+
+/** True when it has ended within the time. */
+export async function waitForProcessExit(
+  target: ProcessInfo,
+  signal: AbortSignal,
+  timeoutMs: number = PROCESS_EXIT_TIMEOUT_MS,
+): Promise<boolean> {
+  for (let waitedMs = 0; isAlive(target); waitedMs += POLL_INTERVAL_MS) {
+    if (waitedMs >= timeoutMs) return false;
+    await wait(POLL_INTERVAL_MS, undefined, { signal });
+  }
+  return true;
+}
+
+/** What undoes the end of a daemon. */
+export function buildServiceRestartAction({ name }: StartedNode, service: NodeService): UndoAction {
+  return service.restartAction?.() ?? { do: 'start-service', node: name, service: service.name };
+}
+
+/** A daemon's handle learns of its end a moment after /proc does; a supervisor may have started it again by then. */
+export async function waitForServiceExit(
+  service: NodeService,
+  killed: readonly ProcessInfo[],
+  signal: AbortSignal,
+): Promise<void> {
+  const isKnown = (): boolean => killed.every(({ pid }) => pid !== service.pid);
+  for (let waitedMs = 0; !isKnown(); waitedMs += POLL_INTERVAL_MS) {
+    if (waitedMs >= PROCESS_EXIT_TIMEOUT_MS)
+      throw new Error(`${service.name} did not exit in time`);
+    await wait(POLL_INTERVAL_MS, undefined, { signal });
+  }
+}

@@ -1,0 +1,55 @@
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { sendSignal } from '../../linux/process/processes.ts';
+import type { NodeService } from '../../lab/lab.ts';
+import { formatProcessName } from '../../undo/processes.ts';
+import type { InjectNodeFault } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import {
+  expectExit,
+  findMainProcesses,
+  formatServicePid,
+  getNodeService,
+  buildServiceRestartAction,
+  waitForProcessExit,
+  waitForServiceExit,
+} from '../node/process-runtime.ts';
+import type { RestartParams } from './restart.ts';
+
+export const injectRestart: InjectNodeFault = injectInEachNode(async (node, context) => {
+  const { service: name } = context.fault.params as RestartParams;
+  const service = getNodeService(node, name);
+  const before = findMainProcesses(node, { service: name });
+  const startErrors: string[] = [];
+  await context.undo.step({
+    about: `${node.name}: start ${name} if it is not running`,
+    apply: async () => {
+      expectExit(node, before, 'SIGTERM');
+      for (const target of before) {
+        sendSignal(target, 'SIGTERM');
+        if (await waitForProcessExit(target, context.signal)) continue;
+        sendSignal(target, 'SIGKILL');
+        await waitForProcessExit(target, context.signal);
+      }
+      await waitForServiceExit(service, before, context.signal);
+      startErrors.push(...(await tryStart(service)));
+    },
+    undo: buildServiceRestartAction(node, service),
+    // it was started by the fault itself
+    describeUndo: () => '',
+  });
+  const label = `${node.name}: ${before.map(formatProcessName).join(', ')}`;
+  const [startError] = startErrors;
+  if (startError === undefined) return `${label} restarted ${formatServicePid(service)}`;
+  context.notBack(`${node.name}: ${name} is not running after the restart: ${startError}`);
+  return `${label} exited and failed to restart`;
+});
+
+/** Start a daemon. Gives how it ended; nothing: it runs, be it ready or not yet. */
+async function tryStart(service: NodeService): Promise<readonly string[]> {
+  try {
+    await service.start();
+  } catch (error) {
+    if (service.pid === null) return [errorMessage(error)];
+  }
+  return [];
+}

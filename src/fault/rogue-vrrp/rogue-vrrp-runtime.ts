@@ -1,0 +1,105 @@
+import type { Topology } from '../../lab/topology.ts';
+import type { ControlFrame } from '../../observe/decode/frame.ts';
+import { getIpFamily } from '../../net/ip-address.ts';
+import { getLanIndexByLink } from '../../observe/topology-queries.ts';
+import type { SetSignal } from '../../observe/observations.ts';
+import { VrrpReducer } from '../../observe/vrrp/vrrp-reducer.ts';
+import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
+import type { ReactionListener, StartReactionCheck } from '../reaction.ts';
+import type { VrrpAdvert } from '../wire/frames/vrrp.ts';
+
+/** An advert needs a moment to be read, and an address one to be taken away. */
+const REACTION_TIME_NS = 0.5e9;
+
+/** Who held the virtual addresses that a rogue router claims on a link, in order of time. */
+type VirtualAddressChanges = {
+  readonly tNs: number;
+  readonly node: string;
+  readonly holds: boolean;
+}[];
+
+/** The routers of the groups that rogue adverts speak to. */
+class VrrpRouters implements ReactionListener {
+  readonly #groups = new Map<
+    string,
+    { readonly reducer: VrrpReducer; readonly holders: VirtualAddressChanges }
+  >();
+  /** by group, which a LAN and a version of IP belong to: the priority of the last advert of each router */
+  readonly #priorities = new Map<string, Map<string, number>>();
+  readonly #lans: ReadonlyMap<string, number>;
+  readonly #topology: Topology;
+
+  constructor(topology: Topology) {
+    this.#topology = topology;
+    this.#lans = getLanIndexByLink(topology);
+  }
+
+  /** It has been heard from the start; of a lab that ran before nobody knows who is only silent. */
+  get isComplete(): boolean {
+    return this.#topology.attached === undefined;
+  }
+
+  onReport(report: LinkNamespaceReport): void {
+    for (const { reducer } of this.#groups.values()) {
+      if (report.type === 'address') reducer.onAddress(report);
+      else if (report.type === 'link') reducer.onLink(report);
+    }
+  }
+
+  onFrame(frame: ControlFrame): void {
+    const { body } = frame;
+    if (body.protocol !== 'vrrp') return;
+    this.priorities(body.vrid, body.source, frame.link).set(body.source, body.priority);
+    for (const { reducer } of this.#groups.values()) reducer.onFrame(frame);
+  }
+
+  priorities(group: number, source: string, link: string): Map<string, number> {
+    const key = `${String(this.#lans.get(link))} ${String(group)} ${getIpFamily(source)}`;
+    const routers = this.#priorities.get(key) ?? new Map<string, number>();
+    this.#priorities.set(key, routers);
+    return routers;
+  }
+
+  holders({ group, source }: VrrpAdvert, link: string): VirtualAddressChanges {
+    const family = getIpFamily(source);
+    const key = `${link} ${String(group)} ${family}`;
+    const existing = this.#groups.get(key);
+    if (existing !== undefined) return existing.holders;
+    const holders: VirtualAddressChanges = [];
+    const set: SetSignal = (path, value, tNs) => {
+      const [, node] = /^x\.holds\["(.*)"\]$/.exec(path) ?? [];
+      if (node !== undefined && typeof value === 'boolean')
+        holders.push({ tNs, node, holds: value });
+    };
+    const reducer = new VrrpReducer('x', { group, family, on: link }, this.#topology, set);
+    this.#groups.set(key, { reducer, holders });
+    return holders;
+  }
+}
+
+/**
+ * The masters that rogue adverts are to depose: those when it began, or nobody, where no router of the group was ever heard;
+ * null: there was none that had to. That they fall silent says little: keepalived puts off its own adverts for every
+ * foreign one, also for those that it throws away. A master that has lost gives the address up.
+ */
+export const verifyRogueVrrp: StartReactionCheck<VrrpAdvert> = (advert, { link }, getListener) => {
+  const vrrpRouters = getListener(VrrpRouters);
+  const holders = vrrpRouters.holders(advert, link);
+  return ({ fromNs, toNs }) => {
+    if (toNs - fromNs < REACTION_TIME_NS) return null;
+    const routers = vrrpRouters.priorities(advert.group, advert.source, link);
+    const others = [...routers].filter(([router]) => router !== advert.source);
+    if (others.length === 0) return vrrpRouters.isComplete ? { seen: 0, hit: 0 } : null;
+    if (others.some(([, priority]) => priority >= advert.priority)) return null;
+    const masters = new Set<string>();
+    const deposed = new Set<string>();
+    for (const { tNs, node, holds } of holders) {
+      if (tNs > toNs) break;
+      if (tNs > fromNs) {
+        if (!holds && masters.has(node)) deposed.add(node);
+      } else if (holds) masters.add(node);
+      else masters.delete(node);
+    }
+    return masters.size === 0 ? null : { seen: masters.size, hit: deposed.size };
+  };
+};

@@ -1,0 +1,127 @@
+import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { resolveNodePath } from '../../linux/fs/node-path.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { NODE_COMMAND_TIMEOUT_MS, summarizeOutput } from '../../undo/node-actions.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import type { NodeFaultContext } from '../inject.ts';
+import { queryBird, listBirdInstances, queryBirdOrThrow } from '../node/bird-runtime.ts';
+import { ANNOUNCING_PROTOCOLS, inlineIncludes, prependExportRules } from './bird-export-rules.ts';
+
+/**
+ * BIRD has no command that withdraws one prefix. It loads a copy of its configuration from this directory, whose export
+ * filters include a rule file for each withdrawn prefix. So faults can overlap and end in any order.
+ */
+const DIRECTORY = '/run/chaos-withdraw';
+
+/**
+ * Loads the copy, or the original configuration when no rule is left. Arguments: the control socket, and a rule file to
+ * remove first. A reconfiguration enables protocols that an operator has disabled, so they are disabled again.
+ */
+const RECONFIGURE_SCRIPT = `socket=$1
+[ -d ${DIRECTORY} ] || exit 0
+[ -z "$2" ] || rm -f "${DIRECTORY}/$2"
+set -- ${DIRECTORY}/*.rule
+if [ -e "$1" ]; then copy='"${DIRECTORY}/bird.conf"'; else copy=; fi
+protocols=$(birdc -s "$socket" show protocols 2>&1)
+answer=$(birdc -s "$socket" configure $copy 2>&1)
+case $answer in *Reconfigur* | *'Unable to connect'*) ;; *) echo "$answer"; exit 1 ;; esac
+echo "$protocols" | while read -r name _ _ state _; do
+  [ "$state" != down ] || birdc -s "$socket" disable "'$name'" >/dev/null
+done
+[ -n "$copy" ] || rm -r ${DIRECTORY}`;
+
+/** The names of the protocols to which BIRD exports the prefix, in any table or VRF. */
+export async function listBirdExports(
+  node: StartedNode,
+  prefix: string,
+): Promise<readonly string[]> {
+  const names: string[] = [];
+  for (const { name, type, text } of await listBirdInstances(node)) {
+    const isUp = text.split(/\s+/u)[3] === 'up';
+    if (!isUp || !ANNOUNCING_PROTOCOLS.includes(type.toLowerCase())) continue;
+    const command = `show route ${prefix} export '${name}'`;
+    const reply = await queryBird(node, command);
+    if (reply.isError && !/Network not found|No valid tables/u.test(reply.text)) {
+      throw new Error(`${node.name}: BIRD rejected '${command}': ${reply.text}`);
+    }
+    if (reply.text.includes(prefix)) names.push(name);
+  }
+  return names;
+}
+
+export async function withdrawFromBird(
+  node: StartedNode,
+  socket: string,
+  prefix: string,
+  { undo }: NodeFaultContext,
+): Promise<void> {
+  const config = readConfig(node, await findConfigPath(node));
+  const rule = `${prefix.replaceAll(/[:/]/gu, '_')}.rule`;
+  const reconfigure = ['sh', '-c', RECONFIGURE_SCRIPT, 'sh', socket];
+  await undo.step({
+    about: `${node.name}: let BIRD export ${prefix} again`,
+    apply: async () => {
+      const directory = resolveNodePath(node, DIRECTORY);
+      // the copy may contain passwords, so only BIRD's user can read it
+      const { uid, gid } = statSync(hostPath(node, socket));
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
+      const copy = prependExportRules(config, `include "${DIRECTORY}/*.rule";`);
+      writeFileSync(`${directory}/bird.conf`, copy);
+      writeFileSync(`${directory}/${rule}`, `if net = ${prefix} then reject;\n`);
+      for (const name of ['.', 'bird.conf', rule]) chownSync(`${directory}/${name}`, uid, gid);
+      const result = await node.exec(reconfigure, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
+      if (result.code === 0) return;
+      throw new Error(
+        `${node.name}: BIRD did not load the export rule: ${summarizeOutput(result)}`,
+      );
+    },
+    undo: {
+      ...{ do: 'run', node: toNodeRef(node), argv: [...reconfigure, rule], rc: 0 },
+      shown: `${node.name}: BIRD no longer filters ${prefix}`,
+    },
+  });
+}
+
+async function findConfigPath(node: StartedNode): Promise<string> {
+  const answer = await queryBirdOrThrow(node, 'configure check');
+  const path = /^Reading configuration from (\/.*)$/mu.exec(answer)?.[1];
+  if (path !== undefined) return path;
+  throw new Error(
+    `${node.name}: cannot find BIRD's configuration. Start BIRD with an absolute path.`,
+  );
+}
+
+/** The file with all its includes. BIRD has just checked it, so it has no cycle. */
+function readConfig(node: StartedNode, path: string): string {
+  return inlineIncludes(readFileSync(hostPath(node, path), 'utf8'), (pattern) =>
+    expandGlob(node, posix.resolve(posix.dirname(path), pattern))
+      .filter((file) => statSync(hostPath(node, file)).isFile())
+      .map((file) => readConfig(node, file))
+      .join('\n'),
+  );
+}
+
+/** The existing paths that match a glob(7) pattern, sorted. */
+function expandGlob(node: StartedNode, pattern: string): readonly string[] {
+  if (pattern === '/') return ['/'];
+  const namePattern = posix.basename(pattern);
+  const source = namePattern
+    .replaceAll(/[.+^$(){}|\\]/gu, '\\$&')
+    .replaceAll('*', '.*')
+    .replaceAll('?', '.')
+    .replaceAll('[!', '[^');
+  const matches = new RegExp(`^${namePattern.startsWith('.') ? '' : '(?!\\.)'}${source}$`, 'u');
+  return expandGlob(node, posix.dirname(pattern)).flatMap((directory) =>
+    readOrDefault([], () => readdirSync(hostPath(node, directory)))
+      .filter((name) => matches.test(name))
+      .sort()
+      .map((name) => posix.join(directory, name)),
+  );
+}
+
+function hostPath({ initPid }: StartedNode, path: string): string {
+  return resolveInRoot(`/proc/${String(initPid)}/root`, path);
+}

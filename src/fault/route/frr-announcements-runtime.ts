@@ -1,0 +1,100 @@
+import { z } from 'zod';
+import { getIpFamily } from '../../net/ip-address.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { execOrThrow } from '../../undo/node-actions.ts';
+import { VTYSH, type FrrConfigLine } from '../node/frr-config-runtime.ts';
+
+/** What one BGP instance of FRR has for a prefix. */
+export interface BgpAnnouncement {
+  /** The configuration block: 'router bgp 65001 vrf red'. */
+  readonly router: string;
+  /** The neighbors that it advertises the prefix to. */
+  readonly neighbors: readonly string[];
+  /** The best path was originated here. */
+  readonly isLocallyOriginated: boolean;
+  readonly isRedistributed: boolean;
+}
+
+const advertisedTo = z.record(z.string(), z.unknown()).default({});
+const flag = z.boolean().default(false);
+/** Newer versions of FRR have `advertisedTo` in the path. */
+const bgpPrefixSchema = z.object({
+  advertisedTo,
+  paths: z
+    .array(
+      z.object({
+        ...{ advertisedTo, sourced: flag, local: flag },
+        importedFrom: z.string().optional(),
+        bestpath: z.object({ overall: flag }).optional(),
+      }),
+    )
+    .default([]),
+});
+
+/** The `router bgp` blocks of a configuration: one for each VRF or view. */
+export function listBgpRouters(config: readonly FrrConfigLine[]): readonly string[] {
+  return config.map(({ text }) => text).filter((text) => text.startsWith('router bgp '));
+}
+
+/** @throws when bgpd's answer cannot be understood */
+export async function queryBgpAnnouncements(
+  node: StartedNode,
+  routers: readonly string[],
+  prefix: string,
+): Promise<readonly BgpAnnouncement[]> {
+  const announcements: BgpAnnouncement[] = [];
+  for (const router of routers) {
+    const instance = / (?:vrf|view) \S+/u.exec(router)?.[0] ?? '';
+    const show = `show bgp${instance} ${getIpFamily(prefix)} unicast ${prefix} json`;
+    const { stdout } = await execOrThrow(node, [...VTYSH, '-c', show]);
+    const answer = bgpPrefixSchema.safeParse(JSON.parse(stdout || '{}')).data;
+    if (answer === undefined) throw new Error(`${node.name}: cannot parse the answer to '${show}'`);
+    const localPaths = answer.paths.filter(({ sourced, local }) => sourced || local);
+    const neighbors = [answer, ...answer.paths].flatMap((each) => Object.keys(each.advertisedTo));
+    announcements.push({
+      ...{ router, neighbors: [...new Set(neighbors)] },
+      isLocallyOriginated: localPaths.some(({ bestpath }) => bestpath?.overall === true),
+      isRedistributed: localPaths.some(
+        ({ local, importedFrom }) => !local && importedFrom === undefined,
+      ),
+    });
+  }
+  return announcements;
+}
+
+/** The lines that originate exactly this prefix: `network` of any protocol, aggregates and static routes. */
+export function findOriginatingLines(
+  config: readonly FrrConfigLine[],
+  prefix: string,
+): readonly FrrConfigLine[] {
+  return config.filter((line) => {
+    const [word, second, third] = line.text.split(/\s+/u);
+    if (word === 'network' || word === 'aggregate-address') return second === prefix;
+    return isStaticRoute(line) && third === prefix;
+  });
+}
+
+export function isStaticRoute({ text }: FrrConfigLine): boolean {
+  return /^ip(?:v6)? route /u.test(text);
+}
+
+/** The `neighbor X default-originate` lines that announce this prefix. */
+export function findDefaultOriginateLines(
+  config: readonly FrrConfigLine[],
+  prefix: string,
+): readonly FrrConfigLine[] {
+  if (!prefix.endsWith('/0')) return [];
+  const family = `address-family ${getIpFamily(prefix)} unicast`;
+  return config.filter(
+    ({ blocks, text }) => blocks[1] === family && /^neighbor \S+ default-originate\b/u.test(text),
+  );
+}
+
+/** Whether a static route for the prefix may cause an announcement that BGP's table does not show. */
+export function mayAnnounceStaticRoute(config: readonly FrrConfigLine[], prefix: string): boolean {
+  const announces = ({ blocks, text }: FrrConfigLine): boolean =>
+    blocks[0]?.startsWith('router bgp ') === false &&
+    (/^redistribute (?:ipv[46] )?static\b/u.test(text) ||
+      (prefix.endsWith('/0') && text.startsWith('default-information originate')));
+  return config.some(announces) || findDefaultOriginateLines(config, prefix).length > 0;
+}

@@ -1,0 +1,106 @@
+import { decodeAddress, dumpAddresses } from '../../linux/rtnetlink/address.ts';
+import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
+import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
+import { coveringPrefixes, toHostAddress } from '../../net/ip-prefix.ts';
+import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import { isStaticProtocol } from '../../undo/network-state/messages.ts';
+import { encodeRoute, listRoutes } from '../../undo/network-state/route-message.ts';
+import type { RouteMessage } from '../../undo/network-state/route-message.ts';
+import { saveRoutes } from '../../undo/network-state/save.ts';
+import { withNodeNetlink } from '../../undo/network.ts';
+import type { NodeFaultContext } from '../inject.ts';
+
+/** Redirects, the kernel, router advertisements, keepalived and FRR's staticd: no routing protocol taught these routes. */
+const NON_LEARNED_PROTOCOLS: readonly number[] = [1, 2, 9, 18, 196];
+
+const RTN = { UNICAST: 1, LOCAL: 2 } as const;
+const LOCAL_TABLE = 255;
+const LOOPBACK_INDEX = 1;
+
+/** The node's own addresses in the prefix, unless the node also has a route that forwards a part of the prefix. */
+export function findLocalOnlyAddresses(node: StartedNode, prefix: string): readonly string[] {
+  const routes = withNodeNetlink(node, listRoutes);
+  const local = routes
+    .filter(({ type, table }) => type === RTN.LOCAL && table === LOCAL_TABLE)
+    .map((route) => route.prefix);
+  if (coveringPrefixes(prefix).some((each) => local.includes(each))) return [toHostAddress(prefix)];
+  const isInside = (other: string): boolean => coveringPrefixes(other).includes(prefix);
+  const forwards = (route: RouteMessage): boolean =>
+    route.type === RTN.UNICAST &&
+    route.hops.some(({ index }) => index !== LOOPBACK_INDEX) &&
+    !local.includes(route.prefix) &&
+    isInside(route.prefix);
+  return routes.some(forwards) ? [] : local.filter(isInside).map(toHostAddress);
+}
+
+/** The node's routes for exactly this prefix, in all tables. */
+export function listRoutesTo(node: StartedNode, prefix: string): readonly RouteMessage[] {
+  return withNodeNetlink(node, listRoutes).filter(
+    (route) => route.prefix === prefix && !route.isForOwnAddress,
+  );
+}
+
+export function isLearnedRoute({ protocol }: RouteMessage): boolean {
+  return !isStaticProtocol(protocol) && !NON_LEARNED_PROTOCOLS.includes(protocol);
+}
+
+export async function deleteRoutes(
+  node: StartedNode,
+  prefix: string,
+  routes: readonly RouteMessage[],
+  { undo }: NodeFaultContext,
+): Promise<string> {
+  const requests = routes.map((route) => ({
+    ...{ about: `${node.name}: delete the route to ${prefix}`, type: RTM_ROUTE.DEL, flags: 0 },
+    body: encodeRoute({ ...route, expiresS: null }),
+  }));
+  await undo.step({
+    about: `${node.name}: restore the routes to ${prefix}`,
+    apply: () => {
+      withNodeNetlink(node, (socket) => {
+        socket.request(requests);
+      });
+    },
+    undo: { do: 'restore-routes', node: toNodeRef(node), prefix, ...saveRoutes(routes) },
+  });
+  const tables = [...new Set(routes.map(({ table }) => table))].join(', ');
+  return `${node.name}: no route to ${prefix} (deleted ${routes.length} from table ${tables})`;
+}
+
+/** The neighbors whose routing daemons route the prefix through this node. */
+export function findNeighborsRoutingVia(
+  lab: StartedLab,
+  node: StartedNode,
+  prefix: string,
+): readonly string[] {
+  const addresses = withNodeNetlink(node, (socket) => socket.dump(dumpAddresses(), decodeAddress));
+  const nodeAddresses = new Set(addresses.map(({ address }) => address.split('/')[0]));
+  const isViaNode = (route: RouteMessage): boolean =>
+    isLearnedRoute(route) &&
+    route.hops.some(({ gateway }) => gateway !== null && nodeAddresses.has(gateway));
+  return findNeighborNodes(lab, node.name).filter((name) =>
+    listRoutesTo(lab.node(name), prefix).some(isViaNode),
+  );
+}
+
+/** The running nodes at the far ends of the node's links, and behind any switch there. */
+function findNeighborNodes(lab: StartedLab, start: string): readonly string[] {
+  const found = new Set<string>();
+  const searched = new Set([start]);
+  for (const name of searched) {
+    const peerEnds = lab.topology.links.flatMap(({ a, b }) => [
+      ...(a.node === name ? [b] : []),
+      ...(b.node === name ? [a] : []),
+    ]);
+    for (const end of peerEnds) {
+      const peer = lab.node(end.node);
+      if (end.node === start || isPoweredOff(peer)) continue;
+      found.add(end.node);
+      const links = withNodeNetlink(peer, (socket) => socket.dump(dumpLinks(), decodeLink));
+      const isPort = links.some((link) => link.name === end.interface && link.master !== 0);
+      if (isPort) searched.add(end.node);
+    }
+  }
+  return [...found];
+}

@@ -1,0 +1,125 @@
+import { canonicalAddress, getIpFamily } from '../../net/ip-address.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import { execOrThrow, summarizeOutput } from '../../undo/node-actions.ts';
+import {
+  changeFrrConfig,
+  toVtyshCommands,
+  readRunningConfig,
+  negateConfigLine,
+  type FrrConfigLine,
+} from '../node/frr-config-runtime.ts';
+import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
+import { injectInEachNode } from '../node/for-each-node-runtime.ts';
+import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
+import {
+  queryBgpAnnouncements,
+  listBgpRouters,
+  findOriginatingLines,
+} from './frr-announcements-runtime.ts';
+import { findLocalOnlyAddresses } from './kernel-routes-runtime.ts';
+import type { RouteParams } from './route.ts';
+import { withdrawPrefix } from './withdraw-runtime.ts';
+
+/** Before every table but the local one: whatever routes come and go, this is first. */
+const RULE_PREFERENCE = '1';
+
+export const injectRoute: InjectNodeFault = injectInEachNode((node, context) => {
+  const { withdraw, leak, 'black-hole': blackHole = '' } = context.fault.params as RouteParams;
+  if (withdraw !== undefined) return withdrawPrefix(node, canonicalPrefix(withdraw), context);
+  return leak === undefined
+    ? blackHolePrefix(node, blackHole, context)
+    : leakPrefix(node, canonicalPrefix(leak), context);
+});
+
+async function blackHolePrefix(
+  node: StartedNode,
+  prefix: string,
+  { undo, heeded }: NodeFaultContext,
+): Promise<string> {
+  const rule = ['pref', RULE_PREFERENCE, 'to', prefix, 'blackhole'];
+  const show = [...ipCommand(prefix), 'rule', 'show', 'to', prefix];
+  const showRules = async (): Promise<string> => summarizeOutput(await execOrThrow(node, show));
+  if ((await showRules()) !== '')
+    throw new Error(`${node.name} already has an ip rule for ${prefix}: ${await showRules()}`);
+  await undo.step({
+    about: `${node.name}: ip rule del ${rule.join(' ')}`,
+    apply: () =>
+      execOrThrow(node, [...ipCommand(prefix), 'rule', 'add', ...rule]).then(() => undefined),
+    undo: {
+      do: 'run',
+      node: toNodeRef(node),
+      argv: [...ipCommand(prefix), 'rule', 'del', ...rule],
+      rc: 0,
+      shown: `${node.name}: the ip rule for ${prefix} is removed`,
+      look: { argv: show, said: '' },
+    },
+  });
+  const reason = await explainIneffectiveBlackHole(node, canonicalPrefix(prefix));
+  heeded(() => reason);
+  return `${node.name}: ${await showRules()}`;
+}
+
+async function explainIneffectiveBlackHole(
+  node: StartedNode,
+  prefix: string,
+): Promise<string | undefined> {
+  const localAddresses = findLocalOnlyAddresses(node, prefix);
+  if (localAddresses.length === 0) return undefined;
+  // labs with VRFs often move the local table behind the other rules
+  const { stdout } = await execOrThrow(node, [...ipCommand(prefix), 'rule', 'show']);
+  if (!/^0:.* lookup (?:local|255)\b/mu.test(stdout)) return undefined;
+  return `a black hole drops only routed packets, and ${node.name} receives ${localAddresses.join(', ')} locally. Put the black hole on a router in front of ${node.name}`;
+}
+
+async function leakPrefix(
+  node: StartedNode,
+  prefix: string,
+  context: NodeFaultContext,
+): Promise<string> {
+  const config = await readRunningConfig(node);
+  const routers = listBgpRouters(config);
+  const router = routers.find((each) => !/ (?:vrf|view) /u.test(each)) ?? routers[0];
+  if (router === undefined) throw new Error(`${node.name}: bgpd has no 'router bgp'`);
+  const family = `address-family ${getIpFamily(prefix)} unicast`;
+  const network: FrrConfigLine = { blocks: [router, family], text: `network ${prefix}` };
+  const isAnnounced = async (): Promise<boolean> => {
+    const found = runsFrrDaemon(node, 'bgpd')
+      ? await queryBgpAnnouncements(node, [router], prefix)
+      : [];
+    return found.some(({ isLocallyOriginated: isOwn, neighbors }) => isOwn && neighbors.length > 0);
+  };
+  if (findOriginatingLines(config, prefix).length > 0 || (await isAnnounced()))
+    throw new Error(`${node.name} already announces ${prefix}`);
+  // without it only what is in the routing table is announced
+  const disableImportCheck: FrrConfigLine = {
+    blocks: [router],
+    text: 'no bgp network import-check',
+  };
+  const hasImportCheck = !config.some(
+    ({ blocks, text }) => blocks[0] === router && text === disableImportCheck.text,
+  );
+  const lines = [...(hasImportCheck ? [disableImportCheck] : []), network];
+  context.heeded(async () =>
+    (await isAnnounced())
+      ? undefined
+      : `${node.name} did not announce ${prefix} to any neighbor: no session was up, or a policy filtered the prefix (FRR: bgp ebgp-requires-policy)`,
+  );
+  return changeFrrConfig(
+    node,
+    context,
+    lines.flatMap((line) => toVtyshCommands(line)),
+    // in the same order: vtysh stops at a line that is not there, as where we are killed before the last one was given
+    lines.flatMap((line) => toVtyshCommands(negateConfigLine(line))),
+    [prefix, ...(hasImportCheck ? ['import-check'] : [])],
+  );
+}
+
+/** The spelling that the kernel and the daemons print. */
+function canonicalPrefix(prefix: string): string {
+  return prefix.replace(/^[^/]*/u, canonicalAddress);
+}
+
+function ipCommand(prefix: string): readonly string[] {
+  return ['ip', getIpFamily(prefix) === 'ipv6' ? '-6' : '-4'];
+}

@@ -1,0 +1,155 @@
+import { readFileSync } from 'node:fs';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { isStaticProtocol } from '../../undo/network-state/messages.ts';
+import type { RouteMessage } from '../../undo/network-state/route-message.ts';
+import { isSameRoute } from '../../undo/network-state/routes.ts';
+import type { NodeFaultContext } from '../inject.ts';
+import { findBirdSocket } from '../node/bird-runtime.ts';
+import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
+import { readRunningConfig, type FrrConfigLine } from '../node/frr-config-runtime.ts';
+import { listBirdExports, withdrawFromBird } from './bird-withdraw-runtime.ts';
+import {
+  queryBgpAnnouncements,
+  listBgpRouters,
+  isStaticRoute,
+} from './frr-announcements-runtime.ts';
+import { findDefaultOriginateLines, mayAnnounceStaticRoute } from './frr-announcements-runtime.ts';
+import { findOriginatingLines, type BgpAnnouncement } from './frr-announcements-runtime.ts';
+import { withdrawFromFrr } from './frr-withdraw-runtime.ts';
+import {
+  deleteRoutes,
+  isLearnedRoute,
+  findNeighborsRoutingVia,
+  listRoutesTo,
+} from './kernel-routes-runtime.ts';
+
+/** A row of /proc/net/tcp with port 179 on either side, in state ESTABLISHED. */
+const BGP_CONNECTION = /^ *\d+: (?:\w+:00B3 \w+:\w+|\w+:\w+ \w+:00B3) 01 /mu;
+
+/** What the node had for the prefix when the fault began. */
+interface PrefixSnapshot {
+  readonly routes: readonly RouteMessage[];
+  readonly bgp: readonly BgpAnnouncement[];
+}
+
+/** Withdraws the prefix in every VRF, at its source: BIRD's export filters, FRR's configuration, or the kernel's tables. */
+export async function withdrawPrefix(
+  node: StartedNode,
+  prefix: string,
+  context: NodeFaultContext,
+): Promise<string> {
+  const config = runsFrrDaemon(node, 'zebra') ? await readRunningConfig(node) : [];
+  // with a route map, the default route depends on other routes, so a withdrawal may remove it
+  const unconditionalDefault = findDefaultOriginateLines(config, prefix).find(
+    ({ text }) => !text.includes(' route-map '),
+  );
+  if (unconditionalDefault !== undefined) {
+    throw new Error(
+      `${node.name} cannot withdraw ${prefix}, because '${unconditionalDefault.text}' always announces it. Remove that line with a config fault`,
+    );
+  }
+  const before: PrefixSnapshot = {
+    routes: listRoutesTo(node, prefix),
+    bgp: await queryFrrAnnouncements(node, listBgpRouters(config), prefix),
+  };
+  context.heeded(() => explainFailedWithdrawal(node, prefix, before, context));
+
+  const socket = findBirdSocket(node);
+  const exports = socket === undefined ? [] : await listBirdExports(node, prefix);
+  if (socket !== undefined && exports.length > 0) {
+    await withdrawFromBird(node, socket, prefix, context);
+    return `${node.name}: BIRD filters ${prefix} toward ${exports.join(', ')}`;
+  }
+
+  const lines = findOriginatingLines(config, prefix);
+  // a redistributed static route is withdrawn by removing the route itself
+  const hasStaticSource =
+    lines.some(isStaticRoute) ||
+    (lines.length === 0 && before.routes.some(({ protocol }) => isStaticProtocol(protocol)));
+  const redistributing = before.bgp
+    .filter(({ isRedistributed }) => isRedistributed && !hasStaticSource)
+    .map(({ router }) => router);
+  if (lines.length + redistributing.length > 0) {
+    const isBgpOnly = (line: FrrConfigLine): boolean =>
+      isStaticRoute(line)
+        ? before.bgp.length > 0 && !mayAnnounceStaticRoute(config, prefix)
+        : line.blocks[0]?.startsWith('router bgp ') === true;
+    if (lines.every(isBgpOnly) && before.bgp.every(({ neighbors }) => neighbors.length === 0)) {
+      context.heeded(() => `${node.name} was not announcing ${prefix} to any BGP neighbor`);
+    }
+    return withdrawFromFrr(node, prefix, { lines, redistributing }, context);
+  }
+
+  if (before.routes.length === 0) {
+    if (socket !== undefined) {
+      throw new Error(`${node.name}: BIRD does not export ${prefix} to any neighbor`);
+    }
+    throw new Error(`${node.name} does not announce ${prefix} and has no route to it`);
+  }
+  context.heeded(() => {
+    const hasReappeared = (route: RouteMessage): boolean =>
+      before.routes.some((each) => isSameRoute(each, route));
+    if (isPoweredOff(node) || !listRoutesTo(node, prefix).some(hasReappeared)) return undefined;
+    return `the route to ${prefix} reappeared in ${node.name} before the fault ended`;
+  });
+  return deleteRoutes(node, prefix, before.routes, context);
+}
+
+async function queryFrrAnnouncements(
+  node: StartedNode,
+  routers: readonly string[],
+  prefix: string,
+): Promise<readonly BgpAnnouncement[]> {
+  return runsFrrDaemon(node, 'bgpd') ? queryBgpAnnouncements(node, routers, prefix) : [];
+}
+
+/** Asks the node's daemons what they advertise, and the neighbors' kernels where they route the prefix. */
+async function explainFailedWithdrawal(
+  node: StartedNode,
+  prefix: string,
+  before: PrefixSnapshot,
+  { lab }: NodeFaultContext,
+): Promise<string | undefined> {
+  if (isPoweredOff(node)) return undefined;
+  const formatStillAnnounced = (to: readonly string[]): string =>
+    `${node.name} kept announcing ${prefix} to ${to.join(', ')}`;
+  const runsBird = findBirdSocket(node) !== undefined;
+  const exports = runsBird ? await listBirdExports(node, prefix) : [];
+  if (exports.length > 0) return formatStillAnnounced(exports);
+  if (!runsBird && !runsFrrDaemon(node, 'bgpd') && hasBgpConnection(node)) {
+    return `${node.name} runs a BGP daemon other than FRR or BIRD, which may still announce ${prefix}`;
+  }
+
+  const routers = before.bgp.map(({ router }) => router);
+  const advertised = (await queryFrrAnnouncements(node, routers, prefix)).filter(
+    ({ neighbors }) => neighbors.length > 0,
+  );
+  const neighbors = advertised.flatMap((each) => each.neighbors);
+  if (advertised.some(({ isLocallyOriginated: isOwn }) => isOwn))
+    return `${formatStillAnnounced(neighbors)} from another source`;
+  if (advertised.length > 0) {
+    // with anycast, a router that has withdrawn its own path passes on the path of another site
+    if (before.bgp.some(({ isLocallyOriginated: isOwn }) => isOwn)) return undefined;
+    return `${formatStillAnnounced(neighbors)}: it learned the prefix by BGP. Withdraw it where it originates`;
+  }
+
+  const isNewPath = (route: RouteMessage): boolean =>
+    isLearnedRoute(route) &&
+    route.hops.some(({ gateway }) => gateway !== null) &&
+    !before.routes.some(({ key, protocol }) => key === route.key && protocol === route.protocol);
+  if (listRoutesTo(node, prefix).some(isNewPath)) return undefined;
+  const via = findNeighborsRoutingVia(lab, node, prefix);
+  if (via.length === 0) return undefined;
+  return `${via.join(', ')} still routed ${prefix} via ${node.name} when the fault ended`;
+}
+
+function hasBgpConnection(node: StartedNode): boolean {
+  return node.inNet(() =>
+    ['tcp', 'tcp6'].some((table) =>
+      BGP_CONNECTION.test(
+        readOrDefault('', () => readFileSync(`/proc/thread-self/net/${table}`, 'utf8')),
+      ),
+    ),
+  );
+}

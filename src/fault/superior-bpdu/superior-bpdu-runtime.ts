@@ -1,0 +1,30 @@
+import type { StartReactionCheck } from '../reaction.ts';
+import type { ConfigBpdu } from '../wire/frames/bpdu.ts';
+import {
+  NO_STP_SWITCH,
+  MAX_REPORT_DELAY_NS,
+  SwitchTracker,
+} from '../wire/switch-tracker-runtime.ts';
+
+const REACTION_TIME_NS = 0.2e9;
+/** So many of its intervals without a word, and a speaker has fallen silent: it is heard before any fault. */
+const SILENT_INTERVALS = 1.5;
+
+/** A switch that has taken the sender for the root has a root port there, and is silent on it. */
+export const verifySuperiorBpdu: StartReactionCheck<ConfigBpdu> = (
+  { priority, mac },
+  direction,
+  getListener,
+) => {
+  const switches = getListener(SwitchTracker);
+  const root = `${priority.toString(16).padStart(4, '0')}.${mac.replaceAll(':', '')}`;
+  return ({ fromNs, toNs }) => {
+    if (switches.hasNoSpanningTree(root)) return NO_STP_SWITCH;
+    const bridge = switches.findReceivingBridge(direction);
+    if (bridge === undefined || bridge.last.rootId === root) return null;
+    const silenceNs = SILENT_INTERVALS * bridge.last.helloTimeMs * 1e6;
+    const isLongEnough = toNs - fromNs > REACTION_TIME_NS + MAX_REPORT_DELAY_NS + silenceNs;
+    if (bridge.lastNs <= fromNs - silenceNs || !isLongEnough) return null;
+    return { seen: 1, hit: bridge.lastNs < toNs - MAX_REPORT_DELAY_NS - silenceNs ? 1 : 0 };
+  };
+};

@@ -1,0 +1,80 @@
+import { groupBy } from '../collections/group-by.ts';
+import type { NotRun } from './history-data.ts';
+import type { RunEntry } from './run-entry.ts';
+
+/** What went through the scenarios once: a command, or several that shared them out. */
+export interface RunBatch {
+  /** when its first command began, ISO 8601 */
+  readonly at: string;
+  /** `invokedAt` of all its commands */
+  readonly commands: readonly string[];
+}
+
+/** CI systems start a command for each scenario, one after the other or on several machines. */
+const MAX_GAP_MS = 3600_000;
+
+type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invokedAt'>;
+
+/**
+ * The oldest first. A command belongs to the night before it when that went on within the last hour, and asked for nothing
+ * that this command asks for again.
+ */
+export function groupIntoBatches(
+  runs: readonly RunEntry[],
+  notRun: readonly NotRun[] = [],
+): readonly RunBatch[] {
+  const commands = new Map<string, { readonly cells: Set<string>; endMs: number }>();
+  const add = (member: BatchMember, endMs: number): void => {
+    const { invokedAt } = member;
+    const command = commands.get(invokedAt) ?? { cells: new Set(), endMs };
+    commands.set(invokedAt, command);
+    for (const key of overlapKeys(member)) command.cells.add(key);
+    command.endMs = Math.max(command.endMs, endMs);
+  };
+  for (const run of runs) add(run, Date.parse(run.startedAt) + (run.wallMs ?? 0));
+  for (const entry of notRun) add(entry, Date.parse(entry.invokedAt));
+  const batches: { at: string; commands: string[] }[] = [];
+  let cells = new Set<string>();
+  let endMs = -Infinity;
+  for (const [invokedAt, command] of [...commands].sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const batch = batches.at(-1);
+    const isNear = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
+    const isRepeated = [...command.cells].some((key) => cells.has(conflictingKey(key)));
+    if (batch !== undefined && isNear && !isRepeated) {
+      batch.commands.push(invokedAt);
+      for (const key of command.cells) cells.add(key);
+    } else {
+      batches.push({ at: invokedAt, commands: [invokedAt] });
+      ({ cells } = command);
+      endMs = -Infinity;
+    }
+    endMs = Math.max(endMs, command.endMs);
+  }
+  return batches;
+}
+
+const [REJECTED, REQUESTED] = ['!', '?'];
+
+/** A rejected scenario has no seed, and perhaps no name. It overlaps every run that has the same name or file. */
+function overlapKeys({ scenario, file, variant, seed }: BatchMember): readonly string[] {
+  const mark = seed === null ? REJECTED : REQUESTED;
+  const names = file === undefined ? [scenario] : [scenario, file];
+  return [JSON.stringify([scenario, variant, seed]), ...names.map((name) => mark + name)];
+}
+
+function conflictingKey(key: string): string {
+  if (key.startsWith(REJECTED)) return REQUESTED + key.slice(1);
+  return key.startsWith(REQUESTED) ? REJECTED + key.slice(1) : key;
+}
+
+/** The runs of each night, oldest first. */
+export function runsByBatch(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
+  const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
+  return groupIntoBatches(runs).map(({ commands }) =>
+    commands.flatMap((at) => byCommand.get(at) ?? []),
+  );
+}
+
+export function newestBatchRuns(runs: readonly RunEntry[]): readonly RunEntry[] {
+  return runsByBatch(runs).at(-1) ?? [];
+}

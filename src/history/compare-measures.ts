@@ -1,0 +1,69 @@
+import { mean } from 'simple-statistics';
+import { groupBy } from '../collections/group-by.ts';
+import { compareMeans } from './compare-means.ts';
+import type { ComparedMeasure, ComparedValue } from './comparison.ts';
+import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
+
+/** The values of every measure before and after, not yet tested for significance. */
+export function compareMeasures(
+  before: readonly RunEntry[],
+  after: readonly RunEntry[],
+): readonly ComparedMeasure[] {
+  const [earlier, later] = [before, after].map((runs) => measuresByName(runs.filter(isConclusive)));
+  // The newest run comes first, because its scenario defines the measure now.
+  const all = measuresByName([...before, ...after].reverse());
+  return [...all].map(([name, found]) => {
+    const [from = [], to = []] = [earlier, later].map((side) =>
+      (side?.get(name) ?? []).flatMap((measure) => comparableValue(measure) ?? []),
+    );
+    const isComparable = from.length > 0 && to.length > 0;
+    const isConvergence = found.some(({ status }) => status === 'no-change');
+    return {
+      ...{ name, before: from, after: to, judged: 'unknown' },
+      unit: found.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
+      better: found[0]?.better ?? null,
+      difference: isComparable
+        ? compareMeans(...toNumericSamples({ before: from, after: to }))
+        : null,
+    };
+  });
+}
+
+export function measuresByName(runs: readonly RunEntry[]): Map<string, EntryMeasure[]> {
+  return groupBy(
+    runs.flatMap(({ measures }) => measures),
+    ({ name }) => name,
+  );
+}
+
+/** The exact value of a measure. Traffic that a fault did not disturb has converged in 0 s. */
+export function comparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
+  if (status === 'no-change') return 0;
+  return status === undefined ? (value ?? undefined) : undefined;
+}
+
+type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
+
+/** Whether "lower" and "higher" mean anything for these values. True is higher than false. */
+export function isOrdered({ before, after }: MeasureSamples): boolean {
+  const all = [...before, ...after];
+  return ['number', 'boolean'].some((type) => all.every((value) => typeof value === type));
+}
+
+/** The values as numbers. Text values become 1 if they equal the most common earlier value, and 0 otherwise. */
+export function toNumericSamples(sides: MeasureSamples): [number[], number[]] {
+  const { before, after } = sides;
+  if (isOrdered(sides)) return [before.map(Number), after.map(Number)];
+  const [mostCommon] = [...groupBy(before, (value) => value)].sort(
+    ([, a], [, b]) => b.length - a.length,
+  );
+  const isMostCommon = (value: ComparedValue): number => Number(value === mostCommon?.[0]);
+  return [before.map(isMostCommon), after.map(isMostCommon)];
+}
+
+/** The tolerance in the unit of the measure. */
+export function absoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
+  const numbers = before.filter((value) => typeof value === 'number');
+  if (numbers.length < before.length || numbers.length === 0) return 0;
+  return Math.abs(mean(numbers)) * tolerance;
+}

@@ -1,0 +1,283 @@
+import { mean } from 'simple-statistics';
+import { formatCount, formatList, formatPercent } from '../check/format.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { formatMeasure } from '../report/format-values.ts';
+import { isOrdered, absoluteTolerance } from './compare-measures.ts';
+import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedRuns } from './comparison.ts';
+import type {
+  ComparedScenario,
+  RunComparison,
+  ComparedItem,
+  ScenarioName,
+  ComparedValue,
+} from './comparison.ts';
+import type { RenamedCheck } from './comparison.ts';
+
+/** What a comparison says, the same on a terminal and on a page. */
+
+/** 'flaky-wan, loss=10%' */
+export function formatScenarioName({ scenario, variant }: ScenarioName): string {
+  return [scenario, ...variant].join(', ');
+}
+
+/** 'flaky-wan: "old name" → "new name"' */
+export function formatRename(rename: RenamedCheck): string {
+  const matched = formatList(rename.matched.map((name) => `"${name}"`));
+  return `${formatScenarioName(rename)}: ${matched} → "${rename.name}"`;
+}
+
+/** The terminal block that lists the checks matched through `formerly`. Empty if there are none. */
+export function formatRenameLines(renamed: readonly RenamedCheck[]): readonly string[] {
+  if (renamed.length === 0) return [];
+  return [
+    "checks matched through 'formerly':",
+    ...renamed.map((rename) => `  ${formatRename(rename)}`),
+  ];
+}
+
+export const RESULT_LABELS: Readonly<Record<string, string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  'not-clean': 'with failed cleanup',
+};
+
+/** '10 runs: 8 passed, 2 failed' */
+export function formatComparedRuns({ runs, outcomes }: ComparedRuns): string {
+  const counts = Object.entries(outcomes).map(([outcome, count]) => {
+    return `${String(count)} ${RESULT_LABELS[outcome] ?? outcome}`;
+  });
+  return `${formatCount(runs.length, 'run')}: ${counts.join(', ')}`;
+}
+
+/** The mean of numbers, or the count of each other value: 'fw-a in 8 of 10, fw-b in 2 of 10' */
+export function formatMeanOrCounts(values: readonly ComparedValue[], unit: string): string {
+  if (values.length === 0) return '-';
+  const numbers = values.filter((value) => typeof value === 'number');
+  if (numbers.length === values.length) return formatMeasure({ value: mean(numbers), unit });
+  const counts = [...groupBy(values, String)].sort(([, a], [, b]) => b.length - a.length);
+  return counts
+    .map(([value, group]) => `${value} in ${String(group.length)} of ${String(values.length)}`)
+    .join(', ');
+}
+
+/** '1.91 s → 3.4 s' */
+export function formatBeforeAfter({
+  before,
+  after,
+  unit,
+}: Pick<ComparedMeasure, 'before' | 'after' | 'unit'>): string {
+  return `${formatMeanOrCounts(before, unit)} → ${formatMeanOrCounts(after, unit)}`;
+}
+
+function formatSigned(value: number, unit: string): string {
+  return `${value > 0 ? '+' : ''}${formatMeasure({ value, unit })}`;
+}
+
+/** '+1.5 s', of what is no number the share of runs: '-40 %' */
+export function formatSignedDifference(measure: ComparedMeasure): string {
+  const delta = measure.difference?.difference;
+  if (delta === undefined) return '';
+  return isNumeric(measure)
+    ? formatSigned(delta, measure.unit)
+    : `${delta > 0 ? '+' : ''}${formatPercent(delta)}`;
+}
+
+/** Where the true difference is, 95 % sure: '+0.8 to +2.2 s'; '' where nothing is known of it */
+export function formatConfidenceInterval(measure: ComparedMeasure): string {
+  const { low = -Infinity, high = Infinity } = measure.difference ?? {};
+  if (!Number.isFinite(low) || !Number.isFinite(high) || !isNumeric(measure)) return '';
+  const [from, to] = [formatSigned(low, measure.unit), formatSigned(high, measure.unit)];
+  const unit = / \S+$/.exec(to)?.[0] ?? '';
+  return `${unit !== '' && from.endsWith(unit) ? from.slice(0, -unit.length) : from} to ${to}`;
+}
+
+export function formatDifferenceWithInterval(measure: ComparedMeasure): string {
+  const interval = formatConfidenceInterval(measure);
+  return interval === ''
+    ? formatSignedDifference(measure)
+    : `${formatSignedDifference(measure)}; 95 % confidence interval ${interval}`;
+}
+
+function isNumeric({ before, after }: ComparedMeasure): boolean {
+  return [...before, ...after].every((value) => typeof value === 'number');
+}
+
+/** 'failed in 2 of 10 runs' */
+function formatCheckCount({ held: passed, failed, known }: CheckCount): string {
+  const total = passed + failed + known;
+  if (total === 0) return 'no result';
+  const count = failed + known;
+  const runs = (n: number): string =>
+    total === 1 ? '1 run' : `${String(n)} of ${String(total)} runs`;
+  if (count === 0) return `passed in ${runs(total)}`;
+  return `${failed === 0 ? 'failed as expected' : 'failed'} in ${runs(count)}`;
+}
+
+/** 'passed in 10 of 10 runs → failed in 2 of 10 runs' */
+export function formatCheckChange({ before, after }: ComparedCheck): string {
+  return `${formatCheckCount(before)} → ${formatCheckCount(after)}`;
+}
+
+export function formatUnrepeatable(count: number): string {
+  return `${formatCount(count, 'run')} differed from an earlier run with the same scenario, seed and build: this is a bug in chaos`;
+}
+
+export type ChangeDirection = 'worse' | 'better' | 'moved';
+
+/** Which way it went, of what moved more than chance and the tolerance; undefined: it did not */
+export function classifyMeasureChange(
+  measure: ComparedMeasure,
+  tolerance: number,
+): ChangeDirection | undefined {
+  const delta = measure.difference?.difference ?? 0;
+  if (measure.judged !== 'moved' || Math.abs(delta) <= absoluteTolerance(measure, tolerance))
+    return undefined;
+  const { better } = measure;
+  if (better === null || better === 'neither' || !isOrdered(measure)) return 'moved';
+  return delta > 0 === (better === 'lower') ? 'worse' : 'better';
+}
+
+/** One that held everywhere, and fails, needs no statistics: somebody has to look at it. */
+export function classifyCheckChange({
+  before,
+  after,
+  judged,
+  difference,
+}: ComparedCheck): ChangeDirection | undefined {
+  const failures = [before, after].map(({ failed, known }) => failed + known);
+  const [failuresBefore = 0, failuresAfter = 0] = failures;
+  if (before.held > 0 && failuresBefore === 0 && failuresAfter > 0) return 'worse';
+  if (before.held === 0 && failuresBefore > 0 && failuresAfter === 0 && after.held > 0)
+    return 'better';
+  if (judged !== 'moved') return undefined;
+  return (difference?.difference ?? 0) > 0 ? 'worse' : 'better';
+}
+
+/** A scenario's figures by what became of them; worse first. */
+export interface ClassifiedResults {
+  readonly checks: readonly { readonly check: ComparedCheck; readonly way: ChangeDirection }[];
+  readonly measures: readonly {
+    readonly measure: ComparedMeasure;
+    readonly way: ChangeDirection;
+  }[];
+  /** their means differ, but there are too few runs to rule out chance */
+  readonly differing: readonly ComparedMeasure[];
+  /** checks that fail more often, but not significantly */
+  readonly suspect: readonly ComparedCheck[];
+  readonly withinTolerance: number;
+  /** the same in so few runs that this proves nothing */
+  readonly tooFewRuns: number;
+  readonly open: number;
+  readonly unknown: number;
+}
+
+const WORST_FIRST: readonly ChangeDirection[] = ['worse', 'moved', 'better'];
+
+export function classifyResults(scenario: ComparedScenario, tolerance: number): ClassifiedResults {
+  const sortByDirection = <T extends { way: ChangeDirection }>(all: readonly T[]): readonly T[] =>
+    WORST_FIRST.flatMap((direction) => all.filter((each) => each.way === direction));
+  const checks = scenario.checks.flatMap((check) => {
+    const direction = classifyCheckChange(check);
+    return direction === undefined ? [] : [{ check, way: direction }];
+  });
+  const measures = scenario.measures.flatMap((measure) => {
+    const direction = classifyMeasureChange(measure, tolerance);
+    return direction === undefined ? [] : [{ measure, way: direction }];
+  });
+  const shown = new Set<unknown>([
+    ...checks.map(({ check }) => check),
+    ...measures.map(({ measure }) => measure),
+  ]);
+  const rest = [...scenario.checks, ...scenario.measures].filter((item) => !shown.has(item));
+  const isDifferent = (item: (typeof rest)[number]): boolean =>
+    item.seedsNeeded !== undefined &&
+    ('unit' in item
+      ? Math.abs(item.difference?.difference ?? 0) > absoluteTolerance(item, tolerance)
+      : (item.difference?.difference ?? 0) > 0);
+  const count = (judged: readonly string[]): number =>
+    rest.filter((item) => judged.includes(item.judged) && !isDifferent(item)).length;
+  return {
+    checks: sortByDirection(checks),
+    measures: sortByDirection(measures),
+    differing: scenario.measures.filter((measure) => !shown.has(measure) && isDifferent(measure)),
+    suspect: scenario.checks.filter((check) => !shown.has(check) && isDifferent(check)),
+    withinTolerance: count(['steady', 'moved']),
+    tooFewRuns: count(['too-few']),
+    open: count(['open']),
+    unknown: count(['unknown']),
+  };
+}
+
+/** Whether a scenario has nothing to report. */
+export function hasNothingToReport(
+  scenario: ComparedScenario,
+  classified: ClassifiedResults,
+): boolean {
+  const { checks, measures, differing, suspect, unknown } = classified;
+  const lists = [scenario.unrepeatable, scenario.missing, checks, measures, differing, suspect];
+  const hasNewInputs =
+    (scenario.inputs?.files.length ?? 0) + (scenario.inputs?.parameters.length ?? 0) > 0;
+  return unknown === 0 && !hasNewInputs && lists.every((list) => list.length === 0);
+}
+
+/** 'about 6 seeds are needed on each side' */
+export function formatSeedsNeeded(...items: readonly ComparedItem[]): string {
+  const maxSeeds = Math.max(...items.map(({ seedsNeeded = 0 }) => seedsNeeded));
+  return `about ${String(maxSeeds)} seeds are needed on each side`;
+}
+
+/** '2 regressions, 1 improvement in 14 scenarios' */
+export function formatComparisonHeadline(comparison: RunComparison): string {
+  const { scenarios, onlyBefore, absent = [] } = comparison;
+  const isIncomplete =
+    absent.length + onlyBefore.length > 0 || scenarios.some(({ missing }) => missing.length > 0);
+  if (scenarios.length === 0) {
+    return absent.length > 0
+      ? 'Nothing can be compared: results are missing'
+      : 'These runs have no scenario in common';
+  }
+  return `${formatChangeCounts(comparison)}${isIncomplete ? '; some results are missing' : ''}`;
+}
+
+function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
+  const classified = scenarios.map((item) => classifyResults(item, tolerance));
+  const directions = classified.flatMap(({ checks, measures }) =>
+    [...checks, ...measures].map(({ way: direction }) => direction),
+  );
+  const counts = WORST_FIRST.flatMap((direction) => {
+    const count = directions.filter((each) => each === direction).length;
+    const noun =
+      direction === 'moved' && count < directions.length ? 'other change' : CHANGE_NOUNS[direction];
+    return count === 0 ? [] : [formatCount(count, noun)];
+  });
+  const differing = classified.reduce(
+    (sum, item) => sum + item.differing.length + item.suspect.length,
+    0,
+  );
+  const all = formatCount(scenarios.length, 'scenario');
+  if (counts.length > 0) return `${formatList(counts)} in ${all}`;
+  if (differing > 0) return `Results differ in ${all}, but more runs are needed to rule out chance`;
+  return scenarios.every(({ repeated, after }) => repeated === after.runs.length)
+    ? `The runs are identical in ${all}`
+    : `No significant change in ${all}`;
+}
+
+const CHANGE_NOUNS: Readonly<Record<ChangeDirection, string>> = {
+  worse: 'regression',
+  better: 'improvement',
+  moved: 'significant change',
+};
+
+/** 'other checks and measures: 21 within the 10 % tolerance, 3 with no significant change' */
+export function formatUnchangedCounts(
+  { withinTolerance: unmoved, tooFewRuns: equal, open, unknown }: ClassifiedResults,
+  tolerance: number,
+): string {
+  const parts = [
+    ...(unmoved > 0 ? [`${String(unmoved)} within the ${formatPercent(tolerance)} tolerance`] : []),
+    ...(equal > 0 ? [`${String(equal)} with too few runs to tell`] : []),
+    ...(open > 0 ? [`${String(open)} with no significant change`] : []),
+    ...(unknown > 0 ? [`${String(unknown)} with no result before or after`] : []),
+  ];
+  return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;
+}

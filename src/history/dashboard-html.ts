@@ -1,0 +1,59 @@
+import { formatCount } from '../check/format.ts';
+import { replaceControlCharacters } from '../errors/chaos-error.ts';
+import { OUTCOME_LABELS } from '../report/format-values.ts';
+import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
+import { escapeMarkupAndQuotes } from '../report/escape-markup.ts';
+import { buildDashboardData } from './dashboard-data.ts';
+import { buildDashboardHeadline } from './headline.ts';
+import { selectLatestResults, type LatestResults, type LiveHistory } from './latest-results.ts';
+import { encodePathAsUrl } from './packed-history.ts';
+import type { RunEntry } from './run-entry.ts';
+
+/** index.html: every run of a directory. */
+export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): string {
+  const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
+  const latest = selectLatestResults(data);
+  const plain = renderNoscriptList(data, latest, title);
+  return renderHtmlPage({ title, data: buildDashboardData(data, latest), plain }, assets);
+}
+
+/** Without scripts (some CI systems let none run in what they keep) there are the newest runs, failures first. */
+const MAX_NOSCRIPT_RUNS = 200;
+const WORST_FIRST = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'];
+
+function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title: string): string {
+  const headline = buildDashboardHeadline(
+    [
+      ...latest.runs.map(({ scenario, outcome }) => ({ scenario, state: outcome })),
+      ...latest.notRun.map(({ scenario }) => ({ scenario, state: 'not-run' as const })),
+    ],
+    latest.running.map(({ scenario }) => scenario),
+  );
+  const newest = runs.slice(-MAX_NOSCRIPT_RUNS).reverse();
+  const items = WORST_FIRST.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));
+  return `<h1>${escapeMarkupAndQuotes(title)}</h1>
+<p>${escapeMarkupAndQuotes(headline.text)}</p>
+<p>Most recent runs, with failures first:</p>
+<ul>
+${items.map((run) => `<li>${renderNoscriptItem(run)}</li>`).join('\n')}
+</ul>`;
+}
+
+function renderNoscriptItem({
+  directory,
+  report,
+  scenario,
+  variant,
+  seed,
+  outcome,
+  reason,
+}: RunEntry): string {
+  const escape = (text: string): string => escapeMarkupAndQuotes(replaceControlCharacters(text));
+  const name = escape([scenario, ...variant, `seed ${String(seed)}`].join(' '));
+  const link =
+    report === null
+      ? name
+      : `<a href="${escapeMarkupAndQuotes(encodePathAsUrl(directory, report))}">${name}</a>`;
+  const label = outcome === 'unfinished' ? 'Unfinished' : OUTCOME_LABELS[outcome];
+  return `${label}: ${link}: ${escape(reason)}`;
+}

@@ -1,0 +1,197 @@
+import { formatList } from '../check/format.ts';
+import { alignColumns } from '../report/columns.ts';
+import { sanitizeStrings } from '../report/sanitize-strings.ts';
+import type {
+  ComparedMeasure,
+  ComparedScenario,
+  RunComparison,
+  SignificanceResult,
+} from './comparison.ts';
+import {
+  formatSignedDifference,
+  formatCheckChange,
+  formatComparisonHeadline,
+  formatConfidenceInterval,
+  hasNothingToReport,
+  formatMeanOrCounts,
+  formatRenameLines,
+  formatUnchangedCounts,
+  formatComparedRuns,
+  formatScenarioName,
+  formatSeedsNeeded,
+  classifyResults,
+  formatUnrepeatable,
+  classifyMeasureChange,
+  type ClassifiedResults,
+  type ChangeDirection,
+} from './comparison-summary.ts';
+import { formatInputChanges, inputLabel } from './input-changes.ts';
+
+const WIDTH = 80;
+
+/** For a terminal: what moved, and all else in a line. */
+export function renderComparisonText(
+  rawComparison: RunComparison,
+  { isVerbose = false }: { readonly isVerbose?: boolean } = {},
+): string {
+  const comparison = sanitizeStrings(rawComparison);
+  const { scenarios, onlyBefore, onlyAfter, tolerance, absent = [], renamed = [] } = comparison;
+  const all = scenarios.map((scenario) => ({
+    one: scenario,
+    sorted: classifyResults(scenario, tolerance),
+  }));
+  const shown = all.filter(
+    ({ one: scenario, sorted }) => isVerbose || !hasNothingToReport(scenario, sorted),
+  );
+  const hasRegression = ({ sorted }: (typeof all)[number]): boolean =>
+    [...sorted.checks, ...sorted.measures].some(({ way: direction }) => direction === 'worse');
+  const blocks = [
+    ...shown.filter(hasRegression),
+    ...shown.filter((each) => !hasRegression(each)),
+  ].map((each) => scenarioLines(each.one, each.sorted, { tolerance, isVerbose }));
+  const quiet = all
+    .filter((each) => !shown.includes(each))
+    .map(({ one: scenario }) => formatScenarioName(scenario));
+  const rest = [
+    ...absent.map(({ scenario, what, why }) => `? ${scenario === '' ? what : scenario}: ${why}`),
+    ...(quiet.length > 0 ? [`no significant change: ${quiet.join(', ')}`] : []),
+    ...(onlyBefore.length > 0
+      ? [`only in the earlier runs: ${onlyBefore.map(formatScenarioName).join(', ')}`]
+      : []),
+    ...(onlyAfter.length > 0
+      ? [`only in the later runs: ${onlyAfter.map(formatScenarioName).join(', ')}`]
+      : []),
+  ];
+  return `${[[formatComparisonHeadline(comparison)], ...blocks, rest, formatRenameLines(renamed)]
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n')}\n`;
+}
+
+interface ComparisonTextOptions {
+  readonly tolerance: number;
+  readonly isVerbose: boolean;
+}
+
+function scenarioLines(
+  scenario: ComparedScenario,
+  sorted: ClassifiedResults,
+  options: ComparisonTextOptions,
+): readonly string[] {
+  const { before, after, unrepeatable } = scenario;
+  const checks = sorted.checks.flatMap(({ check, way: direction }) => [
+    `  ${MARKS[direction]} ${check.name}`,
+    `      ${formatCheckChange(check)}`,
+  ]);
+  const rest = formatUnchangedCounts(sorted, options.tolerance);
+  return [
+    formatScenarioName(scenario),
+    ...indented([
+      ['before:', formatComparedRuns(before)],
+      ['after:', formatComparedRuns(after)],
+      ['changed:', formatChangedInputs(scenario)],
+    ]),
+    ...(unrepeatable.length > 0 ? [`  ! ${formatUnrepeatable(unrepeatable.length)}`] : []),
+    ...scenario.missing.map(({ what, why }) => `  ? ${what}: ${why}`),
+    ...checks,
+    ...sorted.suspect.flatMap((check) => [
+      `  ? ${check.name}`,
+      `      ${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`,
+    ]),
+    ...measureLines(scenario, sorted, options),
+    ...(rest === '' || options.isVerbose ? [] : [`  ${rest}`]),
+    ...(scenario.inputs?.files ?? []).flatMap(({ diff }) =>
+      diff === undefined ? [] : ['', diff.trimEnd()],
+    ),
+  ];
+}
+
+const MARKS: Readonly<Record<ChangeDirection, string>> = { worse: '✗', better: '✓', moved: '~' };
+
+function indented(rows: readonly (readonly [string, string])[]): readonly string[] {
+  return alignColumns(rows, ['left']).map((line) => `  ${line}`);
+}
+
+export function formatChangedInputs({
+  changed,
+  inputs,
+  repeated,
+  after,
+}: ComparedScenario): string {
+  const parts = [...formatInputChanges(changed, inputs)];
+  if (repeated === after.runs.length) {
+    return parts.length === 0
+      ? 'nothing: the runs are identical'
+      : `${parts.join(', ')}; the runs have the same events as earlier ones`;
+  }
+  const unknown = changed.unknown.map(inputLabel);
+  const named =
+    unknown.length > 3 ? [...unknown.slice(0, 2), `${String(unknown.length - 2)} others`] : unknown;
+  if (named.length > 0) parts.push(`not recorded: ${formatList(named)}`);
+  return parts.length === 0 ? 'nothing, except possibly the seeds' : parts.join(', ');
+}
+
+function measureLines(
+  { measures }: ComparedScenario,
+  sorted: ClassifiedResults,
+  { tolerance, isVerbose }: ComparisonTextOptions,
+): readonly string[] {
+  const listed = isVerbose
+    ? measures.map((measure) => ({ measure, way: classifyMeasureChange(measure, tolerance) }))
+    : sorted.measures;
+  const rows = listed.map(({ measure, way: direction }) => [
+    ...cells(direction === undefined ? ' ' : MARKS[direction], measure),
+    isVerbose && direction === undefined
+      ? SIGNIFICANCE_LABELS[measure.judged]
+      : formatConfidenceInterval(measure),
+  ]);
+  const differing = isVerbose ? [] : sorted.differing.map((measure) => cells('?', measure));
+  return [
+    ...(rows.length === 0
+      ? []
+      : renderTable([
+          [...HEADER, isVerbose ? 'result / 95 % confidence' : '95 % confidence'],
+          ...rows,
+        ])),
+    ...(differing.length === 0
+      ? []
+      : [
+          '  these values differ, but more runs are needed to rule out chance',
+          ...renderTable([HEADER, ...differing]),
+        ]),
+    ...(sorted.differing.length === 0 ? [] : [`  ${formatSeedsNeeded(...sorted.differing)}`]),
+  ];
+}
+
+/** Where names leave no room for all columns, before and after say it as well as the difference. */
+function renderTable(rows: readonly (readonly string[])[]): readonly string[] {
+  const all = alignColumns(rows, ['left', 'right']);
+  const fits = all.every((line) => line.length + 2 <= WIDTH);
+  const lines = fits
+    ? all
+    : alignColumns(
+        rows.map((row) => row.toSpliced(3, 1)),
+        ['left', 'right'],
+      );
+  return lines.map((line) => `  ${line}`);
+}
+
+const HEADER = ['  measure', 'before', 'after', 'change'];
+
+function cells(mark: string, measure: ComparedMeasure): readonly string[] {
+  const { name, before, after, unit } = measure;
+  return [
+    `${mark} ${name}`,
+    formatMeanOrCounts(before, unit),
+    formatMeanOrCounts(after, unit),
+    formatSignedDifference(measure),
+  ];
+}
+
+export const SIGNIFICANCE_LABELS: Readonly<Record<SignificanceResult, string>> = {
+  moved: 'within tolerance',
+  steady: 'unchanged',
+  open: 'not significant',
+  'too-few': 'too few runs',
+  unknown: 'no data',
+};

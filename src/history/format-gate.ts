@@ -1,0 +1,79 @@
+import { formatCount } from '../check/format.ts';
+import { sanitizeStrings } from '../report/sanitize-strings.ts';
+import { formatRenameLines } from './comparison-summary.ts';
+import {
+  sharedRunCount,
+  withoutCandidate,
+  type GateFinding,
+  type GateResult,
+  type RunSet,
+} from './gate.ts';
+
+const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
+  'nothing-worse': 'PASS   nothing is worse than the baseline',
+  worse: 'WORSE  at least one result is worse than the baseline',
+  unknown: 'UNKNOWN  there is not enough evidence to rule out a regression',
+};
+
+/** Names the runs that were compared, so that a result for old nights is recognized as such. */
+export function formatComparedSets(baseline: RunSet, candidate: RunSet): string {
+  const describe = ({ runs }: RunSet): string => {
+    const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
+    return `${formatCount(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${newest} UTC`}`;
+  };
+  const used = withoutCandidate(baseline, candidate);
+  const leftOut = baseline.runs.length - used.runs.length;
+  const shared = sharedRunCount(used, candidate);
+  const notes = [
+    ...(leftOut > 0 ? [`${formatCount(leftOut, 'run')} from the tested commands left out`] : []),
+    ...(shared > 0 ? [`includes ${formatCount(shared, 'tested run')} with no other baseline`] : []),
+  ];
+  const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
+  return `tested    ${describe(candidate)}\nbaseline  ${describe(used)}${note}\n`;
+}
+
+/** For a terminal: the outcome, its reasons, and the failures and renames that the gate accepted. */
+export function renderGateText(rawGate: GateResult): string {
+  const gate = sanitizeStrings(rawGate);
+  const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
+  const lines = (mark: string, findings: readonly GateFinding[]): string[] =>
+    findings.flatMap((finding) => [`${mark} ${formatSubject(finding)}`, `    ${finding.why}`]);
+  const accepted = (title: string, findings: readonly GateFinding[]): string[] =>
+    findings.length === 0 ? [] : [title, ...lines('~', findings)];
+  const blocks = [
+    [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? formatAcceptedFailures(gate) : ''}`],
+    lines('✗', worse),
+    outcome === 'worse' && unknown.length > 0
+      ? [
+          `${formatCount(unknown.length, 'more result')} ${unknown.length === 1 ? 'is' : 'are'} unknown:`,
+          ...lines('?', unknown),
+        ]
+      : lines('?', unknown),
+    accepted('still failing, as in the baseline:', stillFailing),
+    accepted('expected failures, which never fail the gate:', expectedFailures),
+    formatRenameLines(renamed),
+  ];
+  return `${blocks
+    .filter((block) => block.length > 0)
+    .map((block) => block.join('\n'))
+    .join('\n\n')}\n`;
+}
+
+/** ' (1 check still fails, as in the baseline; 2 expected failures)' */
+function formatAcceptedFailures({ stillFailing, expectedFailures }: GateResult): string {
+  const failing = formatCount(stillFailing.length, 'check still fails', 'checks still fail');
+  const parts = [
+    ...(stillFailing.length > 0 ? [`${failing}, as in the baseline`] : []),
+    ...(expectedFailures.length > 0
+      ? [formatCount(expectedFailures.length, 'expected failure')]
+      : []),
+  ];
+  return parts.length === 0 ? '' : ` (${parts.join('; ')})`;
+}
+
+/** Findings about a whole scenario must not look like findings about a check named "scenario" or "runs". */
+function formatSubject({ scenario, what }: GateFinding): string {
+  if (scenario === '') return what;
+  if (what === 'scenario') return `scenario ${scenario}`;
+  return what === 'runs' || what === 'baseline' ? `${what} of ${scenario}` : `${scenario}: ${what}`;
+}

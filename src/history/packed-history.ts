@@ -1,0 +1,255 @@
+import { replaceControlCharacters } from '../errors/chaos-error.ts';
+import { groupIntoBatches } from './batches.ts';
+import type { HistoryData, NotRun } from './history-data.ts';
+import type { RunEntry, RunOutcome } from './run-entry.ts';
+import { findUnrepeatableRuns } from './unrepeatable.ts';
+
+/** What is compared from night to night: a scenario with its parameters, over all of its seeds. */
+export interface DashboardRow {
+  readonly scenario: string;
+  readonly about: string;
+  readonly variant: readonly string[];
+  readonly measures: readonly { readonly name: string; readonly unit: string }[];
+}
+
+/** What index.html embeds: every text once, a run as a list, so that thousands of them are read at once. */
+export interface PackedHistory {
+  readonly rows: readonly DashboardRow[];
+  /** when each night began, ISO 8601; the oldest first */
+  readonly nights: readonly string[];
+  readonly texts: readonly string[];
+  readonly madeOf: readonly RunEntry['madeOf'][];
+  readonly runs: readonly PackedRun[];
+  readonly notRun: readonly PackedNotRun[];
+  readonly tables: readonly string[];
+  /** older runs, which are not in the page */
+  readonly leftOut: number;
+  /** The indexes of the runs that `chaos replay` made. */
+  readonly replays: readonly number[];
+}
+
+/** The names say an index in the lists above, or the figure itself; -1: none. */
+export type PackedRun = readonly [
+  row: number,
+  night: number,
+  seed: number,
+  outcome: number,
+  startedS: number,
+  durationMs: number,
+  wallMs: number | null,
+  directory: string,
+  report: string | null,
+  answerText: number,
+  judgementText: number,
+  failedChecksText: number,
+  madeOf: number,
+  /** the run that it should have repeated */
+  differsFromRun: number,
+  ...values: PackedMeasureValue[],
+];
+
+type PackedMeasureValue = RunEntry['measures'][number]['value'];
+
+export type PackedNotRun = readonly [row: number, night: number, reasonText: number];
+
+export const PACKED_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
+
+/** More of them make a page that nobody waits for. */
+export const MAX_DASHBOARD_RUNS = 20_000;
+
+/** Each item once, and where it is. */
+class InternTable<T> {
+  readonly items: T[] = [];
+  private readonly indexes = new Map<string, number>();
+
+  add(item: T, key = String(item)): number {
+    const known = this.indexes.get(key);
+    if (known !== undefined) return known;
+    this.indexes.set(key, this.items.length);
+    return this.items.push(item) - 1;
+  }
+}
+
+interface MutableDashboardRow extends DashboardRow {
+  readonly measures: { name: string; unit: string }[];
+  readonly measureIndexes: Map<string, number>;
+}
+
+export function packHistory(data: HistoryData): PackedHistory {
+  const { runs: all, tables = [] } = data;
+  const runs = all.slice(-MAX_DASHBOARD_RUNS);
+  const notRun = stillNotRun(data);
+  const texts = new InternTable<string>();
+  const madeOf = new InternTable<RunEntry['madeOf']>();
+  const rows = new InternTable<MutableDashboardRow>();
+  const internText = (text: string): number =>
+    text === '' ? -1 : texts.add(replaceControlCharacters(text));
+  const internRow = (scenario: string, variant: readonly string[], about: string): number => {
+    const shown = variant.map(replaceControlCharacters);
+    const indexes = new Map<string, number>();
+    const row = {
+      scenario: replaceControlCharacters(scenario),
+      variant: shown,
+      about,
+      measures: [],
+      measureIndexes: indexes,
+    };
+    return rows.add(row, JSON.stringify([scenario, variant]));
+  };
+  const batches = groupIntoBatches(runs, notRun);
+  const batchIndexes = new Map(batches.flatMap(({ commands }, i) => commands.map((at) => [at, i])));
+  const indexes = new Map(runs.map((run, i) => [run, i]));
+  const differing = findUnrepeatableRuns(runs);
+  const packed = runs.map((run): PackedRun => {
+    const at = internRow(run.scenario, run.variant, '');
+    const row = rows.items[at];
+    const failed = run.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => name);
+    const original = differing.get(run);
+    const { answer = '' } = run;
+    return [
+      at,
+      batchIndexes.get(run.invokedAt) ?? -1,
+      run.seed,
+      PACKED_OUTCOMES.indexOf(run.outcome),
+      Math.round(Date.parse(run.startedAt) / 1e3),
+      Math.round(run.durationMs),
+      run.wallMs,
+      run.directory,
+      run.report,
+      internText(answer),
+      internText(reasonWithoutAnswer(run)),
+      internText(failed.join('; ')),
+      madeOf.add(run.madeOf, JSON.stringify(run.madeOf)),
+      original === undefined ? -1 : (indexes.get(original) ?? -1),
+      ...(row === undefined ? [] : packMeasureValues(run, row)),
+    ];
+  });
+  // people change what a scenario asks: the newest is what it asks
+  const abouts = new Map(
+    runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]),
+  );
+  const packedNotRun = notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
+    return [
+      internRow(scenario, variant, ''),
+      batchIndexes.get(invokedAt) ?? -1,
+      internText(reason),
+    ];
+  });
+  return {
+    rows: rows.items.map(({ measureIndexes: _, ...row }) => {
+      return { ...row, about: replaceControlCharacters(abouts.get(row.scenario) ?? '').trim() };
+    }),
+    nights: batches.map(({ at }) => at),
+    texts: texts.items,
+    madeOf: madeOf.items,
+    runs: packed,
+    notRun: packedNotRun,
+    tables,
+    leftOut: all.length - runs.length,
+    replays: runs.flatMap(({ isReplay }, i) => (isReplay === true ? [i] : [])),
+  };
+}
+
+/** An interrupted loop that went on has run in the end what it had not begun. */
+function stillNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
+  if (notRun.length === 0) return [];
+  const getKey = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
+    JSON.stringify([scenario, variant, seed, invokedAt]);
+  const last = new Map(notRun.map((entry) => [getKey(entry), entry]));
+  for (const run of runs) last.delete(getKey(run));
+  return [...last.values()];
+}
+
+/** The reason without the answer that it begins with. */
+function reasonWithoutAnswer({ answer, reason }: RunEntry): string {
+  const start = answer?.replace(/[.]$/u, '');
+  if (start === undefined || !reason.startsWith(start)) return reason;
+  return reason.slice(start.length).replace(/^[.]\s*/u, '');
+}
+
+/** In the order of the row's measures, to which new ones are added; nothing after the last that is known. */
+function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): PackedMeasureValue[] {
+  const values: PackedMeasureValue[] = [];
+  for (const { name, unit, value } of measures) {
+    let index = row.measureIndexes.get(name);
+    if (index === undefined) {
+      index =
+        row.measures.push({
+          name: replaceControlCharacters(name),
+          unit: replaceControlCharacters(unit),
+        }) - 1;
+      row.measureIndexes.set(name, index);
+    }
+    values[index] = roundValue(value);
+  }
+  const all = Array.from(values, (value: PackedMeasureValue | undefined) => value ?? null);
+  return all.slice(0, all.findLastIndex((value) => value !== null) + 1);
+}
+
+/** As exact as anybody sees it on a screen. */
+function roundValue(value: PackedMeasureValue): PackedMeasureValue {
+  if (typeof value === 'string') return replaceControlCharacters(value);
+  if (typeof value !== 'number' || Number.isInteger(value)) return value;
+  return Number(value.toPrecision(7));
+}
+
+/** A run as the page shows it. */
+export interface DashboardRun {
+  /** its place among all */
+  readonly index: number;
+  readonly row: number;
+  readonly night: number;
+  readonly seed: number;
+  readonly outcome: RunOutcome;
+  readonly startedMs: number;
+  readonly durationMs: number;
+  readonly wallMs: number | null;
+  /** of its report; null: there is none (any more) */
+  readonly href: string | null;
+  readonly answer: string;
+  readonly judgement: string;
+  readonly failedChecks: string;
+  readonly madeOf: RunEntry['madeOf'];
+  /** the run that it should have repeated; -1: it did, or there is none */
+  readonly differsFrom: number;
+  readonly values: readonly PackedMeasureValue[];
+}
+
+export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly DashboardRun[] {
+  // no spread objects: there are thousands, and somebody waits
+  return runs.map((run, index) => {
+    const [row, night, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
+    return {
+      index,
+      row,
+      night,
+      seed,
+      durationMs,
+      wallMs,
+      outcome: PACKED_OUTCOMES[outcome] ?? 'unfinished',
+      startedMs: startedS * 1e3,
+      href: report === null ? null : encodePathAsUrl(directory, report),
+      answer: texts[run[9]] ?? '',
+      judgement: texts[run[10]] ?? '',
+      failedChecks: texts[run[11]] ?? '',
+      madeOf: madeOf[run[12]] ?? {},
+      differsFrom: run[13],
+      values: run.slice(FIRST_VALUE_INDEX),
+    };
+  });
+}
+
+/** In a packed run. */
+const FIRST_VALUE_INDEX = 14;
+
+/** Nearly all are like that. */
+const URL_SAFE_PATH = /^[\w.=+/-]*$/u;
+const LONE_SURROGATE = /\p{Surrogate}/gu;
+
+/** Directories have any name: '#', '?' and '%' in it are parts of the path. */
+export function encodePathAsUrl(...path: readonly string[]): string {
+  if (path.every((part) => URL_SAFE_PATH.test(part)))
+    return path.filter((part) => part !== '').join('/');
+  const names = path.flatMap((part) => part.split('/')).filter((name) => name !== '');
+  return names.map((name) => encodeURIComponent(name.replace(LONE_SURROGATE, '\ufffd'))).join('/');
+}

@@ -1,0 +1,99 @@
+import { computed, type ReadonlySignal } from '@preact/signals';
+import { bySeverity, getRunState, type BoardCell } from '../board.ts';
+import type { DashboardRun, DashboardRow } from '../packed-history.ts';
+import { currentFilter, NO_PARAMETERS, type DashboardFilter } from './filter-state.ts';
+import { boardCells, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
+
+/** The nights that the filter lets through, the oldest first. */
+export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => {
+  const { night, last } = currentFilter.value;
+  const all = dashboard.value.nights.map((_, index) => index);
+  if (night !== '') return all.filter((index) => dashboard.value.nights[index] === night);
+  return last === 0 ? all : all.slice(-last);
+});
+
+export interface VisibleRow extends DashboardRow {
+  readonly index: number;
+  readonly cells: readonly BoardCell[];
+  readonly newest: BoardCell;
+}
+
+/** Rows that the filter lets through, those first that somebody has to look at. */
+export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() => {
+  const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
+  const found = dashboard.value.rows.flatMap((row, index) => {
+    if (!rowMatchesFilter(row, currentFilter.value)) return [];
+    const own = boardCells.value.get(index) ?? [];
+    const cells = own.filter(({ night }) => night >= first && night <= last);
+    const current = currentFilter.value.night === '' ? latestCellByRow.value.get(index) : undefined;
+    const newest = current ?? cells.at(-1);
+    if (cells.length === 0 || newest === undefined || !cellMatchesFilter(newest, row)) return [];
+    return [{ ...row, index, cells, newest }];
+  });
+  return found.sort(
+    (a, b) =>
+      bySeverity(a.newest.state, b.newest.state) ||
+      a.scenario.localeCompare(b.scenario) ||
+      a.variant.join().localeCompare(b.variant.join(), 'en', { numeric: true }),
+  );
+});
+
+function rowMatchesFilter({ scenario, variant }: DashboardRow, selected: DashboardFilter): boolean {
+  if (selected.scenario !== '' && selected.scenario !== scenario) return false;
+  if (selected.variant === NO_PARAMETERS) return variant.length === 0;
+  return selected.variant === '' || variant.includes(selected.variant);
+}
+
+function cellMatchesFilter(
+  { state, runs: cellRuns, notRun }: BoardCell,
+  row: DashboardRow,
+): boolean {
+  const { states, text } = currentFilter.value;
+  if (
+    states.length > 0 &&
+    !states.includes(state) &&
+    !cellRuns.some((run) => states.includes(getRunState(run)))
+  )
+    return false;
+  return (
+    text === '' ||
+    matchesSearch([row.about, ...notRun], row) ||
+    cellRuns.some((run) => runMatchesSearch(run, row))
+  );
+}
+
+function matchesSearch(texts: readonly string[], { scenario, variant }: DashboardRow): boolean {
+  const all = [scenario, ...variant, ...texts].join(' ').toLowerCase();
+  return currentFilter.value.text
+    .toLowerCase()
+    .split(/\s+/u)
+    .every((word) => all.includes(word));
+}
+
+function runMatchesSearch(
+  { seed, answer, judgement, failedChecks }: DashboardRun,
+  row: DashboardRow,
+): boolean {
+  return matchesSearch([`seed ${String(seed)}`, answer, judgement, failedChecks], row);
+}
+
+/** Single runs, the newest night first and in it those that somebody has to look at. */
+export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => {
+  const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
+  const { states, text } = currentFilter.value;
+  const isShown = dashboard.value.rows.map((row) => rowMatchesFilter(row, currentFilter.value));
+  const found = dashboardRuns.value.filter((run) => {
+    const row = dashboard.value.rows[run.row];
+    if (row === undefined || isShown[run.row] !== true) return false;
+    if (run.night < first || run.night > last) return false;
+    if (states.length > 0 && !states.includes(getRunState(run))) return false;
+    return text === '' || runMatchesSearch(run, row);
+  });
+  return found.sort(
+    (a, b) =>
+      b.night - a.night ||
+      bySeverity(getRunState(a), getRunState(b)) ||
+      a.row - b.row ||
+      a.seed - b.seed,
+  );
+});

@@ -1,0 +1,58 @@
+import type { BoardState } from '../board.ts';
+import type { DashboardRow } from '../packed-history.ts';
+import { dashboard } from './data.ts';
+
+export const STATE_LABELS: Readonly<Record<BoardState, string>> = {
+  fail: 'Fail',
+  'not-clean': 'Cleanup failed',
+  'not-repeatable': 'Not repeatable',
+  'not-run': 'Could not run',
+  unfinished: 'Unfinished',
+  inconclusive: 'Inconclusive',
+  pass: 'Pass',
+};
+
+/** 'flaky-wan, loss=30%' */
+export function formatRowName({ scenario, variant }: DashboardRow): string {
+  return [scenario, ...variant].join(', ');
+}
+
+const DAY_FORMAT = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+const DATE_TIME_FORMAT = new Intl.DateTimeFormat('en-GB', {
+  ...{ weekday: 'long', day: 'numeric', month: 'long', year: 'numeric' },
+  ...{ hour: '2-digit', minute: '2-digit' },
+});
+const SHORT_DATE_TIME_FORMAT = new Intl.DateTimeFormat('en-GB', {
+  ...{ day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' },
+});
+
+/** '21 Dec', as the reader's clock has it */
+export function formatBatchDay(batch: number): string {
+  return formatDate(DAY_FORMAT, dashboard.value.nights[batch]);
+}
+
+/** The day of a batch. The time is added if a neighboring batch is on the same day. */
+export function formatBatchName(batch: number): string {
+  const { nights: batches } = dashboard.value;
+  const day = formatBatchDay(batch);
+  const isShared = [batch - 1, batch + 1].some(
+    (other) => other in batches && formatBatchDay(other) === day,
+  );
+  return isShared ? formatDate(SHORT_DATE_TIME_FORMAT, batches[batch]) : day;
+}
+
+/** 'Monday, 21 December 2026 at 02:00' */
+export function formatBatchDateTime(batch: number): string {
+  return formatDate(DATE_TIME_FORMAT, dashboard.value.nights[batch]);
+}
+
+/** '21 Dec, 02:14' */
+export function formatShortDateTime(ms: number): string {
+  return formatDate(SHORT_DATE_TIME_FORMAT, ms);
+}
+
+/** A date that was changed by hand is none, and no reason to show nothing. */
+function formatDate(format: Intl.DateTimeFormat, at: string | number | undefined): string {
+  const date = new Date(at ?? NaN);
+  return Number.isNaN(date.getTime()) ? 'unknown date' : format.format(date);
+}

@@ -1,0 +1,66 @@
+import { effect, signal, type Signal } from '@preact/signals';
+import { detectTrendChanges, buildTrend, type TrendChange, type TrendPoint } from '../trends.ts';
+import { runsByRow } from './data.ts';
+import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
+
+/** Further back nobody sees a night in a picture of this size. */
+const MAX_BATCHES = 200;
+
+export interface MeasureTrend {
+  readonly row: VisibleRow;
+  readonly name: string;
+  readonly unit: string;
+  readonly points: readonly TrendPoint[];
+}
+
+/** Of each measure of a row, in the nights that are shown. */
+export function buildRowTrends(row: VisibleRow): readonly MeasureTrend[] {
+  const shown = visibleBatches.value.slice(-MAX_BATCHES);
+  const [first = 0, last = -1] = [shown[0], shown.at(-1)];
+  const runs = runsByRow.value.get(row.index) ?? [];
+  const visible = runs.filter(({ night: batch }) => batch >= first && batch <= last);
+  return row.measures.map((measure, i) => ({ row, ...measure, points: buildTrend(visible, i) }));
+}
+
+export interface DetectedTrendChanges {
+  readonly trend: MeasureTrend;
+  readonly changes: readonly TrendChange[];
+}
+
+/** By `keyOf`: looked for one after the other, while the page is there already. */
+export const detectedChanges: Signal<ReadonlyMap<string, DetectedTrendChanges>> = signal(new Map());
+
+export function trendKey({ row, name, points }: MeasureTrend): string {
+  return [row.index, name, points[0]?.night, points.at(-1)?.night].join('\0');
+}
+
+/** So long at a time: who scrolls or types meanwhile does not notice. */
+const SLICE_MS = 12;
+
+let timer = 0;
+effect(() => {
+  // both, for another set of runs may have the same rows
+  const pendingRows = runsByRow.value.size === 0 ? [].values() : visibleRows.value.values();
+  clearTimeout(timer);
+  const known = new Map(detectedChanges.peek());
+  let trends: MeasureTrend[] = [];
+  const detectNextSlice = (): void => {
+    const untilMs = performance.now() + SLICE_MS;
+    while (performance.now() < untilMs) {
+      const trend = trends.pop();
+      if (trend === undefined) {
+        const next = pendingRows.next();
+        if (next.done === true) {
+          detectedChanges.value = known;
+          return;
+        }
+        trends = [...buildRowTrends(next.value)].reverse();
+      } else if (!known.has(trendKey(trend))) {
+        known.set(trendKey(trend), { trend, changes: detectTrendChanges(trend.points) });
+      }
+    }
+    timer = window.setTimeout(detectNextSlice);
+  };
+  // the page comes first
+  timer = window.setTimeout(detectNextSlice, 50);
+});

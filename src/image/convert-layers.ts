@@ -1,0 +1,85 @@
+import { existsSync, lstatSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { libc } from '../linux/syscall/libc.ts';
+import { layerDigest } from './layer-digest.ts';
+import { ATTRIBUTES_FILE } from './layer-files.ts';
+import { makePlain } from './make-plain.ts';
+import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { formatImageName, readManifests } from './store.ts';
+
+/** Layers that are not plain. Whoever gives it has locked them. */
+export interface ConvertLayersCommand {
+  readonly act: 'renew';
+  readonly layers: readonly string[];
+}
+
+const AT_CWD = -100;
+const RENAME_EXCHANGE = 2;
+
+/** Digests of layers in this directory that somebody may have changed, or that others may run as somebody else. */
+export function findLegacyLayers(layers: string): readonly string[] {
+  const { uid } = lstatSync(layers);
+  return readdirSync(layers).filter((digest) => {
+    const stats = lstatSync(join(layers, digest));
+    // where others may write, the list may be theirs
+    const isProtected = stats.isDirectory() && stats.uid === uid && (stats.mode & 0o022) === 0;
+    return !isProtected || !existsSync(join(layers, digest, ATTRIBUTES_FILE));
+  });
+}
+
+/**
+ * Puts a plain copy in the place of each. A copy, because files that others could write may still be open for them. A layer
+ * that is not what its name says is taken away, with its images.
+ */
+export async function convertLayers(
+  workspace: StoreWorkspace,
+  command: ConvertLayersCommand,
+  report: StoreProgress,
+): Promise<void> {
+  for (const digest of command.layers) {
+    const copy = await createPlainCopy(workspace, digest);
+    if (copy === undefined) {
+      removeModifiedLayer(workspace, digest, report);
+      continue;
+    }
+    await execa('sync', ['--file-system', copy]);
+    swapDirectories(copy, join(workspace.layers, digest));
+  }
+}
+
+/** In the work directory, by one who owns all; undefined for a layer that is not what its name says. */
+export async function createPlainCopy(
+  { layers, work, ownsAll }: StoreWorkspace,
+  digest: string,
+): Promise<string | undefined> {
+  const copy = join(work, digest);
+  await execa('cp', ['--archive', '--reflink=auto', '--', join(layers, digest), copy]);
+  if (!lstatSync(copy).isDirectory() || layerDigest(copy) !== digest) return undefined;
+  makePlain(copy, ownsAll);
+  return copy;
+}
+
+/** At once, where the file system can: some cannot, and an overlay cannot rename what is in a layer below. */
+function swapDirectories(copy: string, directory: string): void {
+  try {
+    libc.renameat2(AT_CWD, copy, AT_CWD, directory, RENAME_EXCHANGE);
+  } catch {
+    rmSync(directory, { recursive: true });
+    renameSync(copy, directory);
+  }
+}
+
+function removeModifiedLayer(
+  { layers, images }: StoreWorkspace,
+  digest: string,
+  report: StoreProgress,
+): void {
+  const affected = readManifests(images).filter(({ tree: manifest }) =>
+    manifest.layers.includes(digest),
+  );
+  const names = affected.map(({ tree: manifest }) => formatImageName(manifest)).join(', ');
+  report(`removing layer ${digest} because it was modified; affected images: ${names || 'none'}`);
+  for (const { file } of affected) rmSync(join(images, file));
+  rmSync(join(layers, digest), { recursive: true });
+}

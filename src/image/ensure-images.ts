@@ -1,0 +1,125 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
+import type { BuildImagesCommand } from './build-layers.ts';
+import { hasLegacyLayers, updateStore, type StoreOptions } from './update-store.ts';
+import { imageRecipeDigest } from './recipe-digest.ts';
+import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
+import type { DebianRelease } from '../service/release.ts';
+import {
+  ARCHIVE_INDEX_FILE,
+  userStorePath,
+  listUsableImages,
+  listUsableImagesIn,
+} from './store.ts';
+import type { ImageManifest } from './manifest.ts';
+
+/**
+ * The trees of images of ours, in the order asked ('frr', 'frr@trixie'); those that are missing are made first, which
+ * takes a minute or two each and the network.
+ * @throws ChaosError 'not-found' for a name that is none of ours, 'cannot-run-here' when one cannot be made
+ */
+export async function ensureBuiltInImages(
+  names: readonly string[],
+  options: StoreOptions,
+): Promise<readonly ImageManifest[]> {
+  const requested = names.map(requireBuiltInName);
+  if (hasLegacyLayers(options)) await updateStore(options, () => undefined);
+  for (const release of new Set(requested.map((image) => image.release))) {
+    const images = [
+      ...new Set(requested.filter((image) => image.release === release).map((image) => image.name)),
+    ];
+    await buildMissing(images, release, options);
+  }
+  return requested.map((image) => {
+    const manifest = findCurrentBuild(image, options) ?? findAnyBuild(image, options);
+    if (manifest !== undefined) return manifest;
+    throw new ChaosError(
+      'cannot-run-here',
+      `the image ${image.name} was removed right after it was built`,
+      {
+        hint: 'chaos images list',
+      },
+    );
+  });
+}
+
+async function buildMissing(
+  images: readonly string[],
+  release: DebianRelease,
+  options: StoreOptions,
+): Promise<void> {
+  const missing = (): readonly string[] =>
+    images.filter((name) => findCurrentBuild({ name, release }, options) === undefined);
+  const isDone = (): boolean => missing().length === 0;
+  if (isDone()) return;
+  await importPrebuilt(missing, release, options);
+  const chooseCommand = (): BuildImagesCommand | undefined => {
+    if (isDone()) return undefined;
+    // that of another user's store has owners who do not exist for this one
+    const userImages = listUsableImagesIn(userStorePath(options.environment), options.environment);
+    const base = userImages.find(isCurrent({ name: BASE_IMAGE, release }));
+    return { act: 'build', release, names: missing(), ...(base && { base }) };
+  };
+  try {
+    await updateStore(options, chooseCommand, isDone);
+  } catch (error) {
+    const hasOlderBuilds = missing().every(
+      (name) => findAnyBuild({ name, release }, options) !== undefined,
+    );
+    if (!(error instanceof ChaosError) || error.code === 'interrupted' || !hasOlderBuilds)
+      throw error;
+    options.progress(`${error.message}; using images built by another version of chaos`);
+  }
+}
+
+/** From a package that brings images ready made (docs/contributing/releasing.md), where one has any of those that are missing. */
+async function importPrebuilt(
+  missing: () => readonly string[],
+  release: DebianRelease,
+  options: StoreOptions,
+): Promise<void> {
+  for (const directory of findPrebuiltDirectories('images')) {
+    const contents = join(directory, ARCHIVE_INDEX_FILE);
+    if (!existsSync(contents)) continue;
+    const manifests = JSON.parse(readFileSync(contents, 'utf8')) as readonly ImageManifest[];
+    const has = (name: string): boolean => manifests.some(isCurrent({ name, release }));
+    if (!missing().some(has)) continue;
+    options.progress(`unpacking prebuilt images from ${directory}`);
+    const file = join(directory, 'images.tar');
+    await updateStore(options, () => (missing().some(has) ? { act: 'import', file } : undefined));
+  }
+}
+
+function requireBuiltInName(text: string): BuiltInImageName {
+  const name = parseBuiltInName(text);
+  if (name !== undefined) return name;
+  throw new ChaosError('not-found', `unknown built-in image '${text}'`, {
+    hint: `built-in images: ${Object.keys(RECIPES).join(', ')}`,
+  });
+}
+
+/** As this version of chaos makes it. */
+function findCurrentBuild(
+  name: BuiltInImageName,
+  { environment, kernel: seenBy }: StoreOptions,
+): ImageManifest | undefined {
+  return listUsableImages(environment, seenBy).find(isCurrent(name));
+}
+
+function isCurrent(name: BuiltInImageName): (manifest: ImageManifest) => boolean {
+  const recipe = imageRecipeDigest(name);
+  return (manifest) => isBuildOf(manifest, name) && manifest.recipe === recipe;
+}
+
+function findAnyBuild(
+  name: BuiltInImageName,
+  { environment, kernel: seenBy }: StoreOptions,
+): ImageManifest | undefined {
+  return listUsableImages(environment, seenBy).find((manifest) => isBuildOf(manifest, name));
+}
+
+function isBuildOf(manifest: ImageManifest, { name, release }: BuiltInImageName): boolean {
+  return manifest.name === name && manifest.release === release;
+}

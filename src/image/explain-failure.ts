@@ -1,0 +1,102 @@
+import { NEWER_KEYS_HINT } from '../linux/debian/debian-keyring.ts';
+import { extractDpkgErrors } from './dpkg-errors.ts';
+
+/** What went wrong in an act on images, and what to do about it. */
+export interface ImageFailure {
+  readonly reason: string;
+  readonly hint?: string;
+}
+
+/** Programs of an act that a machine may lack, by the Debian package that has them. */
+const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
+  npm: 'npm',
+  skopeo: 'skopeo',
+  umoci: 'umoci',
+};
+
+/** By what apt, skopeo and umoci say. */
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS_HINT],
+  [
+    /no space left/i,
+    'free some disk space, or choose another disk: XDG_CACHE_HOME=/DIRECTORY chaos …',
+  ],
+  [
+    /does not have a Release file|Release file for .* is expired/,
+    'check CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; if Debian has retired the release, set CHAOS_DEBIAN_SNAPSHOT=1',
+  ],
+  [
+    /Failed to fetch/,
+    'check the network, or set CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; to work offline, run chaos images export on a machine that has the image, then chaos images import here',
+  ],
+  [
+    // skopeo before 1.14.2 speaks a version of Docker's interface that Docker 25 and later refuse
+    /cannot connect to the docker daemon|client version \S+ is too old/i,
+    'run docker save NAME -o FILE, then chaos images import FILE',
+  ],
+  [
+    /unauthorized|authentication required|access.*denied/i,
+    'check the image name, and log in with skopeo login REGISTRY',
+  ],
+  [/manifest unknown|name unknown/i, 'check the image name and tag'],
+  [
+    /http response to https/i,
+    'chaos uses plain HTTP only for registries on localhost; other registries need HTTPS',
+  ],
+  [
+    /no such host|could not resolve|temporary failure|connection (?:refused|reset|timed out)|timeout|unreachable/i,
+    'to work offline, run chaos images export on a machine that has the image, then chaos images import here',
+  ],
+];
+
+const NOT_DEBIAN_HINT =
+  'building images needs Debian or Ubuntu: run chaos images export FILE on such a machine, then chaos images import FILE here';
+
+const MAX_LINES = 12;
+
+/** Of a program that failed, what it said; of anything else, its message. */
+export function failureOutput(error: unknown): string {
+  const { stdout, stderr, message } = error as Partial<
+    Record<'stdout' | 'stderr' | 'message', string>
+  >;
+  if (stderr === undefined || stderr === '') return message ?? String(error);
+  // apt-get passes the errors of dpkg to its standard output. They come last because only the end of the text is shown.
+  return [stderr.trimEnd(), ...extractDpkgErrors(typeof stdout === 'string' ? stdout : '')].join(
+    '\n',
+  );
+}
+
+/** Of what the program wrote on its standard error: pure. */
+export function explainImageFailure(stderr: string): ImageFailure {
+  const [, program] = /spawn (\S+) ENOENT/.exec(stderr) ?? [];
+  if (program !== undefined) {
+    if (program.startsWith('apt-'))
+      return { reason: `${program} is not installed`, hint: NOT_DEBIAN_HINT };
+    const install = `apt-get install --no-install-recommends ${PACKAGE_BY_PROGRAM[program] ?? program}`;
+    return { reason: `${program} is not installed`, hint: install };
+  }
+  const lines = stderr
+    .trimEnd()
+    .split('\n')
+    .filter(isRelevant)
+    .map(extractLogMessage)
+    .slice(-MAX_LINES);
+  const reason = lines.join('\n  ');
+  const hint = HINTS.find(([pattern]) => pattern.test(reason))?.[1];
+  return { reason, ...(hint !== undefined && { hint }) };
+}
+
+function isRelevant(line: string): boolean {
+  return !/ level=(?:warning|info) /.test(line);
+}
+
+/** `time="…" level=fatal msg="no \"x\""` → `no "x"` */
+function extractLogMessage(line: string): string {
+  const quoted = /^time=.* msg=("(?:[^"\\]|\\.)*")/.exec(line)?.[1];
+  if (quoted === undefined) return line;
+  try {
+    return JSON.parse(quoted) as string;
+  } catch {
+    return quoted;
+  }
+}

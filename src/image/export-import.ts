@@ -1,0 +1,145 @@
+import { existsSync, lstatSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { execa } from 'execa';
+import { z } from 'zod';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { dieWithParent } from '../linux/process/die-with-parent.ts';
+import { storeLayer, storeManifest } from './write-store.ts';
+import { layerDigest } from './layer-digest.ts';
+import { ATTRIBUTES_FILE } from './layer-files.ts';
+import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { createPlainCopy } from './convert-layers.ts';
+import { ARCHIVE_INDEX_FILE } from './store.ts';
+import { imageManifestSchema } from './manifest-schema.ts';
+import type { ImageManifest } from './manifest.ts';
+
+export interface ExportImagesCommand {
+  readonly act: 'export';
+  readonly file: string;
+  readonly trees: readonly ImageManifest[];
+}
+
+export interface ImportImagesCommand {
+  readonly act: 'import';
+  readonly file: string;
+}
+
+/**
+ * Owners by number, and capabilities of files: layers that are not plain have them. A colon in the name of an archive would
+ * make it a file of another machine.
+ */
+const TAR_OPTIONS = [
+  '--force-local',
+  '--numeric-owner',
+  '--xattrs',
+  '--xattrs-include=security.capability',
+];
+
+/** All of a plain layer is the owner's of the store, whoever that is. */
+const ROOT_OWNER_OPTIONS = ['--owner=0', '--group=0'];
+
+/** Writes images into one tar archive, compressed as its name says; it has that name when it is whole. */
+export async function writeExportArchive(
+  workspace: StoreWorkspace,
+  { file, trees: manifests }: ExportImagesCommand,
+): Promise<void> {
+  writeFileSync(
+    join(workspace.work, ARCHIVE_INDEX_FILE),
+    `${JSON.stringify(manifests, null, 2)}\n`,
+  );
+  const layers = listLayers(manifests);
+  const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
+  // the store is only read; without all users' rights there are no copies, and the archive has the owners
+  const copied = workspace.ownsAll ? legacyLayers : [];
+  for (const digest of copied) await copyForArchive(workspace, digest);
+  // the suffix says the compression
+  const temporaryFile = join(workspace.work, `whole-${basename(file)}`);
+  await runTar([
+    ...['--create', '--auto-compress', '--file', temporaryFile, '--sort=name', ...TAR_OPTIONS],
+    ...(copied.length === legacyLayers.length ? ROOT_OWNER_OPTIONS : []),
+    ...['-C', workspace.work, ARCHIVE_INDEX_FILE],
+    ...layers.flatMap((digest) => [
+      ...['-C', copied.includes(digest) ? workspace.work : workspace.layers],
+      digest,
+    ]),
+  ]);
+  renameSync(temporaryFile, file);
+}
+
+async function copyForArchive(workspace: StoreWorkspace, digest: string): Promise<void> {
+  if ((await createPlainCopy(workspace, digest)) !== undefined) return;
+  throw new ChaosError('cannot-run-here', `layer ${digest} was modified after it was built`, {
+    hint: 'chaos images build',
+  });
+}
+
+/**
+ * Takes the images of such an archive.
+ * @throws ChaosError 'invalid' for one that is not as `exportTrees` writes it, or a layer that is not what its name says
+ */
+export async function importExportArchive(
+  workspace: StoreWorkspace,
+  { file }: ImportImagesCommand,
+  report: StoreProgress,
+): Promise<void> {
+  await runTar([
+    '--extract',
+    '--file',
+    file,
+    '-C',
+    workspace.work,
+    '--same-permissions',
+    ...TAR_OPTIONS,
+  ]);
+  let manifests: readonly ImageManifest[];
+  try {
+    manifests = readContents(join(workspace.work, ARCHIVE_INDEX_FILE));
+    for (const digest of listLayers(manifests)) checkLayer(workspace, join(workspace.work, digest));
+  } catch (error) {
+    if (error instanceof ChaosError) throw error;
+    throw new ChaosError('invalid', `${file}: ${errorMessage(error)}`);
+  }
+  for (const digest of listLayers(manifests))
+    await storeLayer(workspace, join(workspace.work, digest), digest);
+  for (const manifest of manifests) storeManifest(workspace, manifest, report);
+}
+
+function listLayers(manifests: readonly ImageManifest[]): readonly string[] {
+  return [...new Set(manifests.flatMap((manifest) => manifest.layers))].sort();
+}
+
+/** In a process that ends with this one, also where there is no sandbox that would end it. */
+async function runTar(argv: readonly string[]): Promise<void> {
+  const [program, ...rest] = dieWithParent(['tar', ...argv]);
+  await execa(program, rest);
+}
+
+function isPlain(layer: string): boolean {
+  return existsSync(join(layer, ATTRIBUTES_FILE));
+}
+
+function readContents(path: string): readonly ImageManifest[] {
+  // a link would have this read, and a message quote, any file of the machine
+  if (!lstatSync(path).isFile()) throw new Error(`${ARCHIVE_INDEX_FILE} is not a regular file`);
+  try {
+    return z.array(imageManifestSchema).parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch {
+    throw new Error(`${ARCHIVE_INDEX_FILE} is not in the format of chaos images export`);
+  }
+}
+
+/** @throws Error where it is not what its name says */
+function checkLayer({ ownsAll }: StoreWorkspace, directory: string): void {
+  const digest = basename(directory);
+  const stats = lstatSync(directory, { throwIfNoEntry: false });
+  if (stats === undefined) throw new Error(`layer ${digest} is missing from the archive`);
+  if (!stats.isDirectory()) throw new Error(`layer ${digest} is not a directory`);
+  if (!ownsAll && !isPlain(directory)) {
+    throw new ChaosError('cannot-run-here', `files of layer ${digest} belong to several users`, {
+      hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
+    });
+  }
+  const actual = layerDigest(directory);
+  if (actual !== digest)
+    throw new Error(`layer ${digest} was modified: its digest is now ${actual}`);
+}

@@ -1,0 +1,97 @@
+import { closeSync, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { trySharedLock, tryLock } from '../linux/fs/file-lock.ts';
+import { readArgv } from '../linux/process/processes.ts';
+
+/**
+ * Until this is disposed of, or this process ends, nobody removes these layers: a lab stands on them.
+ * @throws ChaosError 'cannot-run-here' for one that somebody removes at this moment
+ */
+export function holdLayers(directories: readonly string[]): Disposable {
+  const fds: number[] = [];
+  const release = (): void => {
+    for (const fd of fds.splice(0)) closeSync(fd);
+  };
+  for (const directory of directories) {
+    const fd = openIfExists(directory);
+    if (fd !== undefined) fds.push(fd);
+    if (fd !== undefined && trySharedLock(fd) !== 'taken' && isSameDirectory(directory, fd))
+      continue;
+    release();
+    throw new ChaosError('cannot-run-here', 'an image that the lab needs is being removed', {
+      hint: 'try again when the removal has finished; built-in images are rebuilt automatically',
+    });
+  }
+  return { [Symbol.dispose]: release };
+}
+
+function openIfExists(directory: string): number | undefined {
+  try {
+    return openSync(directory, 'r');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/** It may have been moved away between its opening and its lock. */
+function isSameDirectory(directory: string, fd: number): boolean {
+  return statSync(directory, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino;
+}
+
+/** Layers that were locked to be removed. */
+export interface LockedLayers {
+  readonly directories: readonly string[];
+  readonly release: () => void;
+}
+
+/**
+ * Lock layers that are to be removed.
+ * @param others are left where they are while somebody uses them
+ * @throws ChaosError 'cannot-run-here' with those who use the first ones
+ */
+export function lockUnusedLayers(
+  directories: readonly string[],
+  optional: readonly string[],
+): LockedLayers {
+  const opened = [...directories, ...optional].map((directory) => ({
+    directory,
+    fd: openSync(directory, 'r'),
+  }));
+  const free = (): void => {
+    for (const { fd } of opened) closeSync(fd);
+  };
+  const used = opened.filter(({ fd }) => tryLock(fd) === 'taken').map((each) => each.directory);
+  const users = new Set(
+    used.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
+  );
+  if (!used.some((path) => directories.includes(path))) {
+    const unused = opened.map((each) => each.directory).filter((path) => !used.includes(path));
+    return { directories: unused, release: free };
+  }
+  free();
+  throw new ChaosError(
+    'cannot-run-here',
+    `the image is in use by ${[...users].join(', ') || 'another process'}`,
+    {
+      hint: 'chaos lab list to find the lab, then chaos lab down NAME to stop it; or wait for the run to end',
+    },
+  );
+}
+
+/** 'chaos run a.yml (pid 7)', 'the lab pair (pid 9)': whoever has a lock on it, as /proc/locks says. */
+function describeLockHolders(directory: string): readonly string[] {
+  const { ino } = statSync(directory);
+  const lock = new RegExp(`^\\d+: FLOCK +\\S+ +READ +(\\d+) \\S+:${String(ino)} `, 'gm');
+  return [...readFileSync('/proc/locks', 'utf8').matchAll(lock)].map(([, pid = '']) => {
+    const argv = readArgv(Number(pid));
+    const program = argv.findIndex((word) => /(?:main\.js|chaos|chaoslab)$/.test(word));
+    const words = argv.slice(program + 1);
+    const [first = ''] = words;
+    // what holds a lab in the background is given the lab's directory, and nothing else
+    const isLab = words.length === 1 && first.startsWith('/');
+    const description = isLab ? `the lab ${basename(first)}` : ['chaos', ...words].join(' ');
+    return `${program < 0 ? 'another process' : description} (pid ${pid})`;
+  });
+}

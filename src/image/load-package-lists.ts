@@ -1,0 +1,70 @@
+import { ExecaError } from 'execa';
+import type { DebianRelease } from '../service/release.ts';
+import { createApt, runApt, releaseSourceLines, writeSources, type Apt } from './apt.ts';
+import { parseSnapshotTime, formatSnapshotTime } from './lock-times.ts';
+import { lockedIds, missingFromLists } from './package-lists.ts';
+import type { PackageLock } from './package-lock.ts';
+import type { StoreProgress } from './store-workspace.ts';
+import { failureOutput } from './explain-failure.ts';
+
+const DAY_MS = 24 * 3600 * 1000;
+
+// The first query builds apt's cache. The lists of sources that were read earlier must stay.
+const UPDATE_ARGS = [
+  ...['-o', 'pkgCacheFile::Generate=false', '-o', 'APT::Get::List-Cleanup=false'],
+  ...['update', '--error-on=any'],
+];
+
+interface PackageListsRequest {
+  readonly locks: readonly Pick<PackageLock, 'packages'>[];
+  /** when the archive is known to have had the locked versions, the most likely time first */
+  readonly times: readonly string[];
+}
+
+/**
+ * Sets apt up in a directory and downloads the archive's package lists. If the user has opted in to snapshots, it adds the
+ * lists of snapshots until every locked version is listed or all times have been tried.
+ */
+export async function loadPackageLists(
+  directory: string,
+  release: DebianRelease,
+  { locks, times }: PackageListsRequest,
+  report: StoreProgress,
+  // eslint-disable-next-line no-restricted-properties -- runs in store-main.ts, which has the environment of a build
+  environment: NodeJS.ProcessEnv = process.env,
+): Promise<Apt> {
+  const apt = await createApt(directory, environment);
+  const sources = [...releaseSourceLines(apt.mirror, release)];
+  writeSources(apt, sources);
+  if (apt.mirror.snapshot === undefined) {
+    await runApt(apt, UPDATE_ARGS);
+    return apt;
+  }
+  // A mirror drops a release at its end of life, but snapshots keep it.
+  await tryUpdate(apt, 'the mirror', report);
+  // A version that was new when it was locked may appear only in a later import of the snapshot server.
+  const dayAfter = times.map((time) => formatSnapshotTime(parseSnapshotTime(time) + DAY_MS));
+  for (const time of new Set([...times, ...dayAfter])) {
+    const { length } = missingFromLists(apt, lockedIds(locks));
+    if (length === 0) break;
+    report(`reading the snapshot of ${time} (locked versions still missing: ${String(length)})`);
+    const lines = releaseSourceLines(apt.mirror, release, time).filter(
+      (line) => !sources.includes(line),
+    );
+    sources.push(...lines);
+    writeSources(apt, lines);
+    await tryUpdate(apt, `the snapshot of ${time}`, report);
+  }
+  writeSources(apt, sources);
+  return apt;
+}
+
+/** apt keeps no list whose signature it cannot verify, so a failed source only leaves versions missing. */
+async function tryUpdate(apt: Apt, source: string, report: StoreProgress): Promise<void> {
+  try {
+    await runApt(apt, UPDATE_ARGS);
+  } catch (error) {
+    if (!(error instanceof ExecaError) || error.exitCode === undefined) throw error;
+    report(`cannot read ${source}: ${failureOutput(error).split('\n')[0] ?? ''}`);
+  }
+}

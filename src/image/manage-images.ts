@@ -1,0 +1,194 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { createImportCommand } from './import-source.ts';
+import { updateStore, exportFromStore, type StoreOptions } from './update-store.ts';
+import { lockUnusedLayers } from './layer-locks.ts';
+import type { ImageToPull } from './pull.ts';
+import { parseBuiltInName } from './recipes.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
+import {
+  canonicalReference,
+  isLoopbackRegistry,
+  isImageReference,
+  dropTagIfDigest,
+} from '../service/image-reference.ts';
+import { DEFAULT_RELEASE } from '../service/release.ts';
+import { planRemoval } from './remove.ts';
+import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store.ts';
+import type { ImageManifest } from './manifest.ts';
+
+/** An image and the store that has it. */
+export interface StoredImage {
+  readonly manifest: ImageManifest;
+  readonly store: string;
+}
+
+type Environment = StoreOptions['environment'];
+
+/** Every image that is here, this user's own first; the same one in two stores once. */
+export function listStoredImages(environment: Environment): readonly StoredImage[] {
+  const all = imageStorePaths(environment).flatMap((store) =>
+    listImagesIn(store).map((manifest): StoredImage => ({ manifest, store })),
+  );
+  return all.filter(
+    ({ manifest }, index) =>
+      all.findIndex((entry) => formatImageName(entry.manifest) === formatImageName(manifest)) ===
+      index,
+  );
+}
+
+/** @throws ChaosError 'not-found' with the nearest name */
+export function findStoredImages(
+  names: readonly string[],
+  stored: readonly StoredImage[],
+): readonly StoredImage[] {
+  return names.map((name) => {
+    const builtIn = parseBuiltInName(name);
+    const canonicalName =
+      builtIn === undefined ? canonicalReference(name) : formatImageName(builtIn);
+    // with packages beside its own: 'keepalived+haproxy'
+    const builtInNames = [canonicalName, name, formatImageName({ name, release: DEFAULT_RELEASE })];
+    const found = stored.find(({ manifest }) =>
+      manifest.release === ''
+        ? canonicalReference(manifest.name) === canonicalName
+        : builtInNames.includes(formatImageName(manifest)),
+    );
+    if (found !== undefined) return found;
+    const knownNames = stored.flatMap(({ manifest }) => [formatImageName(manifest), manifest.name]);
+    const near = suggestName(name, knownNames);
+    throw new ChaosError('not-found', `the image ${name} was not found on this machine`, {
+      hint: near === undefined ? 'chaos images list' : `did you mean ${near}?`,
+    });
+  });
+}
+
+/** Fetches images of other people from their registries, or from where containers-transports(5) says. */
+export async function pullImages(
+  references: readonly string[],
+  options: StoreOptions,
+): Promise<void> {
+  const images = references.map(parsePullReference);
+  await updateStore(options, () => ({ act: 'pull', images }));
+  await removeOrphanedLayers(options);
+}
+
+const DOCKER_TRANSPORT = 'docker-daemon:';
+
+function parsePullReference(reference: string): ImageToPull {
+  const isFromDocker = reference.startsWith(DOCKER_TRANSPORT);
+  const name = reference.replace(/^(?:docker-daemon:|docker:\/\/)/, '');
+  if (isImageReference(name) && parseBuiltInName(name) === undefined) {
+    const target = dropTagIfDigest(name);
+    if (isFromDocker) return { name, source: `${DOCKER_TRANSPORT}${target}` };
+    return { name, source: `docker://${target}`, isLocal: isLoopbackRegistry(name) };
+  }
+  const [transport, path = ''] = reference.split(/:(.*)/s);
+  throw new ChaosError('usage', `'${reference}' is not a registry image reference`, {
+    hint: FILE_TRANSPORTS.includes(transport ?? '')
+      ? `chaos images import ${path}`
+      : hintForInvalidName(name),
+  });
+}
+
+/** containers-transports(5): what they name lies in files */
+const FILE_TRANSPORTS: readonly string[] = ['docker-archive', 'oci', 'oci-archive', 'dir'];
+
+function hintForInvalidName(name: string): string {
+  if (parseBuiltInName(name) !== undefined) {
+    const [imageName = '', release] = name.split('@');
+    return `chaos images build ${imageName}${release === undefined ? '' : ` --release ${release}`}`;
+  }
+  if (existsSync(name)) return `chaos images import ${name}`;
+  const lowercase = name.toLowerCase();
+  return `chaos images pull ${isImageReference(lowercase) ? lowercase : 'quay.io/frrouting/frr:10.2.1'}`;
+}
+
+/** Takes the images of an archive or an OCI layout, ours or other people's. */
+export async function importImages(
+  path: string,
+  name: string | undefined,
+  options: StoreOptions,
+): Promise<void> {
+  const command = await createImportCommand(resolve(path), name);
+  await updateStore(options, () => command);
+  await removeOrphanedLayers(options);
+}
+
+/** Writes images into one archive, for a machine without network or a CI's cache. */
+export async function exportImages(
+  path: string,
+  names: readonly string[],
+  options: StoreOptions,
+): Promise<void> {
+  const all = listStoredImages(options.environment);
+  const chosen = names.length === 0 ? all : findStoredImages(names, all);
+  if (chosen.length === 0) {
+    throw new ChaosError('not-found', 'this machine has no images', { hint: 'chaos images build' });
+  }
+  const [store = '', another] = new Set(chosen.map((entry) => entry.store));
+  if (another !== undefined) {
+    throw new ChaosError(
+      'usage',
+      `cannot export from two image stores at once: ${store} and ${another}`,
+      {
+        hint: 'name images from one store only; see chaos images list',
+      },
+    );
+  }
+  const file = resolve(path);
+  if (!existsSync(dirname(file))) {
+    throw new ChaosError('not-found', `the directory ${dirname(file)} does not exist`);
+  }
+  const manifests = chosen.map(({ manifest }) => manifest);
+  await exportFromStore(store, dirname(file), { act: 'export', file, trees: manifests }, options);
+}
+
+/** Takes images of this user's store away. */
+export async function removeImages(names: readonly string[], options: StoreOptions): Promise<void> {
+  const userStore = userStorePath(options.environment);
+  const manifests = findStoredImages(names, listStoredImages(options.environment)).map(
+    ({ manifest, store }) => {
+      if (store === userStore) return manifest;
+      throw new ChaosError(
+        'cannot-run-here',
+        `cannot remove ${formatImageName(manifest)}: it is in the system-wide cache ${dirname(store)}`,
+        {
+          hint: `sudo chaos images remove ${formatImageName(manifest)}`,
+        },
+      );
+    },
+  );
+  await removeManifests(manifests, options);
+}
+
+/** Takes away what a tag was before. Images that have come are there: a signal does not change that any more. */
+function removeOrphanedLayers(options: StoreOptions): Promise<void> {
+  return removeManifests([], { ...options, signal: undefined });
+}
+
+/** With them go layers that no image has and nobody uses. */
+async function removeManifests(
+  manifests: readonly ImageManifest[],
+  options: StoreOptions,
+): Promise<void> {
+  const userStore = userStorePath(options.environment);
+  const layers = join(userStore, 'layers');
+  let release = (): void => undefined;
+  try {
+    await updateStore(options, () => {
+      const removal = planRemoval({ layers, images: join(userStore, 'images') }, manifests);
+      const layerPath = (digest: string): string => join(layers, digest);
+      const unused = lockUnusedLayers(
+        removal.layers.map(layerPath),
+        removal.orphans.map(layerPath),
+      );
+      release = unused.release;
+      const digests = unused.directories.map((path) => basename(path));
+      if (removal.files.length + digests.length === 0) return undefined;
+      return { act: 'remove', files: removal.files, layers: digests };
+    });
+  } finally {
+    release();
+  }
+}

@@ -1,0 +1,28 @@
+import type { ErrorCode } from '../errors/chaos-error.ts';
+import type { BuildImagesCommand } from './build-layers.ts';
+import type { AddPackagesCommand } from './build-packages.ts';
+import type { TrialBuildCommand } from './build-trial.ts';
+import type { ExportImagesCommand, ImportImagesCommand } from './export-import.ts';
+import type { PullImagesCommand } from './pull.ts';
+import type { RemoveImagesCommand } from './remove.ts';
+import type { ConvertLayersCommand } from './convert-layers.ts';
+
+/** What the program store-main.ts can be told to do in a store. */
+export type StoreCommand =
+  | BuildImagesCommand
+  | ExportImagesCommand
+  | ImportImagesCommand
+  | AddPackagesCommand
+  | PullImagesCommand
+  | RemoveImagesCommand
+  | ConvertLayersCommand
+  | TrialBuildCommand;
+
+/** Its exit code when it ends with a ChaosError, which is the last line of its standard error: JSON. */
+export const CHAOS_ERROR_EXIT_CODE = 65;
+
+export interface StoreCommandError {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly hint?: string;
+}

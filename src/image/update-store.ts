@@ -1,0 +1,200 @@
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fchmodSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  rmSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import { makeCacheDirectory } from '../linux/paths/cache-directory.ts';
+import { tryLock } from '../linux/fs/file-lock.ts';
+import type { ExportImagesCommand } from './export-import.ts';
+import { lockUnusedLayers } from './layer-locks.ts';
+import type { StoreCommand } from './store-command.ts';
+import type { StoreWorkspace } from './store-workspace.ts';
+import { findLegacyLayers } from './convert-layers.ts';
+import { runStoreCommand, imageInterruptedError, type StoreOptions } from './run-store-command.ts';
+import { storeSandboxArgv } from './store-sandbox.ts';
+import { userStorePath } from './store.ts';
+
+export type { StoreOptions };
+
+const WORK_PREFIX = 'work-';
+const RETRY_MS = 200;
+
+/**
+ * Has the store of this user changed, by one process at a time. `decide` looks when nobody else can write any more, and
+ * says what is to be done; undefined where there is nothing left to do. What earlier versions have left is brought in order before.
+ * @param isDone looked at while another process has the store: who wants one image does not wait for all that are made there
+ * @throws ChaosError 'cannot-run-here' when it fails; the store is then as it was. 'invalid' for a file that is not right
+ */
+export async function updateStore(
+  options: StoreOptions,
+  chooseCommand: () => StoreCommand | undefined,
+  isDone = (): boolean => false,
+): Promise<void> {
+  const store = userStorePath(options.environment);
+  for (const name of ['layers', 'images']) makeCacheDirectory(join(store, name));
+  const lock = await lockStore(store, options, isDone);
+  if (lock === undefined) return;
+  try {
+    // of a process that was killed: it would hold the lock
+    const staleDirectories = readdirSync(store).filter((name) => name.startsWith(WORK_PREFIX));
+    if (staleDirectories.length > 0)
+      await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
+    await convertLegacyLayers(store, options);
+    const command = chooseCommand();
+    if (command !== undefined) await runInStore(store, command, options);
+  } finally {
+    closeSync(lock);
+  }
+}
+
+/** Whether the store of this user has layers of an earlier version, which the next act on it makes plain. */
+export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
+  const layers = join(userStorePath(environment), 'layers');
+  return isWritable(layers) && findLegacyLayers(layers).length > 0;
+}
+
+/** It may not be there, or be on a file system that nobody writes to. */
+function isWritable(directory: string): boolean {
+  try {
+    accessSync(directory, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Those that somebody stands on keep until another time; and so do all where it fails, for they still do. */
+async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
+  const layers = join(store, 'layers');
+  const legacyLayers = findLegacyLayers(layers);
+  if (legacyLayers.length === 0) return;
+  const { directories, release } = lockUnusedLayers(
+    [],
+    legacyLayers.map((digest) => join(layers, digest)),
+  );
+  try {
+    if (directories.length === 0) return;
+    options.progress(
+      'converting layers from an earlier version so that all users can use them safely',
+    );
+    const digests = directories.map((path) => basename(path));
+    await runInStore(store, { act: 'renew', layers: digests }, options);
+  } catch (error) {
+    if (error instanceof ChaosError && error.code === 'interrupted') throw error;
+    options.progress(errorMessage(error));
+  } finally {
+    release();
+  }
+}
+
+async function runInStore(
+  store: string,
+  command: StoreCommand,
+  options: StoreOptions,
+): Promise<void> {
+  const sandboxArgv = storeSandboxArgv(command.act, options.kernel);
+  const work = mkdtempSync(join(store, WORK_PREFIX));
+  try {
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
+  } finally {
+    await removeAll(sandboxArgv, store, [work]);
+  }
+}
+
+/** Runs an act on the file system of this user's store. The store is not created, locked or changed. */
+export async function runNextToStore(command: StoreCommand, options: StoreOptions): Promise<void> {
+  const store = userStorePath(options.environment);
+  let parent = store;
+  while (!existsSync(parent)) parent = dirname(parent);
+  if (!isWritable(parent)) {
+    throw new ChaosError('cannot-run-here', `images cannot be built: ${parent} is not writable`, {
+      hint: 'choose another cache directory: XDG_CACHE_HOME=/DIRECTORY chaos …',
+    });
+  }
+  const sandboxArgv = storeSandboxArgv(command.act, options.kernel);
+  const work = mkdtempSync(join(parent, '.chaos-trial-'));
+  try {
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
+  } finally {
+    await removeAll(sandboxArgv, parent, [work]);
+  }
+}
+
+function createWorkspace(
+  store: string,
+  work: string,
+  sandboxArgv: readonly string[],
+): StoreWorkspace {
+  const isRoot = process.getuid?.() === 0;
+  return {
+    ...{ work, layers: join(store, 'layers'), images: join(store, 'images') },
+    ...{ isRoot, ownsAll: isRoot || sandboxArgv.length > 0 },
+  };
+}
+
+/**
+ * Has images of a store read, by one who sees the owners of their files as the images have them.
+ * @param beside the directory in which a work directory may be made
+ */
+export async function exportFromStore(
+  store: string,
+  workParent: string,
+  command: ExportImagesCommand,
+  options: StoreOptions,
+): Promise<void> {
+  const isOwn = store === userStorePath(options.environment);
+  const sandboxArgv = isOwn ? storeSandboxArgv(command.act) : [];
+  const work = mkdtempSync(join(workParent, '.chaos-export-'));
+  try {
+    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** undefined: it is done before the lock is free. */
+async function lockStore(
+  store: string,
+  { progress, signal }: StoreOptions,
+  isDone: () => boolean,
+): Promise<number | undefined> {
+  // of its owner alone: whoever may open it could lock it for good
+  const fd = openSync(join(store, 'lock'), 'a+', 0o600);
+  fchmodSync(fd, 0o600);
+  for (let tries = 0; ; tries += 1) {
+    const outcome = tryLock(fd);
+    if (outcome === 'ours') return fd;
+    if (outcome !== 'taken') {
+      closeSync(fd);
+      throw new ChaosError('cannot-run-here', `cannot lock ${store} (${outcome})`);
+    }
+    if (tries === 0) progress('waiting for another process that is building images');
+    await sleep(RETRY_MS);
+    const isStopped = signal?.aborted === true;
+    if (!isStopped && !isDone()) continue;
+    closeSync(fd);
+    if (isStopped) throw imageInterruptedError();
+    return undefined;
+  }
+}
+
+/** Files in there may belong to users that only exist inside. */
+async function removeAll(
+  sandboxArgv: readonly string[],
+  store: string,
+  names: readonly string[],
+): Promise<void> {
+  if (names.length === 0) return;
+  const { execa } = await import('execa');
+  const [program, ...argv] = [...sandboxArgv, 'rm', '-rf', '--', ...names];
+  await execa(program ?? '', argv, { cwd: store });
+}

@@ -1,0 +1,254 @@
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { ClockName, KernelName } from '../events/run-file.ts';
+import { detectHostFeatures, type HostFeatures, type KernelFeature } from './host-features.ts';
+import { formatBuildProgress } from './build-estimator.ts';
+import { findRunningBuild, type BuildProgress } from './build-progress.ts';
+import { kernelBuildHint, findKernel, type EmbeddedKernel } from './find-kernel.ts';
+import type { KernelConfig } from './recipe.ts';
+import {
+  readResourceLimits,
+  findShortages,
+  DEFAULT_LAB_SIZE,
+  type LabSize,
+  type Shortage,
+} from './limits.ts';
+import { findGuestMemoryShortage } from './memory-directory.ts';
+
+/** What a scenario and its lab need of the kernel that they run on. */
+export interface KernelRequirements {
+  readonly netem: boolean;
+  /** which embedded kernel it takes */
+  readonly config?: KernelConfig;
+  /** absent: as small as most labs */
+  readonly size?: LabSize;
+  /** devices and queueing disciplines that commands of the lab make */
+  readonly features?: readonly KernelFeature[];
+  /** why it cannot run there; undefined: it can */
+  readonly findProblem?: (place: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
+}
+
+export interface KernelRequest {
+  readonly kernel: KernelName | 'auto';
+  readonly clock: ClockName | 'auto';
+}
+
+export interface KernelChoice {
+  readonly kernel: KernelName;
+  readonly clock: ClockName;
+  /** one line for people: what it saves, or how the fast one can be had */
+  readonly why: string;
+}
+
+/** What the choice depends on; tests hand in their own. */
+export interface KernelAvailability {
+  readonly host: HostFeatures;
+  readonly embedded: EmbeddedKernel | undefined;
+  /** absent: no kernel is being built */
+  readonly building?: BuildProgress | undefined;
+  /** why the memory of a guest has no place here; absent: it has one */
+  readonly guestMemoryShortage?: Shortage | undefined;
+  /** what this user, or the machine, has too little of for this lab on either kernel; absent: nothing */
+  readonly shortages?: Readonly<Record<KernelName, readonly Shortage[]>>;
+}
+
+/** Something that the host lacks, and how it can be had. */
+export interface MissingHostFeature {
+  readonly name: string;
+  readonly fix: string;
+}
+
+const WARP_REASON = 'idle time is skipped';
+
+/**
+ * Where a run happens: in the embedded kernel with the warp clock, wherever it is there and the scenario can run in it;
+ * otherwise on the host's kernel if that can do what scenario and lab need, otherwise in the embedded one in real time.
+ * What was asked for by name is taken or refused, never replaced; nor is a kernel because of a limit that one command
+ * raises.
+ */
+export async function chooseKernel(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  availability?: KernelAvailability,
+): Promise<KernelChoice> {
+  const available = availability ?? (await detectKernelAvailability(requirements));
+  if (requested.kernel === 'host') return chooseHost(requirements, requested, available);
+  if (requested.clock === 'warp')
+    return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  const realTimeReason = explainNoWarp(requirements, requested, available);
+  if (realTimeReason === undefined)
+    return chooseEmbedded('warp', requirements, available, WARP_REASON);
+  if (requested.kernel === 'embedded')
+    return chooseEmbedded('real', requirements, available, realTimeReason);
+  const missing = findMissingHostFeatures(requirements, available.host);
+  if (missing.length === 0) {
+    rejectShortages(available.shortages?.host ?? []);
+    return { kernel: 'host', clock: 'real', why: realTimeReason };
+  }
+  const why = `the host kernel has no ${formatFeatureNames(missing)}`;
+  const { embedded: kernel, guestMemoryShortage } = available;
+  if (kernel === undefined || guestMemoryShortage !== undefined)
+    throw new ChaosError(
+      'cannot-run-here',
+      `${why}, and ${guestMemoryShortage?.message ?? 'no embedded kernel is installed'}`,
+      {
+        hint: [
+          guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config),
+          ...missing.map(getFix),
+        ].join('\n  or: '),
+      },
+    );
+  return chooseEmbedded('real', requirements, available, `${why}; ${realTimeReason}`);
+}
+
+function getFix({ fix }: MissingHostFeature | Shortage): string {
+  return fix;
+}
+
+/** The host is tried only when somebody asks: that takes as long as planning a run. */
+export async function detectKernelAvailability(
+  requirements: KernelRequirements,
+): Promise<KernelAvailability> {
+  const kernel = await findKernel(requirements.config);
+  const size = requirements.size ?? DEFAULT_LAB_SIZE;
+  const limits = readResourceLimits();
+  let host: HostFeatures | undefined;
+  return {
+    get host() {
+      return (host ??= detectHostFeatures(requirements.features));
+    },
+    embedded: kernel,
+    building: findRunningBuild(requirements.config)?.progress,
+    shortages: {
+      host: findShortages(size, 'host', limits),
+      embedded: findShortages(size, 'embedded', limits),
+    },
+    guestMemoryShortage: findGuestMemoryShortage(size.guestMemoryMb),
+  };
+}
+
+/** Why a run takes as long as its lab time, and how it would not; undefined: the warp clock can be had. */
+function explainNoWarp(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  { embedded: kernel, guestMemoryShortage, building }: KernelAvailability,
+): string | undefined {
+  if (requested.clock === 'real')
+    return 'requested with --clock real; the warp clock would skip idle time';
+  const build = `to skip idle time, run ${kernelBuildHint(requirements.config)} once`;
+  if (kernel?.warp !== true && building !== undefined)
+    return `the embedded kernel is still being built (${formatBuildProgress(building.share ?? 0, building.leftMs)})`;
+  if (kernel === undefined) return `no embedded kernel is installed (${build})`;
+  if (!kernel.warp || !kernel.wires) return `${kernel.path} has no warp clock (${build})`;
+  if (guestMemoryShortage !== undefined) return guestMemoryShortage.message;
+  return requirements.findProblem?.({ kernel: 'embedded', clock: 'warp' });
+}
+
+function formatFeatureNames(missing: readonly MissingHostFeature[]): string {
+  return missing.map((feature) => feature.name).join(', no ');
+}
+
+/** What the host cannot do of what every lab (and this scenario) needs. */
+export function findMissingHostFeatures(
+  requirements: KernelRequirements,
+  host: HostFeatures,
+): readonly MissingHostFeature[] {
+  if (host.namespaces === null)
+    return [
+      {
+        name: 'namespaces for this user',
+        fix: 'use sudo, or run sysctl -w kernel.unprivileged_userns_clone=1 kernel.apparmor_restrict_unprivileged_userns=0',
+      },
+    ];
+  const modules = 'apt-get install linux-modules-extra-$(uname -r)';
+  const all: readonly (MissingHostFeature & { readonly lacking: boolean })[] = [
+    { name: 'veth', lacking: !host.veth, fix: missingToolFix(host, 'veth') ?? 'modprobe veth' },
+    {
+      name: 'bridge',
+      lacking: !host.bridge,
+      fix: missingToolFix(host, 'bridge') ?? 'modprobe bridge',
+    },
+    {
+      name: 'nftables netdev forwarding',
+      lacking: !host.nftNetdev,
+      fix: missingToolFix(host, 'nftNetdev') ?? 'modprobe nft_fwd_netdev',
+    },
+    {
+      name: 'netem',
+      lacking: requirements.netem && !host.netem,
+      fix: missingToolFix(host, 'netem') ?? `modprobe sch_netem (Ubuntu: ${modules})`,
+    },
+  ];
+  const common = all.filter((feature) => feature.lacking).map(({ name, fix }) => ({ name, fix }));
+  return [...common, ...(host.missing ?? []).map(describeMissingFeature)];
+}
+
+/** Modules have the names by which the kernel asks for them. */
+function describeMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
+  return type === 'link'
+    ? { name: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }
+    : { name: `queueing discipline ${name}`, fix: `modprobe sch_${name}` };
+}
+
+/** The shell's "not found" is not the kernel's fault. */
+function missingToolFix(host: HostFeatures, name: string): string | undefined {
+  const tool = /\b(ip|tc|nft): not found/.exec(host.errors[name] ?? '')?.[1];
+  if (tool === undefined) return undefined;
+  return `apt-get install ${tool === 'nft' ? 'nftables' : 'iproute2'}`;
+}
+
+function chooseHost(
+  requirements: KernelRequirements,
+  requested: KernelRequest,
+  available: KernelAvailability,
+): KernelChoice {
+  if (requested.clock === 'warp')
+    throw new ChaosError('usage', 'the host kernel only supports real time', {
+      hint: '--kernel embedded --clock warp',
+    });
+  const missing = findMissingHostFeatures(requirements, available.host);
+  if (missing.length > 0)
+    throw new ChaosError(
+      'cannot-run-here',
+      `the host kernel has no ${formatFeatureNames(missing)}`,
+      {
+        hint: [...missing.map(getFix), '--kernel embedded'].join('\n  or: '),
+      },
+    );
+  rejectShortages(available.shortages?.host ?? []);
+  const isWarpAvailable =
+    explainNoWarp(requirements, { ...requested, clock: 'auto' }, available) === undefined;
+  const why = isWarpAvailable
+    ? 'as requested; the embedded kernel would skip idle time'
+    : 'as requested';
+  return { kernel: 'host', clock: 'real', why };
+}
+
+function rejectShortages([first, ...others]: readonly Shortage[]): void {
+  if (first === undefined) return;
+  const hint = [first, ...others].map(getFix).join('\n  and: ');
+  throw new ChaosError('cannot-run-here', first.message, { hint });
+}
+
+function chooseEmbedded(
+  clock: ClockName,
+  { config }: KernelRequirements,
+  { embedded: kernel, guestMemoryShortage, shortages: resourceShortages }: KernelAvailability,
+  why: string,
+): KernelChoice {
+  const fix = { hint: kernelBuildHint(config) };
+  if (kernel === undefined)
+    throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', fix);
+  if (!kernel.wires)
+    throw new ChaosError(
+      'cannot-run-here',
+      `${kernel.path} has no nftables netdev forwarding, which lab links need`,
+      fix,
+    );
+  if (clock === 'warp' && !kernel.warp)
+    throw new ChaosError('cannot-run-here', `${kernel.path} only supports real time`, fix);
+  rejectShortages([
+    ...(guestMemoryShortage === undefined ? [] : [guestMemoryShortage]),
+    ...(resourceShortages?.embedded ?? []),
+  ]);
+  return { kernel: 'embedded', clock, why };
+}

@@ -1,0 +1,263 @@
+import { spawnSync } from 'node:child_process';
+import {
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { errorMessage } from '../errors/chaos-error.ts';
+import { cacheDirectory } from '../linux/paths/cache-directory.ts';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
+import type { BootResult } from './boot-check.ts';
+import type { EmbeddedKernel } from './find-kernel.ts';
+import { findProgram } from './find-program.ts';
+import type { KernelName } from '../events/run-file.ts';
+import { readResourceLimits, findShortages, type LabSize } from './limits.ts';
+import { requireMemoryDirectory, findGuestMemoryShortage } from './memory-directory.ts';
+import { packageRoot } from './package-paths.ts';
+import { missingBuildPackages } from './toolchain.ts';
+import { tryProgram, type Argv, type TryOptions } from './try-program.ts';
+
+/* The individual checks of `chaos doctor`. A check that is ok has done the thing that it names. */
+
+/** One thing that was looked at. */
+export interface DoctorCheck {
+  readonly name: string;
+  readonly ok: boolean;
+  /** chaos runs (somehow) without it: what it lacks then is in `detail` */
+  readonly optional: boolean;
+  readonly detail: string;
+  /** argv that repairs it; `fixCommands` puts those of a whole report together */
+  readonly fix?: readonly string[];
+  /** only runs with this option need it, e.g. '--driver containerlab'; absent: what is usual does */
+  readonly onlyFor?: string;
+}
+
+export function checkNodeVersion(): DoctorCheck {
+  const file = readFileSync(join(packageRoot, 'package.json'), 'utf8');
+  const { engines } = JSON.parse(file) as { readonly engines: { readonly node: string } };
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+  const ok = (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22;
+  return {
+    name: 'node',
+    ok,
+    optional: false,
+    detail: `${process.version} (required: ${engines.node})`,
+  };
+}
+
+/** A command that shows whether a program works, and the Debian package of the program. */
+export interface ProgramTrial extends TryOptions {
+  readonly argv: Argv;
+  readonly package: string;
+}
+
+/** Runs every command. The fix installs the packages of the programs that were not found. */
+export function checkPrograms(name: string, trials: readonly ProgramTrial[]): DoctorCheck {
+  const failures = trials.flatMap((trial) => {
+    const failure = tryProgram(trial.argv, trial);
+    return failure === undefined ? [] : [{ ...failure, package: trial.package }];
+  });
+  const check = { name, optional: true };
+  if (failures.length === 0) {
+    return { ...check, ok: true, detail: `ran ${trials.map(({ argv }) => argv[0]).join(', ')}` };
+  }
+  const packages = new Set(
+    failures.filter((failure) => failure.isMissing).map((failure) => failure.package),
+  );
+  return {
+    ...check,
+    ok: false,
+    detail: failures.map(({ reason }) => reason).join('; '),
+    ...(packages.size > 0 && { fix: ['apt-get', 'install', '-y', ...packages] }),
+  };
+}
+
+/** A run finds util-linux in the user's PATH. Inside its sandbox it uses the system's PATH. */
+export function checkBasicTools(): DoctorCheck[] {
+  const group = (name: string, commands: readonly Argv[], options?: TryOptions): DoctorCheck => {
+    const trials = commands.map((argv) => ({ argv, package: name, ...options }));
+    return { ...checkPrograms(name, trials), optional: false };
+  };
+  const versions = ['unshare', 'setarch', 'flock', 'taskset'].map((name): Argv => [name, '-V']);
+  const inSandbox = { path: SYSTEM_PATH };
+  return [
+    group('util-linux', [['setpriv', '--pdeathsig', 'KILL', '--', 'true'], ...versions]),
+    group(
+      'iproute2',
+      [
+        ['ip', '-V'],
+        ['tc', '-V'],
+      ],
+      inSandbox,
+    ),
+    group('nftables', [['nft', '--version']], inSandbox),
+  ];
+}
+
+const TEST_SOURCES = {
+  'a.c': '#include <stdio.h>\n#include <linux/errno.h>\nint main(void) { return 0; }\n',
+  'a.l': '%%\n',
+  'a.y': '%%\nstart: ;\n',
+};
+
+/** bison and flex need m4, and gcc needs headers and a linker. Only real input shows that. */
+const BUILD_STEPS: readonly (readonly [debianPackage: string, ...Argv])[] = [
+  ['gcc', 'gcc', '-o', 'a', 'a.c'],
+  ['binutils', 'strip', 'a'],
+  ['flex', 'flex', 'a.l'],
+  ['bison', 'bison', 'a.y'],
+  ['make', 'make', '--version'],
+  ['bc', 'bc', '--version'],
+  ['patch', 'patch', '--version'],
+  ['xz-utils', 'xz', '--version'],
+  ['tar', 'tar', '--version'],
+];
+
+/** Compiles small sources with the user's PATH, as a kernel build does. */
+export function checkBuildTools(): DoctorCheck[] {
+  const check = { name: 'tools for chaos kernel build', optional: true };
+  const missing = missingBuildPackages();
+  if (missing.length > 0) {
+    const fix = ['apt-get', 'install', '-y', ...missing];
+    return [{ ...check, ok: false, detail: `missing: ${missing.join(', ')}`, fix }];
+  }
+  try {
+    return inScratchDirectory(tmpdir(), (cwd) => {
+      for (const [file, text] of Object.entries(TEST_SOURCES)) writeFileSync(join(cwd, file), text);
+      const trials = BUILD_STEPS.map(([debian, ...argv]) => ({ argv, package: debian, cwd }));
+      return [checkPrograms(check.name, trials)];
+    });
+  } catch (error) {
+    return [{ ...check, ok: false, detail: errorMessage(error) }];
+  }
+}
+
+/** Writes and runs a program where kernels and images are built. It does not create the cache. */
+export function checkCache(environment: NodeJS.ProcessEnv): DoctorCheck {
+  const directory = cacheDirectory(environment);
+  const directories = new Set(
+    ['kernel', 'trees'].map((name) => nearestExisting(join(directory, name))),
+  );
+  const problem = [...directories].map(tryWriteAndRun).find((failure) => failure !== undefined);
+  const check = { name: 'cache', optional: true };
+  if (problem === undefined) return { ...check, ok: true, detail: `${directory} is writable` };
+  const detail = `cannot build in ${directory} (${problem}). Set XDG_CACHE_HOME to another directory`;
+  return { ...check, ok: false, detail };
+}
+
+function nearestExisting(path: string): string {
+  return existsSync(path) ? path : nearestExisting(dirname(path));
+}
+
+function tryWriteAndRun(parent: string): string | undefined {
+  try {
+    return inScratchDirectory(parent, (directory) => {
+      const program = join(directory, 'program');
+      writeFileSync(program, '#!/bin/sh\n', { mode: 0o700 });
+      return tryProgram([program])?.reason;
+    });
+  } catch (error) {
+    return errorMessage(error);
+  }
+}
+
+function inScratchDirectory<T>(parent: string, use: (directory: string) => T): T {
+  const directory = mkdtempSync(join(parent, '.chaos-doctor-'));
+  try {
+    return use(directory);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** The wall between whoever breaks out of a guest and this machine (docs/concepts/security.md). */
+export function checkConfinement(
+  { warp }: Pick<EmbeddedKernel, 'warp'>,
+  { unconfined }: Pick<BootResult, 'unconfined'>,
+): DoctorCheck {
+  const reason = warp ? unconfined : "the distribution's kernel is not confined";
+  return {
+    name: 'confined guests',
+    ok: reason === undefined,
+    optional: true,
+    detail:
+      reason === undefined
+        ? "the embedded kernel's process is isolated from this machine"
+        : `${reason}: run only labs that you trust (confinement needs Landlock, in Linux 5.13 or later)`,
+  };
+}
+
+/** Without it addresses differ from run to run, and so do runs. */
+export function checkFixedAddresses(): DoctorCheck {
+  const ok = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' }).status === 0;
+  return {
+    name: 'setarch -R',
+    ok,
+    optional: true,
+    detail: ok
+      ? 'address space randomization can be disabled'
+      : 'personality(2) is blocked, so runs are not reproducible (in Docker, use --security-opt seccomp=unconfined)',
+  };
+}
+
+export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
+  const check = { name: 'guest memory', optional: true };
+  const shortage = findGuestMemoryShortage(guestMemoryMb);
+  if (shortage !== undefined)
+    return { ...check, ok: false, detail: `${shortage.message}: ${shortage.fix}` };
+  const directory = requireMemoryDirectory(guestMemoryMb);
+  const problem = tryWriteAndRun(directory);
+  if (problem !== undefined) return { ...check, ok: false, detail: problem };
+  const slow = directory === '/dev/shm' ? '' : ' (slower: /dev/shm is too small or noexec)';
+  return { ...check, ok: true, detail: `${String(guestMemoryMb)} MB in ${directory}${slow}` };
+}
+
+/** What users, control groups and the machine are limited in, against what labs of this size take. */
+export function checkLimits(size: LabSize, kernel: KernelName): DoctorCheck {
+  const found = findShortages(size, kernel, readResourceLimits());
+  const detail = found.map(({ message: what, fix }) => `${what}: ${fix}`).join('; ');
+  return {
+    name: kernel === 'host' ? 'limits' : 'limits of the embedded kernel',
+    ok: found.length === 0,
+    optional: true,
+    detail: detail === '' ? 'enough memory, processes and open files' : detail,
+  };
+}
+
+/** A program that a kind of fault runs on the host's kernel. */
+export interface FaultProgram {
+  readonly fault: string;
+  readonly path: string;
+  readonly package: string;
+  readonly trialArguments?: readonly string[];
+}
+
+/** Only scenarios with these faults need the programs. */
+export function checkFaultPrograms(needed: readonly FaultProgram[]): DoctorCheck[] {
+  return needed.map(({ fault, path, package: debian, trialArguments = ['--version'] }) =>
+    checkPrograms(`fault ${fault}`, [{ argv: [path, ...trialArguments], package: debian }]),
+  );
+}
+
+/** Chaos Toolkit installs a program of the same name. */
+export function checkChaosOnPath(): DoctorCheck {
+  const found = findProgram('chaos', process.env['PATH'] ?? '');
+  const check = { name: 'chaos on PATH', optional: true };
+  if (found === undefined)
+    return {
+      ...check,
+      ok: false,
+      detail: `not found; use npx chaos, or run npm link in ${packageRoot}`,
+    };
+  const real = realpathSync(found);
+  const isThisInstallation = real === join(realpathSync(packageRoot), 'dist', 'cli', 'main.js');
+  const detail = isThisInstallation
+    ? `${found} is this installation`
+    : `${real} is another program (perhaps Chaos Toolkit) or a wrapper script. If it does not start this installation, use chaoslab`;
+  return { ...check, ok: isThisInstallation, detail };
+}

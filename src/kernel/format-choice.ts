@@ -1,0 +1,14 @@
+import type { RunFile } from '../events/run-file.ts';
+
+export function formatClockName(clock: RunFile['clock']): string {
+  return clock === 'real' ? 'real time' : 'warp clock';
+}
+
+/** For example 'embedded kernel, warp clock: idle time is skipped'. */
+export function formatKernelChoice({
+  kernel,
+  clock,
+  why,
+}: Pick<RunFile, 'kernel' | 'clock' | 'why'>): string {
+  return `${kernel} kernel, ${formatClockName(clock)}: ${why}`;
+}

@@ -1,0 +1,104 @@
+import type Docker from 'dockerode';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { RUN_LABEL } from '../containerlab/docker-location.ts';
+
+/** A container of a lab, as its labels tell. */
+export interface LabContainer {
+  readonly id: string;
+  /** 'clab-flaky-r1' */
+  readonly name: string;
+  readonly node: string;
+  /** Docker's word: 'running', 'exited', 'paused', ... */
+  readonly state: string;
+  /** the topology file that it was deployed from, an absolute path */
+  readonly file: string;
+}
+
+/** containerlab's labels of its containers. */
+const LABEL = { lab: 'containerlab', node: 'clab-node-name', file: 'clab-topo-file' } as const;
+
+/** What Docker says of a container. */
+type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'State'>;
+
+/**
+ * The containers of the lab of that name, by the names of their nodes.
+ * @param held the file of a lab of that name that `chaos lab up` holds
+ * @throws ChaosError 'cannot-run-here' when there is no such lab, not all of it runs, or it is one of ours
+ */
+export async function findLabContainers(
+  docker: Docker,
+  lab: string,
+  heldLabFile: string | undefined,
+): Promise<readonly LabContainer[]> {
+  const all = await docker.listContainers({ all: true, filters: { label: [LABEL.lab] } });
+  return selectLabContainers(all, lab, heldLabFile);
+}
+
+/** See findLab. */
+export function selectLabContainers(
+  all: readonly ListedContainer[],
+  lab: string,
+  heldLabFile: string | undefined,
+): readonly LabContainer[] {
+  const external = all.filter(({ Labels }) => Labels[RUN_LABEL] === undefined);
+  const found = external
+    .filter(({ Labels }) => Labels[LABEL.lab] === lab)
+    .map(({ Id, Names, Labels, State }) => ({
+      id: Id,
+      name: (Names[0] ?? Id).replace(/^\//u, ''),
+      node: Labels[LABEL.node] ?? '',
+      state: State,
+      file: Labels[LABEL.file] ?? '',
+    }))
+    .sort((a, b) => (a.node < b.node ? -1 : 1));
+  if (found.length === 0) {
+    if (heldLabFile !== undefined || all.some((container) => isStartedByChaos(container, lab)))
+      throw labStartedByChaosError(lab, heldLabFile);
+    throw labNotFoundError(
+      lab,
+      [...new Set(external.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort(),
+    );
+  }
+  const down = found.filter(({ state }) => state !== 'running');
+  if (down.length === 0) return found;
+  const list = down.map(({ name, state }) => `${name} (${state})`).join(', ');
+  throw new ChaosError(
+    'cannot-run-here',
+    `some containers of lab '${lab}' are not running: ${list}`,
+    {
+      hint: down.map(({ name, state }) => restartHint(name, state)).join('\n  or: '),
+    },
+  );
+}
+
+/** Of a run, or of `chaos lab up`: containerlab knows it as 'chaos-<lab>-<run>' (start-lab.ts). */
+function isStartedByChaos({ Labels }: ListedContainer, lab: string): boolean {
+  const { [RUN_LABEL]: run, [LABEL.lab]: deployedName } = Labels;
+  return run !== undefined && (deployedName === lab || deployedName === `chaos-${lab}-${run}`);
+}
+
+/** Its links end in the wire room of whoever has raised it, where another run has no part. */
+export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): ChaosError {
+  const message = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
+  return new ChaosError('cannot-run-here', message, {
+    hint: `write lab: ${file} in the scenario to start the lab for the run\n  or: containerlab deploy --topo ${file}`,
+  });
+}
+
+/** A container of containerlab that starts again has lost its links. */
+function restartHint(container: string, state: string): string {
+  return state === 'paused'
+    ? `docker unpause ${container}`
+    : 'containerlab deploy --reconfigure --topo LAB.clab.yml';
+}
+
+function labNotFoundError(lab: string, labs: readonly string[]): ChaosError {
+  const others =
+    labs.length === 0 ? 'no containerlab lab is running' : `running labs: ${labs.join(', ')}`;
+  return new ChaosError('cannot-run-here', `lab '${lab}' was not found; ${others}`, {
+    hint:
+      labs.length === 0
+        ? 'containerlab deploy --topo LAB.clab.yml'
+        : "in lab: {attach: NAME}, use the lab name without the 'clab-' prefix and the node name. To list labs: containerlab inspect --all",
+  });
+}

@@ -1,0 +1,127 @@
+import { closeSync, openSync } from 'node:fs';
+import { inNetns } from '../../linux/syscall/namespaces.ts';
+import { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import { Nftables } from '../../linux/nftables/nftables.ts';
+import { TC_ROOT, decodeQdisc, dumpQdiscs, type QdiscState } from '../../linux/rtnetlink/qdisc.ts';
+import { decodeVeth, dumpLinks, type VethInfo } from '../../linux/rtnetlink/link.ts';
+import { lookUpNsid } from '../../linux/rtnetlink/nsid.ts';
+import { NODE_RULES } from '../../wire/rules/rule-location.ts';
+import { endpointName, type EndLimit, type Topology, type TopologyLink } from '../topology.ts';
+
+/** The first processes of the nodes that are containers; others (bridges of the host) are not in it. */
+export type NodePids = ReadonlyMap<string, number>;
+
+interface NetworkSnapshot {
+  readonly links: readonly VethInfo[];
+  readonly qdiscs: readonly QdiscState[];
+  /** it has the table of a run that is there already */
+  readonly hasAttachedRun: boolean;
+}
+
+/**
+ * What really stands of the links of a lab: each should be a veth pair from one of its nodes to the other. Nothing is
+ * changed by looking. Needs CAP_SYS_ADMIN over the containers.
+ */
+export function inspectLinks({ links }: Topology, pids: NodePids): readonly EndLimit[] {
+  const nodes = new Map([...pids].map(([name, pid]) => [name, new ContainerNetwork(pid)]));
+  try {
+    return links.flatMap((link) => findEndLimits(link, nodes));
+  } finally {
+    for (const node of nodes.values()) node.close();
+  }
+}
+
+function findEndLimits(
+  link: TopologyLink,
+  nodes: ReadonlyMap<string, ContainerNetwork>,
+): EndLimit[] {
+  const [a, b] = [nodes.get(link.a.node), nodes.get(link.b.node)];
+  const ends = [endpointName(link.a), endpointName(link.b)] as const;
+  const why = findVethPairProblem(link, a, b);
+  if (why !== undefined) return ends.map((end) => ({ end, bars: 'all', why }));
+  return [link.a, link.b].flatMap((end): EndLimit[] => {
+    const node = nodes.get(end.node);
+    if (node === undefined) return [];
+    if (node.snapshot.hasAttachedRun) {
+      const why = `another run is attached to ${end.node} (it has the nftables table '${NODE_RULES.table}')`;
+      return [{ end: endpointName(end), bars: 'all', why }];
+    }
+    const root = node.rootQdisc(end.interface);
+    if (root === undefined) return [];
+    const handle = (root.place.handle >>> 16).toString(16);
+    const reason = `${endpointName(end)} already has a root qdisc (${root.kind} ${handle}:), which chaos does not replace`;
+    return [{ end: endpointName(end), bars: 'queue', why: reason }];
+  });
+}
+
+function findVethPairProblem(
+  { a, b }: TopologyLink,
+  nodeA: ContainerNetwork | undefined,
+  nodeB: ContainerNetwork | undefined,
+): string | undefined {
+  for (const [end, node] of [
+    [a, nodeA],
+    [b, nodeB],
+  ] as const) {
+    if (node === undefined) return `${end.node} is not a container in the lab`;
+    const veth = node.link(end.interface);
+    if (veth === undefined) return `interface ${endpointName(end)} does not exist`;
+    if (!veth.isVeth) return `${endpointName(end)} is not a veth interface`;
+  }
+  const [endA, endB] = [nodeA?.link(a.interface), nodeB?.link(b.interface)];
+  const isPair =
+    nodeA !== undefined &&
+    nodeB !== undefined &&
+    endA?.peerIndex === endB?.index &&
+    endB?.peerIndex === endA?.index &&
+    nodeA.isConnectedTo(a.interface, nodeB) &&
+    nodeB.isConnectedTo(b.interface, nodeA);
+  return isPair
+    ? undefined
+    : `${endpointName(a)} and ${endpointName(b)} are not connected to each other`;
+}
+
+/** The network namespace of a container. */
+class ContainerNetwork {
+  readonly snapshot: NetworkSnapshot;
+  readonly #netnsFd: number;
+  readonly #socket: NetlinkSocket;
+
+  constructor(pid: number) {
+    this.#netnsFd = openSync(`/proc/${String(pid)}/ns/net`, 'r');
+    const nft = inNetns(this.#netnsFd, () => new Nftables());
+    this.#socket = inNetns(this.#netnsFd, () => new NetlinkSocket());
+    this.snapshot = {
+      links: this.#socket.dump(dumpLinks(), decodeVeth),
+      qdiscs: this.#socket.dump(dumpQdiscs(), decodeQdisc),
+      hasAttachedRun: nft
+        .run('list tables')
+        .split('\n')
+        .includes(`table netdev ${NODE_RULES.table}`),
+    };
+    nft.close();
+  }
+
+  link(name: string): VethInfo | undefined {
+    return this.snapshot.links.find((each) => each.name === name);
+  }
+
+  /** Is the far end of this pair in that node? */
+  isConnectedTo(name: string, other: ContainerNetwork): boolean {
+    const nsid = this.link(name)?.peerNsid;
+    return nsid !== undefined && nsid === lookUpNsid(this.#socket, other.#netnsFd);
+  }
+
+  /** One that somebody has put there: the kernel's own has no handle. */
+  rootQdisc(name: string): QdiscState | undefined {
+    const index = this.link(name)?.index;
+    return this.snapshot.qdiscs.find(
+      ({ place }) => place.device === index && place.parent === TC_ROOT && place.handle !== 0,
+    );
+  }
+
+  close(): void {
+    this.#socket.close();
+    closeSync(this.#netnsFd);
+  }
+}

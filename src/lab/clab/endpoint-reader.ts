@@ -1,0 +1,133 @@
+import { isMap } from '../../scenario/is-map.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import type { TopologyEndpoint } from '../topology.ts';
+import type { LabFileProblem, LabFile } from './lab-file.ts';
+import { resolveInterfaceName, validateInterfaceName } from './interface-name.ts';
+import { deriveMac } from './mac.ts';
+import { endpointFields } from './shape.ts';
+import { checkStrictly } from './strict-check.ts';
+
+export interface LinkNodes {
+  /** every node of the file, also those that are wrong in themselves */
+  readonly names: readonly string[];
+  /** nodes that may have a link end called eth0 */
+  readonly withoutManagement: ReadonlySet<string>;
+}
+
+/** Reads the ends of links and sees to it that each interface is used once. */
+export class EndpointReader {
+  readonly #file: LabFile;
+  readonly #nodes: LinkNodes;
+  readonly #names: ReadonlySet<string>;
+  /** `node:interface` -> line where it was used first */
+  readonly #used = new Map<string, number>();
+
+  constructor(file: LabFile, nodes: LinkNodes) {
+    this.#file = file;
+    this.#nodes = nodes;
+    this.#names = new Set(nodes.names);
+  }
+
+  brief(path: YamlPath): TopologyEndpoint | undefined {
+    const text = this.#file.textAt(path);
+    if (text === undefined) {
+      checkStrictly(this.#file, path, 'text', 'an endpoint');
+      return undefined;
+    }
+    const colon = text.indexOf(':');
+    if (colon <= 0 || colon === text.length - 1) {
+      this.#file.report(path, {
+        message: `'${text}' is not a valid endpoint`,
+        expected: "'node:interface'",
+      });
+      return undefined;
+    }
+    const end = { node: text.slice(0, colon), interface: text.slice(colon + 1) };
+    return this.#readEndpoint(path, path, end.node, end.interface, undefined);
+  }
+
+  readExtended(path: YamlPath): TopologyEndpoint | undefined {
+    if (!isMap(this.#file.valueAt(path))) {
+      this.#file.report(path, {
+        message: "in a link with 'type', each endpoint must be a map",
+        expected: '{node: a, interface: eth1}',
+      });
+      return undefined;
+    }
+    checkStrictly(this.#file, path, { fields: endpointFields }, 'an endpoint');
+    const node = this.#file.textAt([...path, 'node']) ?? '';
+    const name = this.#file.textAt([...path, 'interface']) ?? '';
+    for (const [key, text] of [
+      ['node', node],
+      ['interface', name],
+    ] as const) {
+      if (text === '') this.#file.report(path, { message: `the endpoint has no ${key}` });
+    }
+    if (node === '' || name === '') return undefined;
+    return this.#readEndpoint(
+      [...path, 'node'],
+      [...path, 'interface'],
+      node,
+      name,
+      this.#readMac([...path, 'mac']),
+    );
+  }
+
+  #readEndpoint(
+    nodePath: YamlPath,
+    interfacePath: YamlPath,
+    node: string,
+    name: string,
+    mac: string | undefined,
+  ): TopologyEndpoint | undefined {
+    if (!this.#names.has(node)) {
+      // a lab without nodes has one mistake, and not one for each end
+      if (this.#names.size === 0) return undefined;
+      const near = suggestName(node, this.#nodes.names);
+      const message = `the link refers to the unknown node '${node}'`;
+      this.#file.report(nodePath, { message, ...(near !== undefined && { near }) });
+      return undefined;
+    }
+    const problem = this.#validateInterface(node, name);
+    if (problem !== undefined) {
+      this.#file.report(interfacePath, problem);
+      return undefined;
+    }
+    const id = `${node}:${name}`;
+    const firstLine = this.#used.get(id);
+    if (firstLine !== undefined) {
+      this.#file.report(interfacePath, {
+        message: `endpoint '${id}' is used by two links (first on line ${String(firstLine)})`,
+      });
+      return undefined;
+    }
+    this.#used.set(id, this.#file.positionOf(interfacePath).line);
+    return { node, ...resolveInterfaceName(node, name), mac: mac ?? deriveMac(node, name) };
+  }
+
+  #validateInterface(node: string, name: string): LabFileProblem | undefined {
+    const problem = validateInterfaceName(name);
+    if (problem !== undefined) return problem;
+    if (['lo', 'br0', 'all', 'default'].includes(name)) {
+      return { message: `the interface name '${name}' is reserved` };
+    }
+    if (name === 'eth0' && !this.#nodes.withoutManagement.has(node)) {
+      const hint = `rename the interface, or set network-mode: none on '${node}'`;
+      return { message: "'eth0' is the management interface in containerlab", hint };
+    }
+    return undefined;
+  }
+
+  #readMac(path: YamlPath): string | undefined {
+    const text = this.#file.textAt(path)?.toLowerCase();
+    if (text === undefined || text === '') return undefined;
+    const isUnicast = /^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/.test(text);
+    if (isUnicast && text !== '00:00:00:00:00:00') return text;
+    this.#file.report(path, {
+      message: `'${text}' is not a unicast MAC address`,
+      expected: 'an address such as aa:c1:ab:00:00:01',
+    });
+    return undefined;
+  }
+}

@@ -1,0 +1,29 @@
+import type { IgnoredSetting } from '../topology.ts';
+import type { InheritedNode } from './inherited-node.ts';
+import type { LabFile } from './lab-file.ts';
+import { nodeKeys, LAB_FILE_DRIVERS } from './node-keys.ts';
+import { hasVendorConfig } from './packages.ts';
+
+/** The keys of a node that a driver, or none, honours: said once where it is the same for all. */
+export function findIgnoredKeys(file: LabFile, node: InheritedNode): readonly IgnoredSetting[] {
+  return node.keys().flatMap((key) => {
+    const known = nodeKeys[key];
+    const definition = node.findDefinition(key);
+    if (known === undefined || definition === undefined) return [];
+    // what is for us is not lost
+    if (key === 'config' && !hasVendorConfig(file, node)) return [];
+    const losses = LAB_FILE_DRIVERS.flatMap((driver) => {
+      const support = known[driver];
+      if (!('lost' in support)) return [];
+      const isSupportedValue =
+        support.unless !== undefined && support.unless === definition.text(key)?.text;
+      return isSupportedValue ? [] : [{ driver, message: support.lost }];
+    });
+    const position = file.positionOf([...definition.path, key], 'key');
+    const [first] = losses;
+    if (first !== undefined && losses.length === LAB_FILE_DRIVERS.length) {
+      return [{ node: node.name, key, message: first.message, position }];
+    }
+    return losses.map((loss) => ({ node: node.name, key, ...loss, position }));
+  });
+}

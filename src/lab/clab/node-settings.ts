@@ -1,0 +1,251 @@
+import type { YamlPath } from '../../scenario/yaml.ts';
+import type { DnsSettings, HealthCheck, NodeSettings, WaitFor } from '../topology.ts';
+import { parseGoNumber } from './go-scalars.ts';
+import type { InheritedNode } from './inherited-node.ts';
+import type { LabFile } from './lab-file.ts';
+import { UnclosedQuoteError, splitCommand } from './shlex.ts';
+
+/** Given on to Docker as they are. */
+const CONTAINER_STRING_KEYS = ['memory', 'cpu-set', 'cgroupns-mode'] as const;
+const CONTAINER_LIST_KEYS = ['cap-add', 'security-opts', 'devices'] as const;
+
+/** Docker's defaults, where a check says nothing (moby, daemon/health.go). */
+const HEALTH_CHECK_DEFAULTS = { interval: 30, timeout: 30, retries: 3, 'start-period': 0 } as const;
+
+/** What the end of a stage is for us. */
+const STATE_AFTER_STAGE: Readonly<Record<string, WaitFor['until']>> = {
+  create: 'created',
+  'create-links': 'linked',
+  configure: 'configured',
+  healthy: 'healthy',
+  exit: 'exited',
+};
+
+/** Stages in which a node may wait, in order. */
+const WAITING_STAGES: readonly (readonly [stage: string, before: WaitFor['before']])[] = [
+  ['create', 'created'],
+  ['create-links', 'linked'],
+  ['configure', undefined],
+];
+
+/** Reads what a node says of how it runs; undefined where it says nothing. */
+export function readNodeSettings(
+  file: LabFile,
+  node: InheritedNode,
+  isForeign: boolean,
+): NodeSettings | undefined {
+  const reader = new NodeSettingsReader(file, node);
+  const { command, ...others } = reader.read();
+  // an image that runs as it is gets them from containerlab
+  const settings = command === undefined || isForeign ? others : { ...others, command };
+  return Object.keys(settings).length === 0 ? undefined : settings;
+}
+
+class NodeSettingsReader {
+  readonly #file: LabFile;
+  readonly #node: InheritedNode;
+
+  constructor(file: LabFile, node: InheritedNode) {
+    this.#file = file;
+    this.#node = node;
+  }
+
+  /** Go cuts off what an integer has no room for. */
+  #integer(key: string): number | undefined {
+    const value = this.#node.number(key);
+    return value === undefined ? undefined : Math.trunc(value);
+  }
+
+  read(): NodeSettings {
+    const hostname = this.#node.text('hostname')?.text;
+    const user = this.#node.text('user')?.text;
+    const delayS = this.#integer('startup-delay');
+    const command = [...this.#argv('entrypoint'), ...this.#argv('cmd')];
+    const healthcheck = this.#healthcheck();
+    const dns = this.#dns();
+    const tmpfs = this.#tmpfs();
+    const shmBytes = this.#bytes('shm-size');
+    // read for its complaint: what is no size is refused here, and not by Docker
+    this.#bytes('memory');
+    const container = this.#container();
+    const waitFor = this.#waitFor();
+    return {
+      ...(hostname !== undefined && { hostname }),
+      ...(user !== undefined && { user }),
+      ...(delayS !== undefined && delayS > 0 && { startupDelayS: delayS }),
+      ...(command.length > 0 && { command }),
+      ...(healthcheck !== undefined && { healthcheck }),
+      ...(dns !== undefined && { dns }),
+      ...(Object.keys(tmpfs).length > 0 && { tmpfs }),
+      ...(shmBytes !== undefined && { shmBytes }),
+      ...(Object.keys(container).length > 0 && { container }),
+      ...(waitFor.length > 0 && { waitFor }),
+    };
+  }
+
+  #argv(key: string): readonly string[] {
+    const written = this.#node.text(key);
+    if (written === undefined) return [];
+    try {
+      return splitCommand(written.text);
+    } catch (error) {
+      if (!(error instanceof UnclosedQuoteError)) throw error;
+      this.#file.reportInside(written.path, error.index, { message: error.message });
+      return [];
+    }
+  }
+
+  /** '64mb', '1Gb', '512 KiB', '67108864': as go-humanize reads it. */
+  #bytes(key: string): number | undefined {
+    const written = this.#node.text(key);
+    if (written === undefined) return undefined;
+    const bytes = parseByteSize(written.text);
+    if (bytes === undefined) {
+      this.#file.report(written.path, {
+        message: `'${written.text}' is not a valid size`,
+        expected: '64MB, 1GiB',
+      });
+    }
+    return bytes;
+  }
+
+  #healthcheck(): HealthCheck | undefined {
+    const path = this.#node.findDefinition('healthcheck')?.path;
+    if (path === undefined) return undefined;
+    const keyPath = [...path, 'healthcheck'];
+    const test = this.#list([...keyPath, 'test']);
+    const [form, ...rest] = test;
+    if (form === undefined || form === 'NONE') return undefined;
+    const argv = form === 'CMD' ? rest : form === 'CMD-SHELL' ? toShellCommand(rest) : undefined;
+    if (argv === undefined || argv.length === 0) {
+      this.#file.report([...keyPath, 'test'], {
+        message: `a health check must start with CMD, CMD-SHELL or NONE, not '${form}'`,
+        expected: "test: [CMD-SHELL, 'curl -f http://localhost/']",
+      });
+      return undefined;
+    }
+    const seconds = (key: keyof typeof HEALTH_CHECK_DEFAULTS): number => {
+      const value = parseGoNumber(this.#file.textAt([...keyPath, key]) ?? '') ?? 0;
+      return value > 0 ? Math.trunc(value) : HEALTH_CHECK_DEFAULTS[key];
+    };
+    return {
+      argv,
+      intervalS: seconds('interval'),
+      timeoutS: seconds('timeout'),
+      retries: seconds('retries'),
+      startPeriodS: seconds('start-period'),
+    };
+  }
+
+  #dns(): DnsSettings | undefined {
+    const path = this.#node.findDefinition('dns')?.path;
+    if (path === undefined) return undefined;
+    const list = (key: string): readonly string[] => this.#list([...path, 'dns', key]);
+    return { servers: list('servers'), search: list('search'), options: list('options') };
+  }
+
+  #list(path: YamlPath): readonly string[] {
+    const value = this.#file.valueAt(path);
+    if (!Array.isArray(value)) return [];
+    return value.map((_, index) => this.#file.textAt([...path, index]) ?? '');
+  }
+
+  #tmpfs(): Readonly<Record<string, string>> {
+    const mounts = [...this.#node.map('tmpfs')].flatMap(([path, written]) => {
+      if (/^\/./.test(path)) return [[path, written.text] as const];
+      const message = `the mount point '${path}' is not an absolute path`;
+      this.#file.report(written.path, { message, expected: 'tmpfs: { /data: size=64m }' }, 'key');
+      return [];
+    });
+    return Object.fromEntries(mounts);
+  }
+
+  #container(): NonNullable<NodeSettings['container']> {
+    const texts = CONTAINER_STRING_KEYS.map((key) => [key, this.#node.text(key)?.text] as const);
+    const lists = CONTAINER_LIST_KEYS.map(
+      (key) => [key, this.#node.list(key).map(({ text }) => text)] as const,
+    );
+    const all = [
+      ...texts,
+      ...lists.filter(([, list]) => list.length > 0),
+      ['cpu', this.#node.number('cpu')] as const,
+      ['privileged', this.#node.flag('privileged')] as const,
+    ];
+    return Object.fromEntries(
+      all.flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const])),
+    );
+  }
+
+  #waitFor(): readonly WaitFor[] {
+    const waits = WAITING_STAGES.flatMap(([stage, before]) =>
+      this.#node.levels.toReversed().flatMap(({ path }) => {
+        const keyPath = [...path, 'stages', stage, 'wait-for'];
+        const list = this.#file.valueAt(keyPath);
+        return Array.isArray(list)
+          ? list.map((_, index) => ({ at: [...keyPath, index], before }))
+          : [];
+      }),
+    );
+    const seen = new Set<string>();
+    return waits.flatMap(({ at: keyPath, before }) => {
+      const node = this.#file.textAt([...keyPath, 'node']) ?? '';
+      const stage = this.#file.textAt([...keyPath, 'stage']) ?? '';
+      if (seen.has(`${node} ${stage}`)) return [];
+      seen.add(`${node} ${stage}`);
+      const until = STATE_AFTER_STAGE[stage];
+      if (
+        this.#file.valueAt(['topology', 'nodes', node]) === undefined ||
+        node === this.#node.name
+      ) {
+        this.#file.report(keyPath, {
+          message: `'${this.#node.name}' cannot wait for '${node}': wait-for must name another node in the lab`,
+        });
+        return [];
+      }
+      if (until === undefined) {
+        const message = `cannot wait for the unknown stage '${stage}'`;
+        this.#file.report(keyPath, {
+          message,
+          expected: Object.keys(STATE_AFTER_STAGE).join(', '),
+        });
+        return [];
+      }
+      return [{ node, until, ...(before !== undefined && { before }) }];
+    });
+  }
+}
+
+function toShellCommand(words: readonly string[]): readonly string[] {
+  return ['/bin/sh', '-c', words.join(' ')];
+}
+
+const UNITS: Readonly<Record<string, number>> = {
+  '': 1,
+  b: 1,
+  k: 1e3,
+  kb: 1e3,
+  m: 1e6,
+  mb: 1e6,
+  g: 1e9,
+  gb: 1e9,
+  t: 1e12,
+  tb: 1e12,
+  ki: 2 ** 10,
+  kib: 2 ** 10,
+  mi: 2 ** 20,
+  mib: 2 ** 20,
+  gi: 2 ** 30,
+  gib: 2 ** 30,
+  ti: 2 ** 40,
+  tib: 2 ** 40,
+};
+
+/** go-humanize, ParseBytes: powers of ten but for those with an i. */
+export function parseByteSize(text: string): number | undefined {
+  const [, digits, unit = ''] = /^([\d.,]+)\s*([A-Za-z]*)$/.exec(text.trim()) ?? [];
+  const factor = UNITS[unit.toLowerCase()];
+  const number = Number(digits?.replaceAll(',', ''));
+  return digits === undefined || factor === undefined || !Number.isFinite(number)
+    ? undefined
+    : Math.trunc(number * factor);
+}

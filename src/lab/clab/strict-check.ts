@@ -1,0 +1,156 @@
+import { isMap } from '../../scenario/is-map.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import { parseGoBoolean, parseGoInteger, parseGoNumber, isGoDuration } from './go-scalars.ts';
+import { labFields, nodeShape, topologyFields } from './lab-fields.ts';
+import type { LabFile } from './lab-file.ts';
+import { getElementShape, getShapeFields, parseLinkType } from './shape.ts';
+import type { FieldShapes, ValueShape } from './shape.ts';
+
+/**
+ * Complain about everything at `path` that yaml.v2 in strict mode would not decode: unknown keys, values of another
+ * shape. `what` names the thing: "node 'a'". null stands for "nothing" anywhere, as in Go.
+ */
+export function checkStrictly(
+  file: LabFile,
+  path: YamlPath,
+  shape: ValueShape,
+  subject: string,
+): void {
+  const value = file.valueAt(path);
+  if (value === null || value === undefined || shape === 'any') return;
+  const reportWrongType = (expected: string): void => {
+    const isText = shape === 'text' && isMap(value) && Object.keys(value).length === 1;
+    const hint =
+      "YAML reads a value with an unquoted ': ' as a map; quote the value, or remove the space after the colon";
+    const message = `${subject} cannot be ${describeType(value)}`;
+    file.report(path, { message, expected, ...(isText && { hint }) });
+  };
+  const fields = getShapeFields(shape, file.textAt([...path, 'type']));
+  if (fields !== undefined) {
+    if (isMap(value))
+      checkFields(file, path, fields, subject, shape === 'link' ? ENDPOINT_KEYS : []);
+    else file.report(path, { message: `${subject} must be a map`, expected: 'key: value' });
+    return;
+  }
+  if (typeof shape !== 'string' && 'map' in shape) {
+    if (!isMap(value)) return reportWrongType(expectedMap(shape));
+    for (const key of Object.keys(value)) {
+      checkElement(file, [...path, key], shape.map, subject);
+    }
+    return;
+  }
+  if (typeof shape !== 'string' && 'list' in shape) {
+    if (!Array.isArray(value)) return reportWrongType(expectedList(shape));
+    value.forEach((_, index) => {
+      checkElement(file, [...path, index], shape.list, subject);
+    });
+    return;
+  }
+  if (typeof value === 'object') return reportWrongType(expectedScalar(shape));
+  if (!isValidScalar(file.textAt(path) ?? '', file.isPlain(path), shape)) {
+    const expected = expectedScalar(shape);
+    file.report(path, { message: `${subject} cannot be '${file.textAt(path) ?? ''}'`, expected });
+  }
+}
+
+/** A whole lab file but for its links, whose reader says what is wrong with them. */
+export function checkLabShape(file: LabFile): void {
+  checkFields(file, [], { ...labFields, topology: 'any' }, 'a lab file');
+  const anyFields = Object.keys(topologyFields).map((key) => [key, 'any'] as const);
+  checkFields(file, ['topology'], Object.fromEntries(anyFields), "'topology'");
+  checkStrictly(file, ['topology', 'defaults'], nodeShape, "'defaults'");
+  for (const [section, noun] of [
+    ['kinds', 'kind'],
+    ['groups', 'group'],
+    ['nodes', 'node'],
+  ] as const) {
+    const value = file.valueAt(['topology', section]);
+    if (value !== undefined && value !== null && !isMap(value)) {
+      file.report(['topology', section], {
+        message: `'${section}' must be a map`,
+        expected: `${section}: {name: {…}}`,
+      });
+    }
+    for (const key of file.keysAt(['topology', section])) {
+      checkStrictly(file, ['topology', section, key], nodeShape, `${noun} '${key}'`);
+    }
+  }
+}
+
+/** What is written of a link, its ends included; what they lead to is not asked. */
+export function checkLinkShape(file: LabFile, path: YamlPath): void {
+  const type = file.textAt([...path, 'type']);
+  const fields = parseLinkType(type) === undefined ? undefined : getShapeFields('link', type);
+  if (fields !== undefined) checkStrictly(file, path, { fields }, 'a link');
+  else file.report([...path, 'type'], { message: `unknown link type '${type ?? ''}'` });
+}
+
+function checkFields(
+  file: LabFile,
+  path: YamlPath,
+  fields: FieldShapes,
+  subject: string,
+  skipped: readonly string[] = [],
+): void {
+  for (const key of file.keysAt(path)) {
+    const field = Object.hasOwn(fields, key) ? fields[key] : undefined;
+    const keyPath = [...path, key];
+    if (field === undefined) file.reportUnknownKey(keyPath, Object.keys(fields), subject);
+    else if (!skipped.includes(key)) checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);
+  }
+}
+
+/** The reader of links has words of its own for these. */
+const ENDPOINT_KEYS = ['endpoints', 'endpoint'];
+
+function checkElement(file: LabFile, path: YamlPath, shape: ValueShape, subject: string): void {
+  checkStrictly(file, path, shape, typeof shape === 'object' ? `an entry of ${subject}` : subject);
+}
+
+/** A quoted number is a text, and no number. */
+function isValidScalar(text: string, plain: boolean, shape: ValueShape): boolean {
+  const number = plain ? parseGoNumber(text) : undefined;
+  switch (shape) {
+    case 'whole':
+      return number !== undefined && Number.isFinite(number);
+    case 'unsigned':
+      return number !== undefined && Number.isFinite(number) && Math.trunc(number) >= 0;
+    case 'number':
+      return number !== undefined;
+    case 'flag':
+      return plain && parseGoBoolean(text) !== undefined;
+    case 'duration':
+      return isGoDuration(text) || (plain && parseGoInteger(text) !== undefined);
+    default:
+      return true;
+  }
+}
+
+function expectedScalar(shape: ValueShape): string {
+  switch (shape) {
+    case 'whole':
+    case 'unsigned':
+      return 'a whole number';
+    case 'number':
+      return 'a number';
+    case 'flag':
+      return 'true or false';
+    case 'duration':
+      return 'a duration such as 10h30m';
+    default:
+      return 'a string';
+  }
+}
+
+function expectedList(shape: ValueShape): string {
+  return getElementShape(shape) === 'text' ? "a list of strings: ['…', '…']" : 'a list';
+}
+
+function expectedMap(shape: ValueShape): string {
+  return getElementShape(shape) === 'text' ? 'a map of strings: {NAME: value}' : 'a map';
+}
+
+function describeType(value: unknown): string {
+  if (Array.isArray(value)) return 'a list';
+  return typeof value === 'object' ? 'a map' : 'a single value';
+}

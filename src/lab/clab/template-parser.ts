@@ -1,0 +1,209 @@
+import { lexTemplate, TemplateError } from './template-lexer.ts';
+import type { TemplateChunk, TemplateToken } from './template-lexer.ts';
+
+/** text/template/parse/node.go, as far as it is rendered here. */
+export type TemplateNode =
+  | { readonly type: 'text'; readonly offset: number; readonly text: string }
+  | { readonly type: 'output'; readonly offset: number; readonly pipe: TemplatePipeline }
+  | {
+      readonly type: 'if' | 'with' | 'range';
+      readonly offset: number;
+      readonly pipe: TemplatePipeline;
+      readonly body: readonly TemplateNode[];
+      readonly otherwise: readonly TemplateNode[];
+    }
+  | { readonly type: 'break' | 'continue'; readonly offset: number };
+
+/** `$a, $b := command | command` */
+export interface TemplatePipeline {
+  readonly offset: number;
+  readonly variables: readonly string[];
+  readonly declares: boolean;
+  readonly commands: readonly TemplateCommand[];
+}
+
+/** A function with its arguments, or one value. */
+export type TemplateCommand = readonly TemplateOperand[];
+
+export interface TemplateOperand {
+  readonly offset: number;
+  readonly base:
+    | { readonly type: 'value'; readonly value: string | number | boolean | undefined }
+    | { readonly type: 'dot' }
+    | { readonly type: 'variable'; readonly name: string }
+    | { readonly type: 'function'; readonly name: string }
+    | { readonly type: 'pipe'; readonly pipe: TemplatePipeline };
+  readonly fields: readonly string[];
+}
+
+const UNSUPPORTED_KEYWORDS = ['define', 'template', 'block'];
+
+/** @throws TemplateRefusal */
+export function parseTemplate(source: string): readonly TemplateNode[] {
+  return new TemplateParser(lexTemplate(source)).run();
+}
+
+class TemplateParser {
+  readonly #chunks: readonly TemplateChunk[];
+  #chunkIndex = 0;
+  #tokens: readonly TemplateToken[] = [];
+  #tokenIndex = 0;
+  #offset = 0;
+
+  constructor(chunks: readonly TemplateChunk[]) {
+    this.#chunks = chunks;
+  }
+
+  run(): readonly TemplateNode[] {
+    const { nodes, end } = this.#nodes();
+    if (end !== undefined)
+      throw new TemplateError(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
+    return nodes;
+  }
+
+  /** Up to `end` or `else`, whose action has then been begun. */
+  #nodes(): { nodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
+    const nodes: TemplateNode[] = [];
+    for (;;) {
+      const chunk = this.#chunks[this.#chunkIndex];
+      this.#chunkIndex += 1;
+      if (chunk === undefined) return { nodes, end: undefined };
+      if (chunk.type === 'text') {
+        nodes.push(chunk);
+        continue;
+      }
+      this.#tokens = chunk.words;
+      this.#tokenIndex = 0;
+      this.#offset = chunk.offset;
+      const keyword = this.#peek()?.type === 'name' ? this.#peek()?.text : undefined;
+      if (keyword === 'end' || keyword === 'else') {
+        this.#tokenIndex += 1;
+        return { nodes, end: keyword };
+      }
+      if (chunk.words.length > 0) nodes.push(this.#action(chunk.offset, keyword));
+    }
+  }
+
+  #action(offset: number, keyword: string | undefined): TemplateNode {
+    if (keyword !== undefined && UNSUPPORTED_KEYWORDS.includes(keyword)) {
+      throw new TemplateError(offset, `'${keyword}' is not supported in templates`);
+    }
+    if (keyword === 'break' || keyword === 'continue') return { type: keyword, offset };
+    if (keyword !== 'if' && keyword !== 'with' && keyword !== 'range') {
+      const pipe = this.#pipe();
+      this.#expectEnd();
+      return { type: 'output', offset, pipe };
+    }
+    this.#tokenIndex += 1;
+    return this.#control(keyword, offset);
+  }
+
+  #control(type: 'if' | 'with' | 'range', offset: number): TemplateNode {
+    const pipe = this.#pipe();
+    this.#expectEnd();
+    const body = this.#nodes();
+    if (body.end === undefined) throw new TemplateError(offset, `'${type}' has no 'end'`);
+    let otherwise: readonly TemplateNode[] = [];
+    if (body.end === 'else') {
+      const next = this.#peek();
+      if (next?.type === 'name' && (next.text === 'if' || next.text === 'with')) {
+        this.#tokenIndex += 1;
+        // `else if` shares the `end`
+        otherwise = [this.#control(next.text, this.#offset)];
+      } else {
+        this.#expectEnd();
+        const rest = this.#nodes();
+        if (rest.end !== 'end') throw new TemplateError(offset, `'${type}' has no 'end'`);
+        otherwise = rest.nodes;
+      }
+    }
+    return { type, offset, pipe, body: body.nodes, otherwise };
+  }
+
+  #peek(ahead = 0): TemplateToken | undefined {
+    return this.#tokens[this.#tokenIndex + ahead];
+  }
+
+  #isPunctuation(text: string, ahead = 0): boolean {
+    const token = this.#peek(ahead);
+    return token?.type === 'mark' && token.text === text;
+  }
+
+  #expectEnd(): void {
+    const token = this.#peek();
+    if (token !== undefined) throw new TemplateError(token.offset, `unexpected '${token.text}'`);
+  }
+
+  #pipe(): TemplatePipeline {
+    const offset = this.#peek()?.offset ?? this.#offset;
+    const variables: string[] = [];
+    let declares = false;
+    const first = this.#peek();
+    const ahead = this.#isPunctuation(',', 1) ? 3 : 1;
+    const assigns = this.#isPunctuation(':=', ahead) || this.#isPunctuation('=', ahead);
+    if (first?.type === 'variable' && assigns) {
+      variables.push(first.text);
+      if (ahead === 3) variables.push(this.#peek(2)?.text ?? '');
+      declares = this.#isPunctuation(':=', ahead);
+      this.#tokenIndex += ahead + 1;
+    }
+    const commands: TemplateCommand[] = [this.#command()];
+    while (this.#isPunctuation('|')) {
+      this.#tokenIndex += 1;
+      commands.push(this.#command());
+    }
+    return { offset, variables, declares, commands };
+  }
+
+  #command(): TemplateCommand {
+    const operands: TemplateOperand[] = [];
+    for (;;) {
+      const token = this.#peek();
+      if (token === undefined || this.#isPunctuation('|') || this.#isPunctuation(')')) break;
+      operands.push(this.#operand(token));
+    }
+    if (operands.length === 0) throw new TemplateError(this.#offset, 'a value is missing');
+    return operands;
+  }
+
+  #operand(token: TemplateToken): TemplateOperand {
+    this.#tokenIndex += 1;
+    const fields: string[] = token.type === 'field' ? [token.text] : [];
+    const base = this.#base(token);
+    for (let next = this.#peek(); next?.type === 'field' && !next.spaced; next = this.#peek()) {
+      fields.push(next.text);
+      this.#tokenIndex += 1;
+    }
+    return { offset: token.offset, base, fields };
+  }
+
+  #base(token: TemplateToken): TemplateOperand['base'] {
+    switch (token.type) {
+      case 'text':
+        return { type: 'value', value: token.text };
+      case 'number':
+        return { type: 'value', value: Number(token.text.replaceAll('_', '')) };
+      case 'field':
+        return { type: 'dot' };
+      case 'variable':
+        return { type: 'variable', name: token.text };
+      case 'name':
+        if (token.text === 'true' || token.text === 'false') {
+          return { type: 'value', value: token.text === 'true' };
+        }
+        if (token.text === 'nil') return { type: 'value', value: undefined };
+        return { type: 'function', name: token.text };
+      case 'mark': {
+        if (token.text === '.') return { type: 'dot' };
+        if (token.text !== '(')
+          throw new TemplateError(token.offset, `'${token.text}' is not allowed here`);
+        const pipe = this.#pipe();
+        if (!this.#isPunctuation(')')) throw new TemplateError(token.offset, "'(' is never closed");
+        this.#tokenIndex += 1;
+        return { type: 'pipe', pipe };
+      }
+      default:
+        return token.type satisfies never;
+    }
+  }
+}

@@ -1,0 +1,119 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type Docker from 'dockerode';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { inNetns } from '../../linux/syscall/namespaces.ts';
+import { createDockerClient } from '../../undo/docker.ts';
+
+/** Its socket, and what it keeps while it runs. */
+export const PRIVATE_DOCKER_DIRECTORY = '/run/chaos-docker';
+const ADDRESS = `unix://${PRIVATE_DOCKER_DIRECTORY}/docker.sock`;
+const CONFIG_DIRECTORY = '/etc/docker';
+const READY_TIMEOUT_MS = 60_000;
+const READY_POLL_MS = 50;
+
+/** A Docker daemon of a sandbox's own: nothing of the machine's Docker is used or touched, and it dies with the sandbox. */
+export interface PrivateDocker {
+  readonly docker: Docker;
+  /** for DOCKER_HOST */
+  readonly address: string;
+  stop(): Promise<void>;
+}
+
+export interface PrivateDockerOptions {
+  readonly dataRoot: string;
+  readonly logPath: string;
+  /** The namespace for dockerd, which turns on `net.ipv4.ip_forward` there even with `--ip-forward=false`. */
+  readonly netnsFd: number;
+  /** default: docker */
+  readonly cgroupParent?: string;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Start dockerd (which starts containerd) in the other namespaces that we are in; our mounts must be nobody else's. It
+ * makes no bridge and no firewall rule: links are the wire room's.
+ * @throws ChaosError 'lab-failed' with the end of its log
+ */
+export async function startPrivateDocker(options: PrivateDockerOptions): Promise<PrivateDocker> {
+  const { logPath, netnsFd, signal } = options;
+  hideHostConfig();
+  for (const each of [dirname(logPath), PRIVATE_DOCKER_DIRECTORY])
+    mkdirSync(each, { recursive: true });
+  const log = openSync(logPath, 'a');
+  const daemon = inNetns(netnsFd, () =>
+    spawn('dockerd', daemonArguments(options), { stdio: ['ignore', log, log] }),
+  );
+  closeSync(log);
+  let exitReason: string | undefined;
+  const exited = new Promise<void>((resolve) => {
+    daemon.once('error', (error) => {
+      exitReason = error.message;
+      resolve();
+    });
+    daemon.once('exit', (code, exitSignal) => {
+      exitReason = exitSignal ?? `exit code ${String(code)}`;
+      resolve();
+    });
+  });
+  const docker = await createDockerClient(ADDRESS);
+  for (let waitedMs = 0; !(await isResponding(docker)); waitedMs += READY_POLL_MS) {
+    signal.throwIfAborted();
+    if (exitReason !== undefined) throw daemonError(`exited (${exitReason})`, logPath);
+    if (waitedMs > READY_TIMEOUT_MS) throw daemonError('is not responding', logPath);
+    await sleep(READY_POLL_MS);
+  }
+  return { docker, address: ADDRESS, stop: () => stopDaemon(daemon, exited) };
+}
+
+/** What the machine has set for its own daemon (registries, hosts, a key that only root may read) is not for this one. */
+function hideHostConfig(): void {
+  mkdirSync(CONFIG_DIRECTORY, { recursive: true });
+  libc.mount('chaos', CONFIG_DIRECTORY, 'tmpfs', 0, 'mode=700');
+}
+
+function daemonArguments({ dataRoot, cgroupParent }: PrivateDockerOptions): readonly string[] {
+  return [
+    '--data-root',
+    dataRoot,
+    '--host',
+    ADDRESS,
+    '--exec-root',
+    `${PRIVATE_DOCKER_DIRECTORY}/exec`,
+    '--pidfile',
+    `${PRIVATE_DOCKER_DIRECTORY}/dockerd.pid`,
+    '--storage-driver',
+    'overlay2',
+    '--userland-proxy=false',
+    '--bridge=none',
+    ...(cgroupParent === undefined ? [] : [`--cgroup-parent=/${cgroupParent}`]),
+    // chaos creates all links itself, so dockerd needs no firewall rules.
+    '--iptables=false',
+    '--ip6tables=false',
+    '--ip-forward=false',
+  ];
+}
+
+async function isResponding(docker: Docker): Promise<boolean> {
+  try {
+    await docker.ping();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function stopDaemon(daemon: ChildProcess, exited: Promise<void>): Promise<void> {
+  daemon.kill('SIGTERM');
+  await exited;
+}
+
+function daemonError(problem: string, logPath: string): ChaosError {
+  const tail = readFileSync(logPath, 'utf8').trimEnd().split('\n').slice(-8).join('\n');
+  return new ChaosError('lab-failed', `the sandbox's dockerd ${problem}`, {
+    hint: tail === '' ? 'apt-get install docker.io' : `last lines of its log:\n${tail}`,
+  });
+}

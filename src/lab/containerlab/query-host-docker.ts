@@ -1,0 +1,56 @@
+import { existsSync } from 'node:fs';
+import type Docker from 'dockerode';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { createDockerClient, parseDockerSocketPath } from '../../undo/docker.ts';
+import type { Environment } from './binary.ts';
+
+const DEFAULT_SOCKET = '/var/run/docker.sock';
+const QUERY_TIMEOUT_MS = 5000;
+
+/** What the machine's Docker says of itself. */
+export type HostDockerStatus =
+  | { readonly socket: string; readonly docker: Docker; readonly version: string }
+  | { readonly lacks: string };
+
+/** The socket that the docker command would use, where that is one: DOCKER_HOST, or /var/run/docker.sock. */
+export function dockerSocket(environment: Environment): string | undefined {
+  const address = environment['DOCKER_HOST'] ?? '';
+  return address === '' ? DEFAULT_SOCKET : parseDockerSocketPath(address);
+}
+
+/** Ask the machine's Docker; a daemon of another machine has no processes here. */
+export async function queryHostDocker(environment: Environment): Promise<HostDockerStatus> {
+  const socket = dockerSocket(environment);
+  if (socket === undefined) {
+    return {
+      lacks: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,
+    };
+  }
+  // its client takes time to load, and gigabytes of address space
+  if (!existsSync(socket))
+    return { lacks: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
+  const address = `unix://${socket}`;
+  const client = await createDockerClient(address, QUERY_TIMEOUT_MS);
+  try {
+    const { ServerVersion, SecurityOptions } = (await client.info()) as {
+      readonly ServerVersion: string;
+      readonly SecurityOptions?: readonly string[];
+    };
+    const userNamespaceOption = SecurityOptions?.find((each) =>
+      /name=(rootless|userns)/.test(each),
+    );
+    if (userNamespaceOption !== undefined) {
+      return {
+        lacks: `the Docker daemon at ${socket} uses a user namespace (${userNamespaceOption}), which is not supported`,
+      };
+    }
+    return { socket, docker: await createDockerClient(address), version: ServerVersion };
+  } catch (error) {
+    return { lacks: `cannot connect to the Docker daemon at ${socket} (${describeError(error)})` };
+  }
+}
+
+function describeError(error: unknown): string {
+  const { code } = error as { readonly code?: string };
+  return code ?? errorMessage(error);
+}

@@ -1,0 +1,138 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
+import type { ImageStartPlan } from '../service/service.ts';
+import { formatCommandFailure } from './exec-lines.ts';
+import type { LabContext } from './lab.ts';
+import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
+import { startServices, type ServiceNode } from './node-services.ts';
+import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
+
+/** How far the nodes of a lab are, for those that wait for others (`stages`). */
+export class LabStages {
+  readonly #reached = new Set<string>();
+  #waiting: readonly { readonly key: string; readonly resolve: () => void }[] = [];
+
+  reached(node: string, state: WaitFor['until']): void {
+    const key = stageKey({ node, until: state });
+    this.#reached.add(key);
+    for (const waiting of this.#waiting) if (waiting.key === key) waiting.resolve();
+    this.#waiting = this.#waiting.filter((waiting) => waiting.key !== key);
+  }
+
+  async wait(wait: Pick<WaitFor, 'node' | 'until'>, signal: AbortSignal): Promise<void> {
+    const key = stageKey(wait);
+    if (this.#reached.has(key)) return;
+    let stopListening = (): void => undefined;
+    await new Promise<void>((resolve, reject) => {
+      const abort = (): void => {
+        reject(signal.reason as Error);
+      };
+      stopListening = () => {
+        signal.removeEventListener('abort', abort);
+      };
+      signal.addEventListener('abort', abort);
+      this.#waiting = [...this.#waiting, { key, resolve }];
+    });
+    stopListening();
+  }
+}
+
+function stageKey({ node, until }: Pick<WaitFor, 'node' | 'until'>): string {
+  return `${node} ${until}`;
+}
+
+/** When the lab comes up: what the node waits for, its daemons and `exec` lines, its health. */
+export async function startNodeInStages(
+  node: ServiceNode,
+  start: ImageStartPlan,
+  context: LabContext,
+  stages: LabStages,
+): Promise<void> {
+  const { waitFor = [], startupDelayS = 0 } = node.topology.settings ?? {};
+  const { signal } = context;
+  const waitBefore = async (stage: WaitFor['before']): Promise<void> => {
+    for (const wait of waitFor) if (wait.before === stage) await stages.wait(wait, signal);
+  };
+  await waitBefore('created');
+  if (startupDelayS > 0) await sleep(startupDelayS * 1000, undefined, { signal });
+  stages.reached(node.name, 'created');
+  await waitBefore('linked');
+  stages.reached(node.name, 'linked');
+  await waitBefore(undefined);
+  await startNodeServices(
+    node,
+    start,
+    {
+      ...context,
+      onEvent: (event) => {
+        if (event.type === 'service-exited' && event.service === COMMAND_SERVICE) {
+          stages.reached(node.name, 'exited');
+        }
+        context.onEvent(event);
+      },
+    },
+    () => {
+      stages.reached(node.name, 'configured');
+    },
+  );
+  stages.reached(node.name, 'healthy');
+}
+
+/** The same for a node that comes back alone: it waits for nobody. */
+export async function startNodeServices(
+  node: ServiceNode,
+  start: ImageStartPlan,
+  context: LabContext,
+  onConfigured: () => void = () => undefined,
+): Promise<void> {
+  await startServices(node, applyNodeCommand(node, start, context), context);
+  onConfigured();
+  const { healthcheck } = node.topology.settings ?? {};
+  if (healthcheck !== undefined) await waitUntilHealthy(node, healthcheck, context.signal);
+}
+
+/** @throws ChaosError 'lab-failed' when it fails as often as makes a container unhealthy */
+async function waitUntilHealthy(
+  node: ServiceNode,
+  { argv, intervalS, timeoutS, retries, startPeriodS }: HealthCheck,
+  signal: AbortSignal,
+): Promise<void> {
+  const startS = process.uptime();
+  for (let failures = 0; ;) {
+    const problem = await checkHealth(node, argv, timeoutS);
+    if (problem === undefined) return;
+    if (process.uptime() - startS >= startPeriodS) failures++;
+    if (failures >= retries) {
+      throw new ChaosError('lab-failed', `node '${node.name}' is unhealthy: ${problem}`, {
+        hint: "check the node's healthcheck in the lab file",
+      });
+    }
+    await sleep(intervalS * 1000, undefined, { signal });
+  }
+}
+
+/** What is wrong with it. */
+async function checkHealth(
+  node: ServiceNode,
+  argv: readonly string[],
+  timeoutS: number,
+): Promise<string | undefined> {
+  try {
+    const result = await node.exec(argv, { timeoutMs: timeoutS * 1000 });
+    return result.code === 0 ? undefined : formatCommandFailure(result);
+  } catch (error) {
+    return errorMessage(error);
+  }
+}
+
+/** Files that a node gets because of its keys: resolv.conf(5). */
+export function createDnsFiles(dns: DnsSettings | undefined): Readonly<Record<string, string>> {
+  if (dns === undefined) return {};
+  const { servers, search, options } = dns;
+  const lines = [
+    ...servers.map((server) => `nameserver ${server}`),
+    ...(search.length > 0 ? [`search ${search.join(' ')}`] : []),
+    ...(options.length > 0 ? [`options ${options.join(' ')}`] : []),
+  ];
+  return { '/etc/resolv.conf': `${lines.join('\n')}\n` };
+}

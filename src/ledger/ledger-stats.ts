@@ -1,0 +1,230 @@
+import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
+import type { LedgerLog } from './ledger-log.ts';
+import { hasOnlyReads, findLongestOutage, type ClientOutage } from './outages.ts';
+import {
+  parseMemberContents,
+  RECORD_CLASSES,
+  classifyRecords,
+  type MemberContent,
+  type RecordClass,
+  type RecordOutcome,
+} from './record-outcomes.ts';
+import {
+  findServingPeriods,
+  groupByServingPeriod,
+  type AcknowledgedRecords,
+} from './serving-periods.ts';
+import { computeRegisterStats, type RegisterStats } from './registers.ts';
+
+/** Members that begin to acknowledge within so long have begun together. */
+const SIMULTANEOUS_START_NS = 1e9;
+
+/** What the users of a store were told, and what became of it: a function of the event log. Times in ns. */
+export interface LedgerStats {
+  readonly ledger: string;
+  readonly fates: readonly RecordOutcome[];
+  readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
+  readonly classes: Readonly<Record<RecordClass, number>>;
+  /** The clients that write. */
+  readonly clients: readonly LedgerClientStats[];
+  /** The read-only clients. */
+  readonly readers: readonly LedgerReaderStats[];
+  readonly members: readonly LedgerMemberStats[];
+  /** from the first acknowledged record that was lost to the last one; null: none was */
+  readonly lost: LostRecords | null;
+  /** acknowledged records that stand after one that their client wrote later */
+  readonly reordered: number;
+  readonly registers: RegisterStats | null;
+  /** the clients stopped then, or the log ends */
+  readonly untilNs: number;
+}
+
+export interface LedgerClientStats {
+  readonly client: string;
+  /** of its records */
+  readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
+  readonly lost: number;
+  readonly outage: ClientOutage;
+}
+
+interface LedgerReaderStats extends Pick<LedgerClientStats, 'client' | 'outage'> {
+  /** At least one read was answered, before or after ready. */
+  readonly isAnswered: boolean;
+}
+
+export interface LedgerMemberStats {
+  readonly member: string;
+  readonly isRead: boolean;
+  /** acknowledged records that it lacks */
+  readonly missing: number;
+  readonly problem?: string;
+}
+
+export interface LostRecords {
+  readonly count: number;
+  readonly fromNs: number;
+  readonly toNs: number;
+  /** of them, those that some member still has */
+  readonly elsewhere: number;
+  /** who acknowledged them, and when, in the order of time; empty: nobody knows */
+  readonly takers: readonly AcknowledgedRecords[];
+  /** a member that acknowledged what was lost while another one had begun to acknowledge */
+  readonly divided: SplitBrain | null;
+}
+
+export interface SplitBrain {
+  readonly member: string;
+  readonly other: string;
+  /** the other one's first acknowledgement */
+  readonly fromNs: number;
+  /** the last one that was lost */
+  readonly toNs: number;
+}
+
+/** @param window what counts for outages: from ready to the end of the run */
+export function computeLedgerStats(
+  log: LedgerLog,
+  window: { readonly fromNs: number; readonly toNs: number },
+): LedgerStats {
+  const readContents = parseMemberContents(log);
+  const outcomes = classifyRecords(log, readContents);
+  const toNs = log.closedNs ?? window.toNs;
+  const clients = [...new Set(log.requests.map(({ client }) => client))].sort().map((client) => {
+    const requests = log.requests.filter((request) => request.client === client);
+    const outage = findLongestOutage(requests, { fromNs: window.fromNs, toNs });
+    const isAnswered = requests.some(({ told }) => told === 'acked');
+    return { client, outage, isAnswered, isReader: hasOnlyReads(requests) };
+  });
+  return {
+    ledger: log.ledger,
+    fates: outcomes,
+    told: countResponses(outcomes),
+    classes: tally(
+      RECORD_CLASSES,
+      outcomes.map((outcome) => outcome.class),
+    ),
+    clients: clients
+      .filter(({ isReader }) => !isReader)
+      .map(({ client, outage }) => {
+        const clientOutcomes = outcomes.filter((outcome) => outcome.client === client);
+        return {
+          client,
+          told: countResponses(clientOutcomes),
+          lost: clientOutcomes.filter((outcome) => outcome.class === 'lost').length,
+          outage,
+        };
+      }),
+    readers: clients
+      .filter(({ isReader }) => isReader)
+      .map(({ client, outage, isAnswered }) => ({ client, outage, isAnswered })),
+    members: log.contents.map(({ member, records, problem }) => ({
+      member,
+      isRead: records !== null,
+      missing: outcomes.filter(
+        ({ told, missingOn }) => told === 'acked' && missingOn.includes(member),
+      ).length,
+      ...(problem !== undefined && { problem }),
+    })),
+    lost: summarizeLostRecords(outcomes, log.contents, readContents.length),
+    reordered: findReorderedRecords(readContents, outcomes).length,
+    registers: computeRegisterStats(log),
+    untilNs: toNs,
+  };
+}
+
+function countResponses(
+  outcomes: readonly RecordOutcome[],
+): Readonly<Record<DatabaseRequestOutcome, number>> {
+  return tally(
+    ['acked', 'failed', 'unknown'],
+    outcomes.map(({ told }) => told),
+  );
+}
+
+function tally<K extends string>(
+  keys: readonly K[],
+  values: readonly K[],
+): Readonly<Record<K, number>> {
+  const counts = Object.fromEntries(keys.map((key) => [key, 0])) as Record<K, number>;
+  for (const value of values) counts[value] += 1;
+  return counts;
+}
+
+function summarizeLostRecords(
+  outcomes: readonly RecordOutcome[],
+  contents: LedgerLog['contents'],
+  membersRead: number,
+): LostRecords | null {
+  const lost = outcomes
+    .filter((outcome) => outcome.class === 'lost')
+    .sort((a, b) => a.toldNs - b.toldNs);
+  const [first, last] = [lost[0], lost.at(-1)];
+  if (first === undefined || last === undefined) return null;
+  // behind a proxy nobody knows who took what: none of those that were asked was read
+  const areMembersKnown = contents.some(({ member }) =>
+    outcomes.some((outcome) => outcome.member === member),
+  );
+  return {
+    count: lost.length,
+    fromNs: first.toldNs,
+    toNs: last.toldNs,
+    elsewhere: lost.filter(({ missingOn }) => missingOn.length < membersRead).length,
+    takers: areMembersKnown ? groupByServingPeriod(lost, outcomes) : [],
+    divided: areMembersKnown ? findSplitBrain(outcomes, last) : null,
+  };
+}
+
+/** Who began to acknowledge later than the member that took the last record that was lost, which went on all the time. */
+function findSplitBrain(
+  outcomes: readonly RecordOutcome[],
+  last: RecordOutcome,
+): SplitBrain | null {
+  const firstAckNs = new Map<string, number>();
+  for (const { told, member, toldNs } of outcomes) {
+    if (told !== 'acked') continue;
+    firstAckNs.set(member, Math.min(toldNs, firstAckNs.get(member) ?? Infinity));
+  }
+  const servingPeriod = findServingPeriods(outcomes).findLast(
+    ({ member, fromNs }) => member === last.member && fromNs <= last.toldNs,
+  );
+  const servingSinceNs = servingPeriod?.fromNs ?? Infinity;
+  const later = [...firstAckNs]
+    .filter(([member, atNs]) => member !== last.member && atNs < last.toldNs)
+    // where all take records they begin together
+    .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
+    .sort((a, b) => a[1] - b[1])[0];
+  if (later === undefined) return null;
+  return { member: last.member, other: later[0], fromNs: later[1], toNs: last.toldNs };
+}
+
+/** The acknowledged records that are stored after a later record of their client, on the member that has most of them. */
+export function findReorderedRecords(
+  contents: readonly MemberContent[],
+  outcomes: readonly RecordOutcome[],
+): readonly RecordOutcome[] {
+  const byMember = contents.map((content) => findReorderedOnMember(content, outcomes));
+  return byMember.sort((a, b) => b.length - a.length)[0] ?? [];
+}
+
+function findReorderedOnMember(
+  { order }: MemberContent,
+  outcomes: readonly RecordOutcome[],
+): readonly RecordOutcome[] {
+  const acked = new Map(
+    outcomes
+      .filter(({ told }) => told === 'acked')
+      .map((outcome) => [`${outcome.record} ${outcome.client}`, outcome]),
+  );
+  const reordered: RecordOutcome[] = [];
+  for (const [client, numbers] of order) {
+    let highest = 0;
+    for (const number of new Set(numbers)) {
+      const outcome = acked.get(`${String(number)} ${client}`);
+      // what was not acknowledged may have come later than what its client wrote next
+      if (outcome === undefined) continue;
+      if (number < highest) reordered.push(outcome);
+      highest = Math.max(highest, number);
+    }
+  }
+  return reordered;
+}

@@ -1,0 +1,116 @@
+import { groupBy } from '../collections/group-by.ts';
+import type { DatabaseRequestOutcome } from '../events/ledger-events.ts';
+import type { LedgerLog, LedgerRequestEvent } from './ledger-log.ts';
+import { parseNumberRanges } from './number-ranges.ts';
+
+/**
+ * What became of a record in the end. acked: the client was told that it is kept, and it is there. failed: it was not, and it is
+ * not. lost: it was told so, and a member lacks it. recovered: it was not told so, and it is there all the same. duplicated:
+ * it is there more than once. unknown: not every member could be read.
+ */
+export const RECORD_CLASSES = [
+  'acked',
+  'failed',
+  'unknown',
+  'lost',
+  'recovered',
+  'duplicated',
+] as const;
+export type RecordClass = (typeof RECORD_CLASSES)[number];
+
+export interface RecordOutcome {
+  readonly client: string;
+  readonly record: number;
+  /** by the best answer of all attempts at it */
+  readonly told: DatabaseRequestOutcome;
+  /** who gave that answer */
+  readonly member: string;
+  /** the first attempt began */
+  readonly invokedNs: number;
+  /** when that answer came, or the client gave up */
+  readonly toldNs: number;
+  readonly class: RecordClass;
+  /** members that were read and lack it */
+  readonly missingOn: readonly string[];
+}
+
+/** What a member held, by client: how often each record is there, and their order. */
+export interface MemberContent {
+  readonly member: string;
+  readonly counts: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  readonly order: ReadonlyMap<string, readonly number[]>;
+}
+
+/** Of the members that could be read. */
+export function parseMemberContents({ contents }: LedgerLog): readonly MemberContent[] {
+  return contents.flatMap(({ member, records }) => {
+    if (records === null) return [];
+    const order = new Map(
+      Object.entries(records).map(([client, runs]) => [client, parseNumberRanges(runs)] as const),
+    );
+    return [
+      {
+        member,
+        order,
+        counts: new Map([...order].map(([client, numbers]) => [client, countOccurrences(numbers)])),
+      },
+    ];
+  });
+}
+
+function countOccurrences(numbers: readonly number[]): ReadonlyMap<number, number> {
+  const counts = new Map<number, number>();
+  for (const number of numbers) counts.set(number, (counts.get(number) ?? 0) + 1);
+  return counts;
+}
+
+/** Every record that a client has tried to write, in the order in which they were begun. */
+export function classifyRecords(
+  log: LedgerLog,
+  readContents: readonly MemberContent[] = parseMemberContents(log),
+): readonly RecordOutcome[] {
+  const isAllRead = log.contents.length > 0 && readContents.length === log.contents.length;
+  const attempts = groupBy(
+    log.requests.filter((request) => request.does === 'append'),
+    ({ record, client }) => `${String(record)} ${client}`,
+  );
+  return [...attempts.values()]
+    .map((recordAttempts) => toRecordOutcome(recordAttempts, readContents, isAllRead))
+    .sort((a, b) => a.invokedNs - b.invokedNs);
+}
+
+const RESPONSES_BEST_FIRST: readonly DatabaseRequestOutcome[] = ['acked', 'unknown', 'failed'];
+
+function toRecordOutcome(
+  attempts: readonly Extract<LedgerRequestEvent, { does: 'append' }>[],
+  readContents: readonly MemberContent[],
+  isAllRead: boolean,
+): RecordOutcome {
+  const best = attempts.toSorted(
+    (a, b) => RESPONSES_BEST_FIRST.indexOf(a.told) - RESPONSES_BEST_FIRST.indexOf(b.told),
+  )[0]!;
+  const { client, record, told, member, t: toldNs } = best;
+  const counts = readContents.map((content) => content.counts.get(client)?.get(record) ?? 0);
+  return {
+    client,
+    record,
+    told,
+    member,
+    toldNs,
+    invokedNs: Math.min(...attempts.map(({ since }) => since)),
+    class: classifyRecord(told, counts, isAllRead),
+    missingOn: readContents.filter((_, i) => counts[i] === 0).map((content) => content.member),
+  };
+}
+
+function classifyRecord(
+  told: DatabaseRequestOutcome,
+  counts: readonly number[],
+  isAllRead: boolean,
+): RecordClass {
+  if (told === 'acked' && counts.includes(0)) return 'lost';
+  if (counts.some((count) => count > 1)) return 'duplicated';
+  if (told !== 'acked' && counts.includes(1)) return 'recovered';
+  if (!isAllRead) return 'unknown';
+  return told === 'acked' ? 'acked' : 'failed';
+}

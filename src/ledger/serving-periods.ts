@@ -1,0 +1,74 @@
+import type { RecordOutcome } from './record-outcomes.ts';
+
+/** Records that a member has acknowledged, in a time in which it went on doing so. */
+export interface AcknowledgedRecords {
+  readonly member: string;
+  readonly count: number;
+  readonly fromNs: number;
+  readonly toNs: number;
+}
+
+/** A shorter time without an acknowledgement is how databases are: the member went on. */
+const MIN_GAP_NS = 1e9;
+
+interface ServingPeriod {
+  readonly member: string;
+  readonly fromNs: number;
+  toNs: number;
+}
+
+/** Who took these records, and when: one that was down, or left by its clients, for a while has taken none meanwhile. */
+export function groupByServingPeriod(
+  records: readonly RecordOutcome[],
+  outcomes: readonly RecordOutcome[],
+): readonly AcknowledgedRecords[] {
+  return findServingPeriods(outcomes)
+    .flatMap(({ member, fromNs, toNs }) => {
+      const times = records
+        .filter(
+          (outcome) =>
+            outcome.member === member && outcome.toldNs >= fromNs && outcome.toldNs <= toNs,
+        )
+        .map(({ toldNs }) => toldNs);
+      if (times.length === 0) return [];
+      return [
+        { member, count: times.length, fromNs: Math.min(...times), toNs: Math.max(...times) },
+      ];
+    })
+    .sort((a, b) => a.fromNs - b.fromNs);
+}
+
+/** The times in which each member acknowledged records, of all clients. */
+export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
+  const clients = new Set(outcomes.map(({ client }) => client));
+  const periods = [...clients].flatMap((client) =>
+    findClientServingPeriods(outcomes.filter((outcome) => outcome.client === client)),
+  );
+  const merged: ServingPeriod[] = [];
+  for (const period of periods.sort((a, b) => a.fromNs - b.fromNs)) {
+    const previous = merged.findLast(({ member }) => member === period.member);
+    if (previous !== undefined && period.fromNs - previous.toNs < MIN_GAP_NS) {
+      previous.toNs = Math.max(previous.toNs, period.toNs);
+    } else merged.push({ ...period });
+  }
+  return merged;
+}
+
+/** Of one client: until it was told something else, or by another member. */
+function findClientServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
+  const periods: ServingPeriod[] = [];
+  let isInterrupted = false;
+  for (const { told, member, toldNs } of outcomes.toSorted((a, b) => a.toldNs - b.toldNs)) {
+    if (told !== 'acked') {
+      isInterrupted = true;
+      continue;
+    }
+    const last = periods.at(-1);
+    const isSamePeriod =
+      last?.member === member && (!isInterrupted || toldNs - last.toNs < MIN_GAP_NS);
+    if (isSamePeriod) last.toNs = toldNs;
+    else periods.push({ member, fromNs: toldNs, toNs: toldNs });
+    isInterrupted = false;
+  }
+  return periods;
+}

@@ -1,0 +1,73 @@
+import { ChaosError } from '../../errors/chaos-error.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const MIRROR = 'CHAOS_DEBIAN_MIRROR';
+const SECURITY_MIRROR = 'CHAOS_DEBIAN_SECURITY_MIRROR';
+const SNAPSHOT = 'CHAOS_DEBIAN_SNAPSHOT';
+
+const DEFAULT_MIRROR = 'http://deb.debian.org/debian';
+const DEFAULT_SECURITY_MIRROR = 'http://deb.debian.org/debian-security';
+const DEFAULT_SNAPSHOT = 'http://snapshot.debian.org';
+
+/** Where Debian packages come from. No URL ends with a slash. */
+export interface DebianMirror {
+  readonly archive: string;
+  readonly security: string;
+  /** A server with the layout of snapshot.debian.org. Set only if the user has opted in. */
+  readonly snapshot?: string;
+}
+
+/** @throws ChaosError 'invalid' if a variable is not a URL that apt can use */
+export function resolveDebianMirror(environment: Environment): DebianMirror {
+  const snapshot = snapshotServer(environment);
+  return {
+    archive: readUrlVariable(environment, MIRROR, DEFAULT_MIRROR) ?? DEFAULT_MIRROR,
+    security:
+      readUrlVariable(environment, SECURITY_MIRROR, DEFAULT_SECURITY_MIRROR) ??
+      DEFAULT_SECURITY_MIRROR,
+    ...(snapshot !== undefined && { snapshot }),
+  };
+}
+
+/** The snapshot server, or undefined without the opt-in. @throws ChaosError 'invalid' */
+export function snapshotServer(environment: Environment): string | undefined {
+  const value = environment[SNAPSHOT];
+  if (value === '0') return undefined;
+  if (value === '1') return DEFAULT_SNAPSHOT;
+  return readUrlVariable(environment, SNAPSHOT, `${DEFAULT_SNAPSHOT}, or 1 for that server`);
+}
+
+/** Whitespace, brackets and `#` have a meaning in sources.list(5). */
+const APT_URL = /^(?:[a-z]+\+)?(?:https?:\/\/[^\s/#"]|file:\/)[^\s#"]*$/;
+
+function readUrlVariable(
+  environment: Environment,
+  name: string,
+  example: string,
+): string | undefined {
+  const value = environment[name];
+  if (value === undefined || value === '') return undefined;
+  if (APT_URL.test(value) && URL.canParse(value)) return value.replace(/\/+$/, '');
+  // The value is not repeated because it may contain a password.
+  throw new ChaosError('invalid', `${name} must be an http, https or file URL without spaces`, {
+    hint: `for example ${example}`,
+  });
+}
+
+/**
+ * The sources.list(5) line of a suite ('bookworm', 'bookworm-security', 'trixie-backports').
+ * @param time take the archive as it was at this time ('20250520T000000Z'), if the user has opted in to snapshots
+ */
+export function formatAptSource(mirror: DebianMirror, suite: string, time?: string): string {
+  const isSecurity = suite.endsWith('-security');
+  // The snapshot server answers with its last import at or before the time.
+  const url =
+    time === undefined || mirror.snapshot === undefined
+      ? mirror[isSecurity ? 'security' : 'archive']
+      : `${mirror.snapshot}/archive/${isSecurity ? 'debian-security' : 'debian'}/${time}`;
+  // The Release files of a snapshot have expired, so that check is off for this source. apt still verifies the signature.
+  const options = /\/\d{8}T\d{6}Z$/.test(url) ? '[check-valid-until=no] ' : '';
+  // With file:, apt would leave the packages where they are, which is outside the chroot of a build.
+  return `deb ${options}${url.replace(/^file:/, 'copy:')} ${suite} main`;
+}

@@ -1,0 +1,155 @@
+import { ChaosError } from '../../errors/chaos-error.ts';
+
+/**
+ * The text in the bytes of a file: UTF-8, and UTF-16 as Windows saves it, with or without a byte-order mark, which is no
+ * part of the text. What could be one of several code pages is refused: to guess would be to misread.
+ * @param file as the user named it
+ * @throws ChaosError 'invalid' at the first byte that is no text
+ */
+export function decodeText(bytes: Uint8Array, file: string): string {
+  const marked = BYTE_ORDER_MARKS.find(({ mark }) =>
+    mark.every((byte, index) => bytes[index] === byte),
+  );
+  if (marked?.encoding === 'utf-32') {
+    throw decodeError(
+      file,
+      '',
+      'the file is encoded as UTF-32',
+      `save it as UTF-8, or run: ${iconvCommand('UTF-32', file)}`,
+    );
+  }
+  const encoding = marked?.encoding ?? (detectUtf16(bytes) || 'utf-8');
+  const text = tryDecode(bytes, encoding);
+  if (text === undefined) throw invalidTextError(bytes, file, encoding);
+  const nul = text.indexOf('\0');
+  if (nul < 0) return text;
+  const { message, hint } = detectBinaryFormat(bytes) ?? {
+    message: 'this is not a text file: it contains a NUL byte',
+  };
+  throw decodeError(file, text.slice(0, nul), message, hint);
+}
+
+type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
+
+/** The longest first: a mark of UTF-32 begins like one of UTF-16. */
+const BYTE_ORDER_MARKS: readonly {
+  readonly mark: readonly number[];
+  readonly encoding: TextEncoding | 'utf-32';
+}[] = [
+  { mark: [0xff, 0xfe, 0, 0], encoding: 'utf-32' },
+  { mark: [0, 0, 0xfe, 0xff], encoding: 'utf-32' },
+  { mark: [0xef, 0xbb, 0xbf], encoding: 'utf-8' },
+  { mark: [0xff, 0xfe], encoding: 'utf-16le' },
+  { mark: [0xfe, 0xff], encoding: 'utf-16be' },
+];
+
+/** Without a mark: our files are mostly ASCII, of which every second byte is 0 then, and never one of the others. */
+function detectUtf16(bytes: Uint8Array): TextEncoding | undefined {
+  const start = bytes.subarray(0, 4096);
+  const zeros = [0, 0];
+  start.forEach((byte, index) => {
+    if (byte === 0) zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
+  });
+  const [even = 0, odd = 0] = zeros;
+  if (odd > start.length / 8 && even === 0) return 'utf-16le';
+  return even > start.length / 8 && odd === 0 ? 'utf-16be' : undefined;
+}
+
+/** The decoder leaves the mark out. */
+function tryDecode(bytes: Uint8Array, encoding: TextEncoding): string | undefined {
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncoding): ChaosError {
+  const format = detectBinaryFormat(bytes);
+  if (format !== undefined) return decodeError(file, '', format.message, format.hint);
+  const lossy = new TextDecoder(encoding).decode(bytes);
+  if (encoding !== 'utf-8') {
+    const before = lossy.slice(0, Math.max(0, lossy.indexOf('\uFFFD')));
+    return decodeError(
+      file,
+      before,
+      `invalid ${encoding.toUpperCase()} data; the file may be truncated`,
+    );
+  }
+  const { before, byte } = findFirstInvalidByte(bytes, lossy);
+  const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
+  const letter = HIGH_CONTROLS[byte - 0x80] ?? String.fromCharCode(byte);
+  if (letter === ' ') {
+    const hint = `save it as UTF-8, or run: ${iconvCommand('ITS-CODE-PAGE', file)} (iconv -l lists the code pages)`;
+    return decodeError(file, before, `the file is not UTF-8: ${hex}`, hint);
+  }
+  return decodeError(
+    file,
+    before,
+    `the file is not UTF-8: ${hex}, which is '${letter}' in Windows-1252 (Latin-1)`,
+    `save it as UTF-8, or if the file uses that code page, run: ${iconvCommand('WINDOWS-1252', file)}`,
+  );
+}
+
+/** Bytes 0x80 to 0x9F of Windows-1252, which are control characters in Latin-1; a blank where there is none. */
+const HIGH_CONTROLS = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ';
+
+/** The text before the first byte that is not UTF-8, and that byte. */
+function findFirstInvalidByte(
+  bytes: Uint8Array,
+  lossy: string,
+): { readonly before: string; readonly byte: number } {
+  const encoder = new TextEncoder();
+  const mark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0;
+  let offset = mark;
+  let from = 0;
+  for (;;) {
+    const at = lossy.indexOf('\uFFFD', from);
+    offset += encoder.encode(lossy.slice(from, Math.max(from, at))).length;
+    // the character itself may stand in the file
+    const isLiteral = [0xef, 0xbf, 0xbd].every((byte, index) => bytes[offset + index] === byte);
+    if (at < 0 || !isLiteral) {
+      return { before: lossy.slice(0, Math.max(0, at)), byte: bytes[offset] ?? 0 };
+    }
+    offset += 3;
+    from = at + 1;
+  }
+}
+
+const BINARY_FORMATS: readonly {
+  readonly starts: string;
+  readonly what: string;
+  readonly hint: string;
+}[] = [
+  {
+    starts: 'PK\x03\x04',
+    what: 'a ZIP archive (such as .xlsx or .ods)',
+    hint: 'save the table as CSV',
+  },
+  { starts: '\xD0\xCF\x11\xE0', what: 'an old Excel workbook', hint: 'save the table as CSV' },
+  { starts: '\x1F\x8B', what: 'a gzip file', hint: 'decompress it first with gunzip' },
+  { starts: '%PDF', what: 'a PDF', hint: 'pass a text file' },
+  { starts: '\x89PNG', what: 'a PNG image', hint: 'pass a text file' },
+  { starts: '\x7FELF', what: 'an executable', hint: 'pass a text file' },
+];
+
+function detectBinaryFormat(
+  bytes: Uint8Array,
+): { readonly message: string; readonly hint: string } | undefined {
+  const found = BINARY_FORMATS.find(({ starts }) =>
+    Buffer.from(starts, 'latin1').every((byte, index) => bytes[index] === byte),
+  );
+  return found && { message: `this is ${found.what}, not a text file`, hint: found.hint };
+}
+
+function iconvCommand(encoding: string, file: string): string {
+  return `iconv -f ${encoding} -t UTF-8 ${file} > new-file`;
+}
+
+function decodeError(file: string, before: string, message: string, hint?: string): ChaosError {
+  const lines = before.split(/\r\n|\n|\r/u);
+  const position = { file, line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
+  return new ChaosError('invalid', `cannot read ${file}`, {
+    problems: [{ position, message, ...(hint !== undefined && { hint }) }],
+  });
+}

@@ -1,0 +1,96 @@
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { ErrorCode } from '../../errors/chaos-error.ts';
+
+interface FileErrorReason {
+  readonly says: string;
+  /** of a file that is read, and of one that is written */
+  readonly read: ErrorCode;
+  readonly write: ErrorCode;
+  readonly hint?: string;
+}
+
+const sameCode = (code: ErrorCode, description: string, hint?: string): FileErrorReason => ({
+  says: description,
+  read: code,
+  write: code,
+  ...(hint !== undefined && { hint }),
+});
+
+/** What the kernel says of files that users name, and of their machine: none of it is a bug of ours. */
+const REASONS: Readonly<Record<string, FileErrorReason>> = {
+  ENOENT: sameCode('not-found', 'does not exist'),
+  ENOTDIR: sameCode('not-found', 'does not exist: part of its path is a file, not a directory'),
+  EISDIR: sameCode('not-found', 'is a directory'),
+  ELOOP: sameCode('not-found', 'is a symbolic link loop'),
+  ENAMETOOLONG: sameCode('usage', 'has a name that is too long'),
+  ENXIO: sameCode('not-found', 'is a socket or an unavailable device'),
+  ENODEV: sameCode('not-found', 'refers to a device that does not exist'),
+  EACCES: {
+    says: 'is not accessible: permission denied',
+    read: 'not-found',
+    write: 'cannot-run-here',
+  },
+  EPERM: {
+    says: 'is not accessible: permission denied',
+    read: 'not-found',
+    write: 'cannot-run-here',
+  },
+  EROFS: sameCode('cannot-run-here', 'is on a read-only file system'),
+  EBUSY: sameCode('cannot-run-here', 'is in use'),
+  ETXTBSY: sameCode('cannot-run-here', 'is in use'),
+  ESTALE: sameCode(
+    'cannot-run-here',
+    'is no longer available on its file server (stale file handle)',
+  ),
+  EIO: sameCode(
+    'cannot-run-here',
+    'is not accessible: the disk or file server reported an I/O error',
+  ),
+  EMFILE: sameCode('cannot-run-here', 'too many files are open', 'raise the limit: ulimit -n 4096'),
+  ENFILE: sameCode(
+    'cannot-run-here',
+    'the machine has too many files open',
+    'check the limit: sysctl fs.file-max',
+  ),
+  EFBIG: sameCode(
+    'cannot-run-here',
+    'would exceed the file size limit',
+    'show the limit with ulimit -f, or remove it with ulimit -f unlimited',
+  ),
+  ENOSPC: sameCode('cannot-run-here', 'no space left'),
+  EDQUOT: sameCode('cannot-run-here', 'disk quota exceeded'),
+  ENOMEM: sameCode('cannot-run-here', 'out of memory'),
+};
+
+/** Sentences of their own: their subject is not the file. */
+const SYSTEM_LIMIT_CODES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
+
+export interface FileErrorContext {
+  readonly operation: 'read' | 'write';
+  /** what was looked for: 'the lab file' */
+  readonly what?: string;
+  /** where the error itself names none: reads and writes of open files don't */
+  readonly path?: string | undefined;
+}
+
+/** An error of the file system as one sentence; undefined for what is none, or can only be a mistake of ours. */
+export function toFileError(cause: unknown, context: FileErrorContext): ChaosError | undefined {
+  if (!(cause instanceof Error)) return undefined;
+  const { code = '', path = context.path } = cause as NodeJS.ErrnoException;
+  const reason = Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
+  if (reason === undefined) return toGenericFileError(cause);
+  const name = [context.what, path].filter((part) => part !== undefined).join(' ');
+  const file = name === '' ? 'a file' : name;
+  const message = SYSTEM_LIMIT_CODES.includes(code)
+    ? `${reason.says}${name === '' ? '' : `: ${name}`}`
+    : `${file} ${reason.says}`;
+  return new ChaosError(reason[context.operation], message, { hint: reason.hint, cause });
+}
+
+/** What the kernel says of a path by another name is still about that path. */
+function toGenericFileError(cause: NodeJS.ErrnoException): ChaosError | undefined {
+  const { code, errno, syscall, path } = cause;
+  if (code === undefined || errno === undefined || syscall === undefined) return undefined;
+  if (path === undefined || code === 'EEXIST' || code === 'ENOTEMPTY') return undefined;
+  return new ChaosError('cannot-run-here', `${path}: ${syscall} failed with ${code}`, { cause });
+}

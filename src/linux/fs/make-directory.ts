@@ -1,0 +1,57 @@
+import { mkdirSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+
+/**
+ * A directory that a user named, with its parents; one that is there already is fine.
+ *
+ * Level by level: Node's `recursive` never returns where a file system answers ENOENT although the parent is there, as
+ * /proc does.
+ * @throws ChaosError 'usage' | 'cannot-run-here'
+ */
+export function makeDirectory(path: string, mode?: number): void {
+  const missing: string[] = [];
+  for (let current = resolve(path); !isDirectory(current); current = dirname(current))
+    missing.unshift(current);
+  for (const level of missing) {
+    try {
+      mkdirSync(level, mode === undefined ? {} : { mode });
+    } catch (cause) {
+      // somebody else may have been faster
+      if (!isDirectory(level)) throw mkdirError(path, level, cause);
+    }
+  }
+}
+
+/** @throws ChaosError where something else stands in the way */
+function isDirectory(path: string): boolean {
+  try {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats !== undefined && !stats.isDirectory()) {
+      throw new ChaosError('usage', `${path} is a file, not a directory`);
+    }
+    return stats !== undefined;
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
+    throw cause instanceof ChaosError ? cause : mkdirError(path, path, cause);
+  }
+}
+
+function mkdirError(path: string, level: string, cause: unknown): ChaosError {
+  const { code = '?' } = cause as NodeJS.ErrnoException;
+  const where = resolve(path) === level ? '' : ` (${level})`;
+  const message = `cannot create the directory ${path}${where}: ${REASONS[code] ?? code}`;
+  const isBadName = code === 'ENAMETOOLONG' || code === 'ELOOP';
+  return new ChaosError(isBadName ? 'usage' : 'cannot-run-here', message, { cause });
+}
+
+const REASONS: Readonly<Record<string, string>> = {
+  EACCES: 'permission denied',
+  EPERM: 'operation not permitted',
+  EROFS: 'the file system is read-only',
+  ENOSPC: 'no space left',
+  EDQUOT: 'disk quota exceeded',
+  ENOENT: 'directories cannot be created at that location',
+  ENAMETOOLONG: 'the name is too long',
+  ELOOP: 'the path contains a symbolic link loop',
+};

@@ -1,0 +1,27 @@
+import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { resolveInRoot } from './resolve-in-root.ts';
+
+/**
+ * Where we see a path of a node; only if what is there is the node's own. Otherwise a change would reach other nodes,
+ * and on the host's kernel the host.
+ * @throws when it is not
+ */
+export function resolveNodePath(
+  node: { readonly name: string; readonly initPid: number | null },
+  path: string,
+): string {
+  if (node.initPid === null) throw new Error(`${node.name} has no separate file system`);
+  const resolved = resolveInRoot(`/proc/${node.initPid}/root`, path);
+  const hostDevice = statSync(nearestExistingDirectory(path)).dev;
+  if (statSync(nearestExistingDirectory(resolved)).dev === hostDevice) {
+    throw new Error(`${node.name}: ${path} belongs to the host, not to the node`);
+  }
+  return resolved;
+}
+
+function nearestExistingDirectory(path: string): string {
+  for (let current = path; ; current = dirname(current)) {
+    if (statSync(current, { throwIfNoEntry: false })?.isDirectory() === true) return current;
+  }
+}

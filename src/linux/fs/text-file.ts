@@ -1,0 +1,104 @@
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from './read-or-default.ts';
+import { decodeText } from './decode-text.ts';
+import { toFileError } from './file-error.ts';
+
+/** Of a file that people write: scenarios, labs, traces, settings. */
+export const MAX_TEXT_BYTES = 16 * 2 ** 20;
+
+export interface TextFileOptions {
+  /** what was looked for, for the error: 'the lab file' */
+  readonly what?: string;
+  readonly maxBytes?: number;
+}
+
+/** Standard input, or a pipe that a shell has opened for us: `<(command)`. Somebody writes into it. */
+const INHERITED_DESCRIPTOR = /^(?:\/dev\/stdin|\/dev\/fd\/\d+|\/proc\/self\/fd\/\d+)$/u;
+
+/**
+ * The text of a file that a user named, in whatever encoding it says. A directory, a device or a pipe that nobody feeds is
+ * refused, and never waited for.
+ * @param path `-` is standard input
+ * @throws ChaosError 'not-found' | 'invalid' | 'cannot-run-here'
+ */
+export function readTextFile(path: string, options: TextFileOptions = {}): string {
+  const { what, maxBytes = MAX_TEXT_BYTES } = options;
+  const name = [what, path].filter((part) => part !== undefined).join(' ');
+  try {
+    return decodeText(readBytes(path, name, maxBytes), path);
+  } catch (cause) {
+    throw (
+      toFileError(cause, { operation: 'read', path, ...(what !== undefined && { what }) }) ?? cause
+    );
+  }
+}
+
+/** The same; undefined where there is no such file. */
+export function readTextFileIfExists(
+  path: string,
+  options: TextFileOptions = {},
+): string | undefined {
+  return fileExists(path, options.what) ? readTextFile(path, options) : undefined;
+}
+
+function fileExists(path: string, what: string | undefined): boolean {
+  try {
+    return exists(path);
+  } catch (cause) {
+    throw (
+      toFileError(cause, { operation: 'read', path, ...(what !== undefined && { what }) }) ?? cause
+    );
+  }
+}
+
+/** It can be read once, and may be asked for again. */
+let standardInput: Uint8Array | undefined;
+
+function readBytes(path: string, name: string, maxBytes: number): Uint8Array {
+  if (path === '-') return (standardInput ??= readAll(0, name, maxBytes));
+  // to open a named pipe waits for its writer, unless it is told not to
+  const flags = INHERITED_DESCRIPTOR.test(path) ? constants.O_RDONLY : constants.O_NONBLOCK;
+  const file = openSync(path, flags);
+  try {
+    if (!INHERITED_DESCRIPTOR.test(path)) assertRegularFile(file, name);
+    return readAll(file, name, maxBytes);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function assertRegularFile(file: number, name: string): void {
+  const stats = fstatSync(file);
+  if (stats.isFile()) return;
+  const kind = stats.isDirectory()
+    ? 'a directory'
+    : stats.isFIFO()
+      ? 'a named pipe, not a regular file'
+      : 'a device, not a regular file';
+  throw new ChaosError('not-found', `${name} is ${kind}`);
+}
+
+function readAll(file: number, name: string, maxBytes: number): Uint8Array {
+  const chunks: Buffer[] = [];
+  for (let size = 0; size <= maxBytes; size += chunks.at(-1)?.length ?? 0) {
+    const chunk = Buffer.allocUnsafe(2 ** 16);
+    const bytes = readSome(file, chunk);
+    if (bytes === 0) return Buffer.concat(chunks);
+    chunks.push(chunk.subarray(0, bytes));
+  }
+  const limit = `${(maxBytes / 2 ** 20).toString()} MiB`;
+  throw new ChaosError('not-found', `${name} is larger than ${limit}`);
+}
+
+/** A terminal or a pipe that its owner has set to not waiting says EAGAIN while there is nothing yet. */
+function readSome(file: number, chunk: Buffer): number {
+  for (;;) {
+    try {
+      return readSync(file, chunk);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+import { align4, decodeAttributes, decodeCString } from './message.ts';
+
+const TYPE_MASK = 0x3fff;
+const NONE = Buffer.alloc(0);
+
+/** Typed access to netlink attributes in host byte order. A missing attribute reads as 0, '' or an empty set. */
+export class NetlinkAttributes {
+  readonly #all: ReadonlyMap<number, Buffer>;
+
+  constructor(body: Buffer, start = 0) {
+    this.#all = decodeAttributes(body, start);
+  }
+
+  has(type: number): boolean {
+    return this.#all.has(type);
+  }
+
+  bytes(type: number): Buffer {
+    return this.#all.get(type) ?? NONE;
+  }
+
+  /** An unsigned integer of 8, 16 or 32 bits. */
+  number(type: number): number {
+    const bytes = this.bytes(type);
+    return bytes.length === 0 ? 0 : bytes.readUIntLE(0, Math.min(4, bytes.length));
+  }
+
+  text(type: number): string {
+    return decodeCString(this.bytes(type));
+  }
+
+  nested(type: number): NetlinkAttributes {
+    return new NetlinkAttributes(this.bytes(type));
+  }
+}
+
+/** Every attribute of one type, for lists that repeat the type. */
+export function repeatedAttribute(
+  body: Buffer,
+  type: number,
+  start = 0,
+): readonly NetlinkAttributes[] {
+  const found: NetlinkAttributes[] = [];
+  for (let at = start; at + 4 <= body.length;) {
+    const size = body.readUInt16LE(at);
+    if (size < 4) break;
+    const isWanted = (body.readUInt16LE(at + 2) & TYPE_MASK) === type;
+    if (isWanted) found.push(new NetlinkAttributes(body.subarray(at + 4, at + size)));
+    at += align4(size);
+  }
+  return found;
+}

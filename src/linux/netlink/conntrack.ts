@@ -1,0 +1,149 @@
+import { subscribeToNetlinkGroups } from './events.ts';
+import { outgoingFlows } from '../packet/outgoing-flows.ts';
+import { NETLINK_FAMILY, NetlinkError, withNetlink } from './socket.ts';
+import {
+  attribute,
+  decodeAttributes,
+  type NetlinkMessage,
+  type NetlinkRequest,
+} from './message.ts';
+import { formatIpBytes } from '../rtnetlink/address.ts';
+
+/**
+ * Tracked connections of the network namespace that the thread is in: linux/netfilter/nfnetlink_conntrack.h. Numbers are in
+ * network order.
+ */
+
+/** with the subsystem, 1, in the high byte */
+const IPCTNL_MSG = { GET: 0x101, DELETE: 0x102, GET_STATS_CPU: 0x104 } as const;
+const NFNLGRP_CONNTRACK = { NEW: 1, UPDATE: 2, DESTROY: 3 } as const;
+const CTA = {
+  TUPLE_ORIG: 1,
+  TUPLE_REPLY: 2,
+  PROTOINFO: 4,
+  COUNTERS_ORIG: 9,
+  COUNTERS_REPLY: 10,
+  ZONE: 18,
+} as const;
+const CTA_TUPLE_IP = 1;
+const CTA_TUPLE_PROTO = 2;
+const CTA_PROTO = { NUM: 1, SRC_PORT: 2, DST_PORT: 3 } as const;
+const IPPROTO_UDP = 17;
+const NLA_F_NESTED = 0x8000;
+const CTA_IP = { V4_SRC: 1, V6_SRC: 3 } as const;
+const CTA_PROTOINFO_TCP = 1;
+const CTA_PROTOINFO_TCP_STATE = 1;
+const CTA_COUNTERS_PACKETS = 1;
+const CTA_STATS_INVALID = 4;
+/** struct nfgenmsg; all zero: every family */
+const HEADER_BYTES = 4;
+
+export interface ConnectionMessage {
+  /** its zone and original tuple, as bytes: the same in every node that tracks it */
+  readonly key: string;
+  /** the addresses that really speak, whatever NAT makes of them */
+  readonly client: string;
+  readonly server: string;
+  /** how the packets of the client and of the server look when they leave this node */
+  readonly flows: readonly [string, string];
+  /** enum tcp_conntrack; null: it is no TCP, or the message does not say */
+  readonly tcpState: number | null;
+  /** from the client and from the server; null: they are not counted, or the message does not say */
+  readonly packets: readonly [number, number] | null;
+  /** a packet caused the message, and no program */
+  readonly isByPacket: boolean;
+  readonly present: boolean;
+}
+
+export function subscribeToConnections(): number {
+  return subscribeToNetlinkGroups(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
+}
+
+/** The kernel removes the entries that have timed out as it lists the others. */
+export function listConnections(): readonly ConnectionMessage[] {
+  return dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), decodeConnection);
+}
+
+export function flushConnections(): void {
+  withNetlink((socket) => {
+    socket.request([buildRequest('flush tracked connections', IPCTNL_MSG.DELETE)]);
+  }, NETLINK_FAMILY.NETFILTER);
+}
+
+/** Deletes the UDP flows that NAT has redirected from another port to this one. */
+export function deleteRedirectedUdp(port: number): void {
+  const listed = dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), ({ body }) =>
+    Buffer.from(body),
+  );
+  for (const body of listed) {
+    const attributes = decodeAttributes(body, HEADER_BYTES);
+    const original = attributes.get(CTA.TUPLE_ORIG);
+    const originalPorts = childAttribute(original, CTA_TUPLE_PROTO);
+    const replyPorts = childAttribute(attributes.get(CTA.TUPLE_REPLY), CTA_TUPLE_PROTO);
+    const isRedirected =
+      childAttribute(originalPorts, CTA_PROTO.NUM)?.readUInt8(0) === IPPROTO_UDP &&
+      childAttribute(originalPorts, CTA_PROTO.DST_PORT)?.readUInt16BE(0) !== port &&
+      childAttribute(replyPorts, CTA_PROTO.SRC_PORT)?.readUInt16BE(0) === port;
+    if (original === undefined || !isRedirected) continue;
+    const tuple = attribute(CTA.TUPLE_ORIG | NLA_F_NESTED, original);
+    const deletion = {
+      ...buildRequest('delete a tracked connection', IPCTNL_MSG.DELETE),
+      body: Buffer.concat([body.subarray(0, HEADER_BYTES), tuple]),
+    };
+    try {
+      withNetlink((socket) => {
+        socket.request([deletion]);
+      }, NETLINK_FAMILY.NETFILTER);
+    } catch (error) {
+      // it has timed out since the dump
+      if (!(error instanceof NetlinkError) || error.code !== 'ENOENT') throw error;
+    }
+  }
+}
+
+/** Packets that fitted no connection and could begin none, since the namespace was made. */
+export function countInvalidPackets(): number {
+  const byCpu = dump(
+    buildRequest('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),
+    ({ body }) => decodeAttributes(body, HEADER_BYTES).get(CTA_STATS_INVALID)?.readUInt32BE(0) ?? 0,
+  );
+  return byCpu.reduce((sum, count) => sum + count, 0);
+}
+
+export function decodeConnection({ type, port, body }: NetlinkMessage): ConnectionMessage {
+  const attributes = decodeAttributes(body, HEADER_BYTES);
+  const original = attributes.get(CTA.TUPLE_ORIG);
+  const tcp = childAttribute(attributes.get(CTA.PROTOINFO), CTA_PROTOINFO_TCP);
+  const [sent, replied] = [CTA.COUNTERS_ORIG, CTA.COUNTERS_REPLY].map((counters) =>
+    childAttribute(attributes.get(counters), CTA_COUNTERS_PACKETS)?.readBigUInt64BE(0),
+  );
+  return {
+    key: [attributes.get(CTA.ZONE), original].map((part) => part?.toString('latin1')).join(),
+    client: sourceAddress(original),
+    server: sourceAddress(attributes.get(CTA.TUPLE_REPLY)),
+    flows: outgoingFlows(original, attributes.get(CTA.TUPLE_REPLY)),
+    tcpState: childAttribute(tcp, CTA_PROTOINFO_TCP_STATE)?.readUInt8(0) ?? null,
+    packets: sent === undefined ? null : [Number(sent), Number(replied)],
+    isByPacket: port === 0,
+    present: type !== IPCTNL_MSG.DELETE,
+  };
+}
+
+function sourceAddress(tuple: Buffer | undefined): string {
+  const addresses = childAttribute(tuple, CTA_TUPLE_IP);
+  const source =
+    childAttribute(addresses, CTA_IP.V6_SRC) ?? childAttribute(addresses, CTA_IP.V4_SRC);
+  return source === undefined ? '' : formatIpBytes(source);
+}
+
+function childAttribute(parent: Buffer | undefined, type: number): Buffer | undefined {
+  return parent && decodeAttributes(parent).get(type);
+}
+
+function buildRequest(about: string, type: number): NetlinkRequest {
+  return { about, type, flags: 0, body: Buffer.alloc(HEADER_BYTES) };
+}
+
+function dump<T>(dumpRequest: NetlinkRequest, read: (message: NetlinkMessage) => T): readonly T[] {
+  return withNetlink((socket) => socket.dump(dumpRequest, read), NETLINK_FAMILY.NETFILTER);
+}

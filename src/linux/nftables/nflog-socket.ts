@@ -1,0 +1,147 @@
+import type { TimestampConverter } from '../syscall/clock.ts';
+import { DatagramReceiver } from '../socket/datagram-receiver.ts';
+import { ERRNO, lastErrno, libc } from '../syscall/libc.ts';
+import {
+  attribute,
+  decodeAttributes,
+  decodeMessages,
+  type NetlinkRequest,
+} from '../netlink/message.ts';
+import { NETLINK_FAMILY, NetlinkSocket } from '../netlink/socket.ts';
+import { insertVlanTag } from '../packet/packet-capture.ts';
+import { setReceiveBuffer } from '../socket/socket-options.ts';
+
+/** Frames that rules of nftables hand out (`log group N`): linux/netfilter/nfnetlink_log.h. */
+
+const SUBSYS_ULOG = 4;
+const NFULNL_MSG = { PACKET: 0, CONFIG: 1 } as const;
+const NFULA_CFG = { CMD: 1, MODE: 2, QTHRESH: 5 } as const;
+const NFULA = {
+  TIMESTAMP: 3,
+  IFINDEX_INDEV: 4,
+  IFINDEX_OUTDEV: 5,
+  PAYLOAD: 9,
+  PREFIX: 10,
+  VLAN: 20,
+  L2HDR: 21,
+} as const;
+const NFULA_VLAN = { PROTO: 1, TCI: 2 } as const;
+const BIND = 1;
+const COPY_PACKET = 2;
+const BUFFER_BYTES = 4 << 20;
+const BATCH = 16;
+const MESSAGE_BYTES = 4096;
+
+/** A frame on its way out of an interface, or into one; `bytes`: from the Ethernet header on; who keeps them past the call makes a copy. */
+export interface LoggedFrame {
+  /** lab ns */
+  readonly tNs: number;
+  /** where it leaves, or comes in */
+  readonly ifindex: number;
+  /** what the rule says of it; '' for nothing */
+  readonly prefix: string;
+  readonly bytes: Buffer;
+}
+
+/** Hears one group of the network namespace that the thread is in when it is made. */
+export class NflogSocket {
+  readonly #socket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
+  readonly #clock: TimestampConverter;
+  readonly #receiver = new DatagramReceiver({
+    ...{ batch: BATCH, dataBytes: MESSAGE_BYTES, nameBytes: 0 },
+  });
+  readonly #timespec = Buffer.alloc(16);
+  #lost = 0;
+
+  /** @throws NetlinkError EBUSY when somebody else in there hears this group */
+  constructor(clock: TimestampConverter, group: number, copyBytes: number) {
+    this.#clock = clock;
+    const mode = Buffer.alloc(6);
+    mode.writeUInt32BE(copyBytes);
+    mode.writeUInt8(COPY_PACKET, 4);
+    // each frame at once
+    const threshold = Buffer.of(0, 0, 0, 1);
+    setReceiveBuffer(this.#socket.fd, BUFFER_BYTES);
+    this.#socket.request([
+      configRequest(group, [attribute(NFULA_CFG.CMD, Buffer.of(BIND))]),
+      configRequest(group, [
+        attribute(NFULA_CFG.MODE, mode),
+        attribute(NFULA_CFG.QTHRESH, threshold),
+      ]),
+    ]);
+  }
+
+  get fd(): number {
+    return this.#socket.fd;
+  }
+
+  /** Every frame that waits in the socket. `nowNs` is for kernels that don't say when it was (before 6.1). */
+  drain(nowNs: number, onFrame: (frame: LoggedFrame) => void): void {
+    for (;;) {
+      const count = this.#receiver.receive(this.fd);
+      if (count < 0 && lastErrno() === ERRNO.ENOBUFS) {
+        this.#lost++;
+        continue;
+      }
+      for (let k = 0; k < count; k++) this.#decodeDatagram(k, nowNs, onFrame);
+      if (count < BATCH) return;
+    }
+  }
+
+  #decodeDatagram(k: number, nowNs: number, onFrame: (frame: LoggedFrame) => void): void {
+    const start = this.#receiver.dataOffset(k);
+    const length = this.#receiver.length(k);
+    const datagram = this.#receiver.data.subarray(start, start + length);
+    for (const { type, body } of decodeMessages(datagram, length)) {
+      if (type !== ((SUBSYS_ULOG << 8) | NFULNL_MSG.PACKET)) continue;
+      const attributes = decodeAttributes(body, 4);
+      const payload = attributes.get(NFULA.PAYLOAD);
+      const out = attributes.get(NFULA.IFINDEX_OUTDEV);
+      const device = out ?? attributes.get(NFULA.IFINDEX_INDEV);
+      if (payload === undefined || device === undefined) continue;
+      const tNs = this.#toLabNs(attributes.get(NFULA.TIMESTAMP)) ?? nowNs;
+      // where it comes in, the Ethernet header is already taken off
+      const header = out === undefined ? attributes.get(NFULA.L2HDR) : undefined;
+      const frame = header === undefined ? payload : Buffer.concat([header, payload]);
+      const bytes = restoreVlanTag(frame, attributes.get(NFULA.VLAN));
+      const prefix = attributes.get(NFULA.PREFIX)?.toString('latin1').replace(/\0.*$/su, '') ?? '';
+      onFrame({ tNs, ifindex: device.readInt32BE(0), prefix, bytes });
+    }
+  }
+
+  /** Of two big-endian u64, s and us of CLOCK_REALTIME. */
+  #toLabNs(stamp: Buffer | undefined): number | undefined {
+    if (stamp === undefined) return undefined;
+    this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(0), 0);
+    this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(8) * 1000n, 8);
+    return this.#clock.toLabNs(this.#timespec, 0);
+  }
+
+  /** How often there was no room since the last call. */
+  takeLosses(): number {
+    const lost = this.#lost;
+    this.#lost = 0;
+    return lost;
+  }
+
+  close(): void {
+    libc.close(this.fd);
+  }
+}
+
+function restoreVlanTag(payload: Buffer, vlan: Buffer | undefined): Buffer {
+  const tag = vlan === undefined ? undefined : decodeAttributes(vlan);
+  const [protocol, tci] = [tag?.get(NFULA_VLAN.PROTO), tag?.get(NFULA_VLAN.TCI)];
+  if (protocol === undefined || tci === undefined) return payload;
+  return insertVlanTag(payload, protocol.readUInt16BE(0), tci.readUInt16BE(0));
+}
+
+function configRequest(group: number, attributes: readonly Buffer[]): NetlinkRequest {
+  const header = Buffer.of(0, 0, group >> 8, group & 0xff);
+  return {
+    about: `subscribe to log group ${String(group)}`,
+    type: (SUBSYS_ULOG << 8) | NFULNL_MSG.CONFIG,
+    flags: 0,
+    body: Buffer.concat([header, ...attributes]),
+  };
+}

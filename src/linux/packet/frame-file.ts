@@ -1,0 +1,155 @@
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { ChaosError } from '../../errors/chaos-error.ts';
+
+/** In a run directory. A run keeps its frames if this is there, empty, when it starts. */
+export const FRAMES_FILE = 'frames.bin';
+
+/** What is beyond it is counted, and not kept. */
+export const MAX_FRAMES_BYTES = 4 * 2 ** 30;
+
+/**
+ * Frames of many wires in one file: 16 bytes each before the frame itself. Little-endian. The embedded kernel writes the same
+ * (patch 0017).
+ *
+ *   i64  ns      u32  bytes that follow      u16  number of the wire      u16  flags
+ */
+const HEADER_BYTES = 16;
+const FLAG = { BACKWARD: 1, LEAVES: 2, LOST: 4, END: 8 } as const;
+const CHUNK_BYTES = 4 * 2 ** 20;
+
+export interface StoredFrame {
+  readonly tNs: number;
+  /** 1 is the first link of the lab */
+  readonly wire: number;
+  readonly direction: 'a>b' | 'b>a';
+  /** at the far end, after all faults; otherwise it enters */
+  readonly leaves: boolean;
+  /** from the Ethernet header on; who keeps it past the call makes a copy */
+  readonly bytes: Uint8Array;
+}
+
+export type FrameFileRecord =
+  | ({ readonly type: 'frame' } & StoredFrame)
+  /** a file without it was cut short */
+  | { readonly type: 'end'; readonly tNs: number }
+  /** so many frames were not kept, between the one before and this moment */
+  | { readonly type: 'lost'; readonly tNs: number; readonly frames: number };
+
+export class FrameFileWriter {
+  readonly #file: number;
+  readonly #maxBytes: number;
+  readonly #chunk = Buffer.alloc(CHUNK_BYTES);
+  #length = 0;
+  #written = 0;
+  #omitted = 0;
+
+  constructor(path: string, maxBytes: number) {
+    this.#file = openSync(path, 'w', 0o600);
+    this.#maxBytes = maxBytes;
+  }
+
+  lost(tNs: number, frames: number): void {
+    const count = Buffer.alloc(4);
+    count.writeUInt32LE(frames);
+    this.#add(tNs, 0, FLAG.LOST, count);
+  }
+
+  /** Beyond the limit frames are only counted. */
+  frame({ tNs, wire, direction, leaves, bytes }: StoredFrame): void {
+    const endBytes = this.#written + this.#length + bytes.length + HEADER_BYTES;
+    if (this.#omitted > 0 || endBytes > this.#maxBytes) {
+      this.#omitted += 1;
+      return;
+    }
+    const flags = (direction === 'b>a' ? FLAG.BACKWARD : 0) + (leaves ? FLAG.LEAVES : 0);
+    this.#add(tNs, wire, flags, bytes);
+  }
+
+  #add(tNs: number, wire: number, flags: number, bytes: Uint8Array): void {
+    if (this.#length + HEADER_BYTES + bytes.length > CHUNK_BYTES) this.#flush();
+    const at = this.#length;
+    this.#chunk.writeBigInt64LE(BigInt(Math.round(tNs)), at);
+    this.#chunk.writeUInt32LE(bytes.length, at + 8);
+    this.#chunk.writeUInt16LE(wire, at + 12);
+    this.#chunk.writeUInt16LE(flags, at + 14);
+    this.#chunk.set(bytes, at + HEADER_BYTES);
+    this.#length = at + HEADER_BYTES + bytes.length;
+  }
+
+  #flush(): void {
+    for (let at = 0; at < this.#length;) {
+      at += writeSync(this.#file, this.#chunk, at, this.#length - at);
+    }
+    this.#written += this.#length;
+    this.#length = 0;
+  }
+
+  close(tNs: number): void {
+    if (this.#omitted > 0) this.lost(tNs, this.#omitted);
+    this.#add(tNs, 0, FLAG.END, Buffer.alloc(0));
+    this.#flush();
+    closeSync(this.#file);
+  }
+}
+
+/**
+ * All records of such a file, in the order in which they were written.
+ * @throws ChaosError 'invalid'
+ */
+export function* readFrameFile(path: string): Generator<FrameFileRecord> {
+  const file = openSync(path, 'r');
+  try {
+    const chunk = Buffer.alloc(CHUNK_BYTES);
+    let length = 0;
+    for (;;) {
+      const read = readSync(file, chunk, length, chunk.length - length, null);
+      length += read;
+      let at = 0;
+      while (at + HEADER_BYTES <= length) {
+        if (!isValidHeader(chunk, at)) {
+          throw new ChaosError(
+            'invalid',
+            `${path} is corrupt: it contains an invalid packet record`,
+            {
+              hint: 'if the run used the warp clock, delete this file and chaos repeats the run to capture its packets',
+            },
+          );
+        }
+        const next = at + HEADER_BYTES + chunk.readUInt32LE(at + 8);
+        if (next > length) break;
+        yield decodeRecord(chunk, at, next);
+        at = next;
+      }
+      if (read === 0) return;
+      chunk.copyWithin(0, at, length);
+      length -= at;
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+function isValidHeader(chunk: Buffer, at: number): boolean {
+  const bytes = chunk.readUInt32LE(at + 8);
+  const flags = chunk.readUInt16LE(at + 14);
+  if (flags === FLAG.END) return bytes === 0;
+  if (flags === FLAG.LOST) return bytes === 4;
+  return flags <= FLAG.BACKWARD + FLAG.LEAVES && bytes > 0 && bytes < CHUNK_BYTES - HEADER_BYTES;
+}
+
+function decodeRecord(chunk: Buffer, at: number, next: number): FrameFileRecord {
+  const tNs = chunk.readInt32LE(at + 4) * 2 ** 32 + chunk.readUInt32LE(at);
+  const wire = chunk.readUInt16LE(at + 12);
+  const flags = chunk.readUInt16LE(at + 14);
+  const bytes = chunk.subarray(at + HEADER_BYTES, next);
+  if (flags === FLAG.END) return { type: 'end', tNs };
+  if (flags === FLAG.LOST) return { type: 'lost', tNs, frames: bytes.readUInt32LE(0) };
+  return {
+    type: 'frame',
+    tNs,
+    wire,
+    bytes,
+    direction: (flags & FLAG.BACKWARD) === 0 ? 'a>b' : 'b>a',
+    leaves: (flags & FLAG.LEAVES) !== 0,
+  };
+}

@@ -1,0 +1,128 @@
+import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, type BpfStep } from './classic-bpf.ts';
+import type { TimestampConverter } from '../syscall/clock.ts';
+import { DatagramReceiver } from '../socket/datagram-receiver.ts';
+import { libc, SystemCallError } from '../syscall/libc.ts';
+import {
+  SOCKADDR_LL_BYTES,
+  openCaptureSocket,
+  PACKET_OUTGOING,
+  takeSocketDrops,
+} from './packet-capture.ts';
+import { SO, SOL, setSocketOption } from '../socket/socket-options.ts';
+
+const BATCH = 64;
+/** enough to tell two frames apart: headers, and the number in a probe's packet */
+const KEY_BYTES = 128;
+const BUFFER_BYTES = 8 << 20;
+/** nothing is truncated: the clone shares the frame's memory */
+const WHOLE_FRAME = 0xffff;
+/** a jump of the filter goes no further than 255 steps */
+const MAX_INTERFACES = 200;
+
+/** The frames that a tap hears, by the indexes of interfaces. */
+export interface TappedInterfaces {
+  /** those that come in here */
+  readonly entering: readonly number[];
+  /** those that go out here, after its queueing tree */
+  readonly leaving: readonly number[];
+}
+
+export interface TappedFrame {
+  readonly tNs: number;
+  readonly ifindex: number;
+  readonly isOutgoing: boolean;
+  /** as it is on the wire, without FCS */
+  readonly bytes: number;
+  readonly mark: number;
+  /** its first bytes as text */
+  readonly key: string;
+}
+
+/**
+ * A packet socket that is told whom to listen to, and wakes nobody: frames wait in it until they are asked for. What it
+ * hears passes as if it were not there.
+ */
+export class FrameTap {
+  readonly #fd: number;
+  readonly #clock: TimestampConverter;
+  readonly #receiver = new DatagramReceiver({
+    ...{ batch: BATCH, dataBytes: KEY_BYTES, nameBytes: SOCKADDR_LL_BYTES, wholeLength: true },
+  });
+  /** does the kernel say the mark of a frame? */
+  readonly #hasMarks: boolean;
+
+  constructor(clock: TimestampConverter) {
+    this.#clock = clock;
+    this.#fd = openCaptureSocket([{ code: BPF.RETURN, k: 0 }], BUFFER_BYTES);
+    this.#hasMarks = tryEnableMarks(this.#fd);
+  }
+
+  /** The most interfaces that `listen` takes, entering and leaving together. */
+  static readonly maxInterfaces: number = MAX_INTERFACES;
+
+  /** From now on to these, and to no others. */
+  listen(interfaces: TappedInterfaces): void {
+    attachFilter(this.#fd, assembleBpf(buildFilter(interfaces)));
+  }
+
+  /** Everything that was heard. Marks are 0 where the kernel does not say them. */
+  take(onFrame: (frame: TappedFrame) => void): void {
+    const receiver = this.#receiver;
+    const { data, names, control } = receiver;
+    for (;;) {
+      const count = receiver.receive(this.#fd);
+      for (let k = 0; k < count; k++) {
+        const name = receiver.nameOffset(k);
+        const start = receiver.dataOffset(k);
+        const bytes = receiver.length(k);
+        const mark = this.#hasMarks ? receiver.controlOffset(k, SOL.SOCKET, SO.MARK) : -1;
+        onFrame({
+          tNs: this.#clock.toLabNs(control, receiver.timestampOffset(k)),
+          ifindex: names.readInt32LE(name + 4),
+          isOutgoing: names.readUInt8(name + 10) === PACKET_OUTGOING,
+          bytes,
+          mark: mark < 0 ? 0 : control.readUInt32LE(mark),
+          key: `${String(bytes)} ${data.toString('latin1', start, start + Math.min(bytes, KEY_BYTES))}`,
+        });
+      }
+      if (count < BATCH) return;
+    }
+  }
+
+  /** Frames that there was no room for since the last call. */
+  takeDrops(): number {
+    return takeSocketDrops(this.#fd);
+  }
+
+  close(): void {
+    libc.close(this.#fd);
+  }
+}
+
+function tryEnableMarks(fd: number): boolean {
+  try {
+    setSocketOption(fd, SO.RCVMARK, 1);
+    return true;
+  } catch (error) {
+    if (!(error instanceof SystemCallError)) throw error;
+    return false;
+  }
+}
+
+function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[] {
+  const matchAny = (indexes: readonly number[]): readonly BpfStep[] =>
+    indexes.map((k) => ({ code: BPF.JUMP_EQUAL, k, yes: 'take', no: '' }));
+  return [
+    { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.PACKET_TYPE },
+    { code: BPF.JUMP_EQUAL, k: PACKET_OUTGOING, yes: 'leaving', no: '' },
+    { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.INTERFACE },
+    ...matchAny(entering),
+    { code: BPF.RETURN, k: 0 },
+    { label: 'leaving' },
+    { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.INTERFACE },
+    ...matchAny(leaving),
+    { code: BPF.RETURN, k: 0 },
+    { label: 'take' },
+    { code: BPF.RETURN, k: WHOLE_FRAME },
+  ];
+}

@@ -1,0 +1,140 @@
+import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, type BpfStep } from './classic-bpf.ts';
+import { DatagramReceiver } from '../socket/datagram-receiver.ts';
+import { libc } from '../syscall/libc.ts';
+import { decodeAttributes } from '../netlink/message.ts';
+import { SOCKADDR_LL_BYTES, PACKET_OUTGOING, takeSocketDrops } from './packet-capture.ts';
+import { AF, setReceiveBuffer, SOCK } from '../socket/socket-options.ts';
+
+/** A flow is the source address, destination address, source port and destination port of a packet, as bytes in a string. */
+
+const ETHERTYPE = { ALL: 3, IPV4: 0x0800, IPV6: 0x86dd, MPLS: 0x8847 } as const;
+/** SKF_AD_PROTOCOL, linux/filter.h */
+const SKF_AD_PROTOCOL = 0xfffff000;
+const IP_PROTOCOL = { TCP: 6, UDP: 17 } as const;
+/** IP in IP, IPv6 in IP, a routing header, ESP and AH. The kernel can add them without a tunnel interface. */
+const ENCAPSULATIONS = [4, 41, 43, 50, 51];
+const IPSEC_NAT_PORT = 4500;
+const TCP_RST = 0x04;
+/** The longest IPv4 header, and a TCP header up to its flags. */
+const SNAP_BYTES = 74;
+const BATCH = 128;
+const BUFFER_BYTES = 2 ** 21;
+
+const load = (code: number, k: number): BpfStep => ({ code, k });
+const jumpIf = (k: number, yes: string, no = ''): BpfStep => ({ code: BPF.JUMP_EQUAL, k, yes, no });
+
+/** Outgoing TCP, and outgoing packets that may hide it. Offsets are from the IP header, and X is its usual length. */
+const FILTER: readonly BpfStep[] = [
+  load(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
+  jumpIf(PACKET_OUTGOING, '', 'leave'),
+  load(BPF.LOAD_WORD, SKF_AD_PROTOCOL),
+  jumpIf(ETHERTYPE.MPLS, 'take'),
+  jumpIf(ETHERTYPE.IPV6, 'ipv6'),
+  jumpIf(ETHERTYPE.IPV4, '', 'leave'),
+  load(BPF.SET_INDEX, 20),
+  load(BPF.LOAD_BYTE, 9),
+  jumpIf(0, 'protocol', 'protocol'),
+  { label: 'ipv6' },
+  load(BPF.SET_INDEX, 40),
+  load(BPF.LOAD_BYTE, 6),
+  { label: 'protocol' },
+  ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'take')),
+  jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
+  load(BPF.LOAD_HALF_INDEXED, 0),
+  jumpIf(IPSEC_NAT_PORT, 'take'),
+  { label: 'leave' },
+  load(BPF.RETURN, 0),
+  { label: 'take' },
+  load(BPF.RETURN, SNAP_BYTES),
+];
+
+/** Watches the TCP packets that leave the network namespace it was made in, after all filter rules and NAT. */
+export class OutgoingFlowMonitor {
+  readonly #fd = libc.socket(AF.PACKET, SOCK.DGRAM | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
+  readonly #receiver = new DatagramReceiver({
+    batch: BATCH,
+    dataBytes: SNAP_BYTES,
+    nameBytes: SOCKADDR_LL_BYTES,
+  });
+
+  constructor() {
+    attachFilter(this.#fd, assembleBpf(FILTER));
+    setReceiveBuffer(this.#fd, BUFFER_BYTES);
+    const address = Buffer.alloc(SOCKADDR_LL_BYTES);
+    address.writeUInt16LE(AF.PACKET, 0);
+    address.writeUInt16BE(ETHERTYPE.ALL, 2);
+    libc.bind(this.#fd, address, SOCKADDR_LL_BYTES);
+  }
+
+  /** The flows since the last call, without resets. `isComplete` is false if packets were dropped or encapsulated. */
+  read(): { readonly flows: ReadonlySet<string>; readonly isComplete: boolean } {
+    const receiver = this.#receiver;
+    const flows = new Set<string>();
+    let isComplete = true;
+    for (let count = BATCH; count === BATCH;) {
+      count = receiver.receive(this.#fd);
+      for (let k = 0; k < count; k++) {
+        const start = receiver.dataOffset(k);
+        const packet = receiver.data.subarray(start, start + receiver.length(k));
+        const segment = decodeSegment(
+          receiver.names.readUInt16BE(receiver.nameOffset(k) + 2),
+          packet,
+        );
+        if (segment === undefined) isComplete = false;
+        else if (!segment.isReset) flows.add(segment.flow);
+      }
+    }
+    return { flows, isComplete: takeSocketDrops(this.#fd) === 0 && isComplete };
+  }
+
+  close(): void {
+    libc.close(this.#fd);
+  }
+}
+
+/** Undefined for a packet that does not show a TCP header. */
+function decodeSegment(
+  ethertype: number,
+  packet: Buffer,
+): { readonly flow: string; readonly isReset: boolean } | undefined {
+  if (ethertype === ETHERTYPE.MPLS) return undefined;
+  const { protocol, from, to, tcp } =
+    ethertype === ETHERTYPE.IPV4
+      ? { protocol: packet[9], from: 12, to: 20, tcp: 4 * ((packet[0] ?? 0) & 0x0f) }
+      : { protocol: packet[6], from: 8, to: 40, tcp: 40 };
+  const flags = packet[tcp + 13];
+  if (protocol !== IP_PROTOCOL.TCP || flags === undefined) return undefined;
+  return {
+    flow: packet.toString('latin1', from, to) + packet.toString('latin1', tcp, tcp + 4),
+    isReset: (flags & TCP_RST) !== 0,
+  };
+}
+
+/** linux/netfilter/nfnetlink_conntrack.h */
+const CTA_TUPLE = { IP: 1, PROTO: 2 } as const;
+const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
+const CTA_PROTO = { SRC_PORT: 2, DST_PORT: 3 } as const;
+
+/** The flows of a tracked connection as they leave the node: the client's, then the server's. */
+export function outgoingFlows(
+  original: Buffer | undefined,
+  reply: Buffer | undefined,
+): readonly [string, string] {
+  // NAT turns a packet into the inverse of the tuple of the other direction
+  return [inverseFlow(reply), inverseFlow(original)];
+}
+
+function inverseFlow(tuple: Buffer | undefined): string {
+  const none = Buffer.alloc(0);
+  const parts = decodeAttributes(tuple ?? none);
+  const ip = decodeAttributes(parts.get(CTA_TUPLE.IP) ?? none);
+  const ports = decodeAttributes(parts.get(CTA_TUPLE.PROTO) ?? none);
+  return [
+    ip.get(CTA_IP.V4_DST) ?? ip.get(CTA_IP.V6_DST),
+    ip.get(CTA_IP.V4_SRC) ?? ip.get(CTA_IP.V6_SRC),
+    ports.get(CTA_PROTO.DST_PORT),
+    ports.get(CTA_PROTO.SRC_PORT),
+  ]
+    .map((part) => part?.toString('latin1'))
+    .join('');
+}

@@ -1,0 +1,222 @@
+import { BPF, assembleBpf, attachFilter, type BpfStep } from './classic-bpf.ts';
+import type { TimestampConverter } from '../syscall/clock.ts';
+import { DatagramReceiver } from '../socket/datagram-receiver.ts';
+import { libc } from '../syscall/libc.ts';
+import { AF, SO, SOCK, SOL, setReceiveBuffer, setSocketOption } from '../socket/socket-options.ts';
+
+const PACKET_STATISTICS = 6;
+const PACKET_AUXDATA = 8;
+/** of the embedded kernel: patch 0017 */
+const PACKET_TO_HOST = 0x6368;
+/** struct tpacket_auxdata, linux/if_packet.h: a VLAN tag that the kernel has taken out of the frame */
+const AUXDATA = { status: 0, vlanTci: 16, vlanTpid: 18 } as const;
+const TP_STATUS_VLAN_VALID = 1 << 4;
+export const PACKET_OUTGOING = 4;
+/** struct sockaddr_ll, packet(7) */
+export const SOCKADDR_LL_BYTES = 20;
+const BATCH = 64;
+
+/** at most this much of a frame is kept */
+export const SNAP_BYTES = 256;
+/** longer than what a card that cuts it up is given at once */
+export const WHOLE_FRAME_BYTES = 2 ** 17;
+
+const ETHERTYPE = { IPV4: 0x0800, ARP: 0x0806, IPV6: 0x86dd, VLAN: 0x8100, QINQ: 0x88a8 } as const;
+/** VRRP (RFC 9568), which keepalived can put behind an authentication header; OSPF (RFC 2328); UDP for BFD (RFC 5881, port 3784) */
+const IP_PROTOCOL = { ICMP: 1, TCP: 6, UDP: 17, AH: 51, OSPF: 89, VRRP: 112 } as const;
+const BFD_PORT = 3784;
+/** version 4, a header of 20 bytes */
+const PLAIN_IPV4 = 0x45;
+/** of a later fragment: it has no ports */
+const FRAGMENT_OFFSET = 0x1fff;
+
+const load = (code: number, k: number): BpfStep => ({ code, k });
+const jumpIf = (k: number, enabled: string, no = ''): BpfStep => ({
+  code: BPF.JUMP_EQUAL,
+  k,
+  yes: enabled,
+  no,
+});
+const jump = (label: string): BpfStep => jumpIf(0, label, label);
+
+/**
+ * Frames of control protocols: BPDUs (by destination), ARP, VRRP, OSPF, BFD; with up to two VLAN tags beside the one that
+ * the kernel has taken out. Offsets are from the Ethernet header, X is the length of the tags.
+ */
+export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
+  load(BPF.LOAD_HALF, 12),
+  jumpIf(ETHERTYPE.IPV4, '', 'maybe tagged'),
+  // nearly all that passes is what users send, and the filter sees each frame on every wire: a short way for them
+  load(BPF.LOAD_BYTE, 23),
+  jumpIf(IP_PROTOCOL.ICMP, 'leave'),
+  jumpIf(IP_PROTOCOL.TCP, 'leave'),
+  jumpIf(IP_PROTOCOL.UDP, '', 'untagged'),
+  load(BPF.LOAD_BYTE, 14),
+  jumpIf(PLAIN_IPV4, '', 'untagged'),
+  load(BPF.LOAD_HALF, 20),
+  { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'leave' },
+  load(BPF.LOAD_HALF, 36),
+  jumpIf(BFD_PORT, 'take', 'leave'),
+  { label: 'maybe tagged' },
+  jumpIf(ETHERTYPE.VLAN, 'tagged'),
+  jumpIf(ETHERTYPE.QINQ, 'tagged'),
+  { label: 'untagged' },
+  load(BPF.SET_INDEX, 0),
+  jump('type'),
+  { label: 'tagged' },
+  load(BPF.LOAD_HALF, 16),
+  jumpIf(ETHERTYPE.VLAN, 'tagged twice'),
+  jumpIf(ETHERTYPE.QINQ, 'tagged twice'),
+  load(BPF.SET_INDEX, 4),
+  jump('type'),
+  { label: 'tagged twice' },
+  load(BPF.SET_INDEX, 8),
+  { label: 'type' },
+  load(BPF.LOAD_HALF_INDEXED, 12),
+  jumpIf(ETHERTYPE.IPV4, 'ipv4'),
+  jumpIf(ETHERTYPE.ARP, 'take'),
+  jumpIf(ETHERTYPE.IPV6, 'ipv6'),
+  load(BPF.LOAD_WORD, 0),
+  jumpIf(0x0180c200, '', 'leave'),
+  load(BPF.LOAD_HALF, 4),
+  jumpIf(0, 'take', 'leave'),
+  { label: 'ipv4' },
+  load(BPF.LOAD_BYTE_INDEXED, 23),
+  jumpIf(IP_PROTOCOL.VRRP, 'take'),
+  jumpIf(IP_PROTOCOL.OSPF, 'take'),
+  jumpIf(IP_PROTOCOL.AH, 'take'),
+  jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
+  load(BPF.LOAD_HALF_INDEXED, 20),
+  { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'leave' },
+  // the length of the IPv4 header as well
+  load(BPF.LOAD_BYTE_INDEXED, 14),
+  load(BPF.AND, 0x0f),
+  load(BPF.SHIFT_LEFT, 2),
+  load(BPF.ADD_INDEX, 0),
+  load(BPF.MOVE_TO_INDEX, 0),
+  load(BPF.LOAD_HALF_INDEXED, 16),
+  jumpIf(BFD_PORT, 'take', 'leave'),
+  { label: 'ipv6' },
+  load(BPF.LOAD_BYTE_INDEXED, 20),
+  jumpIf(IP_PROTOCOL.VRRP, 'take'),
+  jumpIf(IP_PROTOCOL.OSPF, 'take'),
+  jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
+  load(BPF.LOAD_HALF_INDEXED, 56),
+  jumpIf(BFD_PORT, 'take', 'leave'),
+  { label: 'leave' },
+  load(BPF.RETURN, 0),
+  { label: 'take' },
+  load(BPF.RETURN, SNAP_BYTES),
+];
+
+/** A frame on one interface. */
+export interface InterfaceFrame {
+  readonly tNs: number;
+  readonly ifindex: number;
+  /** sent by this machine on that interface (after its queue), rather than received there (before any rule) */
+  readonly outgoing: boolean;
+  /** as it is on the wire, VLAN tags included; who keeps it past the call makes a copy */
+  readonly bytes: Uint8Array;
+}
+
+/** One packet socket on all interfaces of the namespace that the thread is in, with the kernel's time stamps. */
+export class PacketCapture {
+  readonly fd: number;
+  readonly #clock: TimestampConverter;
+  readonly #receiver: DatagramReceiver;
+
+  constructor(
+    clock: TimestampConverter,
+    filter: readonly BpfStep[],
+    bufferBytes: number,
+    snapBytes: number = SNAP_BYTES,
+  ) {
+    this.#clock = clock;
+    const sizes = { batch: BATCH, dataBytes: snapBytes, nameBytes: SOCKADDR_LL_BYTES };
+    this.#receiver = new DatagramReceiver(sizes);
+    this.fd = openCaptureSocket(filter, bufferBytes);
+    const enabled = Buffer.alloc(4);
+    enabled.writeInt32LE(1);
+    libc.setsockopt(this.fd, SOL.PACKET, PACKET_AUXDATA, enabled, enabled.length);
+  }
+
+  /** The embedded kernel writes all frames of wires, whatever the filter says, to a file of the host if it was given one. */
+  exportToHost(originNs: number, maxBytes: number): void {
+    const request = Buffer.alloc(16);
+    request.writeBigInt64LE(BigInt(originNs), 0);
+    request.writeBigUInt64LE(BigInt(maxBytes), 8);
+    libc.setsockopt(this.fd, SOL.PACKET, PACKET_TO_HOST, request, request.length);
+  }
+
+  /** Every frame that waits in the socket. */
+  drain(onFrame: (frame: InterfaceFrame) => void): void {
+    const { data, names, control } = this.#receiver;
+    for (;;) {
+      const count = this.#receiver.receive(this.fd);
+      for (let k = 0; k < count; k++) {
+        const name = this.#receiver.nameOffset(k);
+        const start = this.#receiver.dataOffset(k);
+        onFrame({
+          tNs: this.#clock.toLabNs(control, this.#receiver.timestampOffset(k)),
+          ifindex: names.readInt32LE(name + 4),
+          outgoing: names.readUInt8(name + 10) === PACKET_OUTGOING,
+          bytes: this.#restoreVlanTag(k, data.subarray(start, start + this.#receiver.length(k))),
+        });
+      }
+      if (count < BATCH) return;
+    }
+  }
+
+  #restoreVlanTag(k: number, frame: Uint8Array): Uint8Array {
+    const { control } = this.#receiver;
+    const at = this.#receiver.controlOffset(k, SOL.PACKET, PACKET_AUXDATA);
+    const isTagged =
+      at >= 0 && (control.readUInt32LE(at + AUXDATA.status) & TP_STATUS_VLAN_VALID) !== 0;
+    if (!isTagged) return frame;
+    const tci = control.readUInt16LE(at + AUXDATA.vlanTci);
+    return insertVlanTag(frame, control.readUInt16LE(at + AUXDATA.vlanTpid), tci);
+  }
+
+  /** Frames that the socket had no room for since the last call. */
+  takeDrops(): number {
+    return takeSocketDrops(this.fd);
+  }
+
+  close(): void {
+    libc.close(this.fd);
+  }
+}
+
+/** A copy of a frame with the tag that the kernel keeps beside it, behind the addresses. */
+export function insertVlanTag(frame: Uint8Array, protocol: number, tci: number): Buffer {
+  const tagged = Buffer.alloc(frame.length + 4);
+  tagged.set(frame.subarray(0, 12));
+  tagged.writeUInt16BE(protocol, 12);
+  tagged.writeUInt16BE(tci, 14);
+  tagged.set(frame.subarray(12), 16);
+  return tagged;
+}
+
+/** A packet socket on all interfaces that receives, stamped, what the filter returns non-zero for. */
+export function openCaptureSocket(filter: readonly BpfStep[], bufferBytes: number): number {
+  // protocol 0 receives nothing until bind: no frame can come in before the filter stands
+  const fd = libc.socket(AF.PACKET, SOCK.RAW | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
+  attachFilter(fd, assembleBpf(filter));
+  setReceiveBuffer(fd, bufferBytes);
+  setSocketOption(fd, SO.TIMESTAMPNS, 1);
+  const address = Buffer.alloc(SOCKADDR_LL_BYTES);
+  address.writeUInt16LE(AF.PACKET, 0);
+  address.writeUInt16BE(3, 2); // ETH_P_ALL
+  libc.bind(fd, address, SOCKADDR_LL_BYTES);
+  return fd;
+}
+
+const statistics = Buffer.alloc(8);
+const statisticsLength = Buffer.alloc(4);
+
+/** Frames that a packet socket had no room for since the last call. */
+export function takeSocketDrops(fd: number): number {
+  statisticsLength.writeUInt32LE(8);
+  libc.getsockopt(fd, SOL.PACKET, PACKET_STATISTICS, statistics, statisticsLength);
+  return statistics.readUInt32LE(4);
+}

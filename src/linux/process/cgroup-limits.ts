@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { readOrDefault } from '../fs/read-or-default.ts';
+
+/** What control groups can limit, by the names of its controller. */
+export type CgroupController = 'memory' | 'pids';
+
+/** Names of files, cgroups(7): what is used, what may be, and what of the memory is only kept for later. */
+const FILES = {
+  memory: [
+    { used: 'memory.usage_in_bytes', most: 'memory.limit_in_bytes', spare: 'total_inactive_file' },
+    { used: 'memory.current', most: 'memory.max', spare: 'inactive_file' },
+  ],
+  pids: [{ used: 'pids.current', most: 'pids.max', spare: undefined }],
+} as const;
+
+/** What the control groups of this process still give it, in bytes or processes; Infinity: none of them has a limit. */
+export function remainingCgroupCapacity(controller: CgroupController): number {
+  const groups = readTrimmed('/proc/self/cgroup');
+  const mounts = readTrimmed('/proc/self/mountinfo');
+  return Math.min(
+    ...cgroupAncestry(controller, groups, mounts).map((at) => remainingInCgroup(controller, at)),
+  );
+}
+
+function remainingInCgroup(controller: CgroupController, directory: string): number {
+  const remaining = FILES[controller].map(({ used, most, spare }) => {
+    const limit = Number(readTrimmed(join(directory, most)) || NaN);
+    // 'max', or another version's name
+    if (Number.isNaN(limit)) return Infinity;
+    const reclaimable = new RegExp(`^${String(spare)} (\\d+)$`, 'm').exec(
+      readTrimmed(join(directory, 'memory.stat')),
+    );
+    return limit - Number(readTrimmed(join(directory, used))) + Number(reclaimable?.[1] ?? 0);
+  });
+  return Math.max(0, Math.min(...remaining));
+}
+
+/**
+ * Directories of the group that a process is in and of those above it, as far as they are mounted.
+ * @param groups its /proc/PID/cgroup
+ * @param mounts its /proc/PID/mountinfo
+ */
+export function cgroupAncestry(
+  controller: CgroupController,
+  groups: string,
+  mounts: string,
+): readonly string[] {
+  const mounted = mounts.split('\n').map((line) => {
+    const [mountFields = '', fileSystemFields = ''] = line.split(' - ');
+    const [, , , root = '', at = ''] = mountFields.split(' ');
+    const [type = '', , options = ''] = fileSystemFields.split(' ');
+    return { root, at, type, controllers: options.split(',') };
+  });
+  const v1Mount = mounted.find((each) => {
+    return each.type === 'cgroup' && each.controllers.includes(controller);
+  });
+  const mount = v1Mount ?? mounted.find((each) => each.type === 'cgroup2');
+  if (mount === undefined) return [];
+  const group = groups
+    .split('\n')
+    .map((line) => /^\d+:([^:]*):(.*)$/.exec(line))
+    .find((found) =>
+      v1Mount === undefined ? found?.[1] === '' : found?.[1]?.split(',').includes(controller),
+    );
+  const path = group?.[2] ?? mount.root;
+  const below = relative(mount.root, path);
+  // of a group that is not below what is mounted nothing can be seen
+  const isVisible = below !== '' && ![path, below].some((each) => /^\/?\.\./.test(each));
+  const names = isVisible ? below.split('/') : [];
+  return [mount.at, ...names.map((_, k) => join(mount.at, ...names.slice(0, k + 1)))];
+}
+
+function readTrimmed(path: string): string {
+  return readOrDefault('', () => readFileSync(path, 'utf8').trim());
+}

@@ -1,0 +1,72 @@
+import { crashSignal, type ExitStatus } from '../../errors/exit-status.ts';
+import {
+  descendants,
+  lastPid,
+  processesBetween,
+  sendSignal,
+  type ProcessInfo,
+} from './processes.ts';
+
+/** A process tree that still grows after this many rounds of SIGSTOP is killed as it is. */
+const MAX_ROUNDS = 20;
+
+interface KillMark {
+  readonly startTicks: string;
+  readonly untilMs: number;
+  readonly mayCrash: boolean;
+}
+
+/** The processes that chaos has killed, by pid. */
+const killed = new Map<number, KillMark>();
+
+type ProcessId = Pick<ProcessInfo, 'pid' | 'startTicks'>;
+
+/**
+ * Records that chaos ends these processes deliberately, so their exit is not reported as a crash.
+ * @param signal the signal that chaos sends
+ * @param withinMs a later exit is reported
+ */
+export function markKilled(
+  processes: readonly ProcessId[],
+  signal: string,
+  withinMs: number = Infinity,
+): void {
+  const untilMs = performance.now() + withinMs;
+  // A handler for one crash signal may raise another, usually SIGABRT.
+  const mayCrash = crashSignal({ code: null, signal }) !== undefined;
+  for (const { pid, startTicks } of processes) killed.set(pid, { startTicks, untilMs, mayCrash });
+}
+
+/** True if chaos has caused this exit. A crash during the shutdown is the program's own error. */
+export function wasKilled({ pid, startTicks }: ProcessId, status: ExitStatus): boolean {
+  const mark = killed.get(pid);
+  if (mark?.startTicks !== startTicks || performance.now() > mark.untilMs) return false;
+  return mark.mayCrash || crashSignal(status) === undefined;
+}
+
+/**
+ * Kills a command and every process that it has started: its descendants and, if it leads a session, all members of that
+ * session. The session includes orphans and other process groups, such as the one that timeout(1) creates.
+ */
+export function killTree(leader: number): void {
+  const stopped = new Map<number, ProcessInfo>();
+  // A stopped process cannot fork, and cannot react to the death of another.
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    const found = findProcessTree(leader).filter(({ pid }) => !stopped.has(pid));
+    if (found.length === 0) break;
+    for (const member of found) {
+      stopped.set(member.pid, member);
+      sendSignal(member, 'SIGSTOP');
+    }
+  }
+  markKilled([...stopped.values()], 'SIGKILL');
+  for (const member of stopped.values()) sendSignal(member, 'SIGKILL');
+}
+
+function findProcessTree(leader: number): readonly ProcessInfo[] {
+  // Older processes cannot belong to it, and a large lab has thousands of them.
+  const younger = processesBetween(leader - 1, lastPid());
+  return younger
+    .filter(({ pid, session }) => pid === leader || session === leader)
+    .flatMap(({ pid }) => descendants(pid, younger));
+}

@@ -1,0 +1,33 @@
+import { readFileSync, readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
+import { readOrDefault } from '../fs/read-or-default.ts';
+
+const SHELLS: readonly string[] = ['sh', 'dash', 'bash', 'ash', 'zsh', 'ksh', 'busybox'];
+
+/** Reads a file of /proc/<pid>. Returns '' if the process is gone. */
+export function readProcFile(pid: number, name: string): string {
+  return readOrDefault('', () => readFileSync(`/proc/${pid}/${name}`, 'utf8'));
+}
+
+/** Reads a link of /proc/<pid>, such as 'exe' or 'fd/1'. Returns '' if it is gone. */
+export function readProcLink(pid: number, name: string): string {
+  return readOrDefault('', () => readlinkSync(`/proc/${pid}/${name}`));
+}
+
+/** The values of a line of /proc/<pid>/status, such as 'Groups'. */
+export function readStatusField(pid: number, name: string): readonly string[] {
+  const line = new RegExp(`^${name}:(.*)$`, 'mu').exec(readProcFile(pid, 'status'))?.[1] ?? '';
+  return line.split(/\s+/u).filter((value) => value !== '');
+}
+
+/** Also true for a shell script, whose process is named after the script. */
+export function isShell(pid: number): boolean {
+  return SHELLS.includes(basename(readProcLink(pid, 'exe')));
+}
+
+/** A field of /proc/<pid>/stat by its number in proc(5), from 3 on. Returns '0' if the process is gone. */
+export function readStatField(pid: number, number: number): string {
+  const stat = readProcFile(pid, 'stat');
+  if (stat === '') return '0';
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[number - 3] ?? '0';
+}

@@ -1,0 +1,128 @@
+import { constants } from 'node:os';
+import { ERRNO, errnoName, libcProcesses } from '../syscall/libc.ts';
+
+/** What a process died of; one of the two is null. */
+export interface ProcessExitStatus {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+/** Large enough for what posix_spawn(3) keeps in them (spawn.h of glibc). */
+const ACTIONS_BYTES = 256;
+const ATTRIBUTES_BYTES = 512;
+const SET_SIGNAL_DEFAULTS = 4;
+const SET_SIGNAL_MASK = 8;
+const SIGNAL_SET_BYTES = 128;
+const WNOHANG = 1;
+
+/** Those that have not ended. */
+const running = new Set<VforkProcess>();
+
+/**
+ * A child process that is started as vfork(2) does: Node copies its own page tables for each of its children, which
+ * costs some milliseconds, and many of them in the embedded kernel. It starts in the namespaces of the calling thread.
+ */
+export class VforkProcess {
+  readonly pid: number;
+  #end: ProcessExitStatus | null = null;
+  readonly #listeners: ((end: ProcessExitStatus) => void)[] = [];
+
+  /**
+   * @param stdio descriptors that it gets as its 0, 1 and 2
+   * @throws Error with the code of execve(2) when the program cannot be started
+   */
+  constructor(
+    path: string,
+    argv: readonly string[],
+    env: Readonly<Record<string, string>>,
+    stdio: readonly [number, number, number],
+  ) {
+    // it may end at once
+    if (running.size === 0) process.on('SIGCHLD', reapExited);
+    try {
+      this.pid = spawn(path, argv, env, stdio);
+      running.add(this);
+    } finally {
+      if (running.size === 0) process.off('SIGCHLD', reapExited);
+    }
+  }
+
+  /** null: it runs */
+  get end(): ProcessExitStatus | null {
+    return this.#end;
+  }
+
+  onEnd(listener: (end: ProcessExitStatus) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  kill(signal: NodeJS.Signals): void {
+    // its number may be another's once it has been collected
+    if (this.#end === null) process.kill(this.pid, signal);
+  }
+
+  /** Has it ended? */
+  tryReap(): void {
+    const status = Buffer.alloc(4);
+    if (libcProcesses.waitpid(this.pid, status, WNOHANG) !== this.pid) return;
+    this.#end = decodeWaitStatus(status.readInt32LE());
+    running.delete(this);
+    if (running.size === 0) process.off('SIGCHLD', reapExited);
+    for (const listener of this.#listeners) listener(this.#end);
+  }
+}
+
+/** Decodes a status of wait(2). */
+export function decodeWaitStatus(status: number): ProcessExitStatus {
+  const signal = status & 0x7f;
+  return signal === 0
+    ? { code: (status >> 8) & 0xff, signal: null }
+    : { code: null, signal: signalName(signal) };
+}
+
+function reapExited(): void {
+  for (const each of [...running]) each.tryReap();
+}
+
+function signalName(number: number): NodeJS.Signals {
+  const found = Object.entries(constants.signals).find(([, value]) => value === number);
+  return (found?.[0] ?? 'SIGKILL') as NodeJS.Signals;
+}
+
+function spawn(
+  path: string,
+  argv: readonly string[],
+  env: Readonly<Record<string, string>>,
+  stdio: readonly [number, number, number],
+): number {
+  const actions = Buffer.alloc(ACTIONS_BYTES);
+  const attributes = Buffer.alloc(ATTRIBUTES_BYTES);
+  libcProcesses.posix_spawn_file_actions_init(actions);
+  libcProcesses.posix_spawnattr_init(attributes);
+  try {
+    // Node ignores SIGPIPE, and so would the child
+    libcProcesses.posix_spawnattr_setflags(attributes, SET_SIGNAL_DEFAULTS | SET_SIGNAL_MASK);
+    libcProcesses.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(SIGNAL_SET_BYTES, 0xff));
+    stdio.forEach((fd, index) => {
+      libcProcesses.posix_spawn_file_actions_adddup2(actions, fd, index);
+    });
+    const pid = Buffer.alloc(4);
+    const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+    const errno = libcProcesses.posix_spawn(
+      ...([pid, path, actions, attributes] as const),
+      ...([
+        [...argv, null],
+        [...variables, null],
+      ] as const),
+    );
+    if (errno !== 0) {
+      const code = errnoName(errno);
+      const reason = errno === ERRNO.ENOENT ? 'program not found' : code;
+      throw Object.assign(new Error(`${path}: ${reason}`), { code, errno });
+    }
+    return pid.readInt32LE();
+  } finally {
+    libcProcesses.posix_spawn_file_actions_destroy(actions);
+    libcProcesses.posix_spawnattr_destroy(attributes);
+  }
+}

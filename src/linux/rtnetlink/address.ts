@@ -1,0 +1,80 @@
+import { decodeAttributes, NLM_F, attribute, encodeU32 } from '../netlink/message.ts';
+import type { NetlinkMessage, NetlinkRequest } from '../netlink/message.ts';
+import { AF } from '../socket/socket-options.ts';
+
+/** Addresses of interfaces: rtnetlink(7), linux/if_addr.h. */
+
+export const RTM_ADDRESS = { NEW: 20, DEL: 21, GET: 22 } as const;
+
+const IFA = { ADDRESS: 1, LOCAL: 2, TARGET_NETNSID: 10 } as const;
+
+export interface AddressMessage {
+  readonly index: number;
+  readonly present: boolean;
+  /** '10.0.0.1/24', 'fe80::1/64' */
+  readonly address: string;
+}
+
+/** `ip address add ADDRESS/LENGTH dev INDEX`, of IPv4 */
+export function addAddressRequest(
+  index: number,
+  address: Uint8Array,
+  length: number,
+): NetlinkRequest {
+  const header = Buffer.alloc(8);
+  header.writeUInt8(AF.INET, 0);
+  header.writeUInt8(length, 1);
+  header.writeUInt32LE(index, 4);
+  return {
+    about: 'add an address',
+    type: RTM_ADDRESS.NEW,
+    flags: NLM_F.CREATE | NLM_F.EXCL,
+    body: Buffer.concat([header, attribute(IFA.LOCAL, address), attribute(IFA.ADDRESS, address)]),
+  };
+}
+
+/** The addresses of all interfaces of the namespace with this nsid (with NETLINK_GET_STRICT_CHK), or of this one. */
+export function dumpAddresses(nsid?: number): NetlinkRequest {
+  return {
+    about: 'list addresses',
+    type: RTM_ADDRESS.GET,
+    flags: NLM_F.DUMP,
+    body: Buffer.concat([
+      Buffer.alloc(8),
+      ...(nsid === undefined ? [] : [attribute(IFA.TARGET_NETNSID, encodeU32(nsid))]),
+    ]),
+  };
+}
+
+/** RTM_NEWADDR or RTM_DELADDR. */
+export function decodeAddress(message: NetlinkMessage): AddressMessage {
+  const { body } = message;
+  const attributes = decodeAttributes(body, 8);
+  // on a point-to-point link IFA_ADDRESS is the other side's
+  const bytes = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(4);
+  const text = formatIpBytes(bytes);
+  return {
+    index: body.readUInt32LE(4),
+    present: message.type === RTM_ADDRESS.NEW,
+    address: `${text}/${String(body.readUInt8(1))}`,
+  };
+}
+
+/** Of either family, by its length. */
+export function formatIpBytes(bytes: Buffer): string {
+  return bytes.length === 16 ? formatIpv6Bytes(bytes) : bytes.join('.');
+}
+
+/** RFC 5952: the longest run of zero groups (two or more, the first of equals) becomes '::'. */
+export function formatIpv6Bytes(bytes: Buffer): string {
+  const groups = Array.from({ length: 8 }, (_, k) => bytes.readUInt16BE(2 * k).toString(16));
+  let best = { start: -1, length: 1 };
+  for (let start = 0; start < 8; start++) {
+    let length = 0;
+    while (groups[start + length] === '0') length++;
+    if (length > best.length) best = { start, length };
+  }
+  if (best.start < 0) return groups.join(':');
+  const head = groups.slice(0, best.start).join(':');
+  return `${head}::${groups.slice(best.start + best.length).join(':')}`;
+}

@@ -1,0 +1,253 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { formatMac } from '../../net/mac-address.ts';
+import type {
+  BondMember,
+  BridgeVlan,
+  NetworkDevice,
+  DeviceType,
+  IpSettings,
+} from '../../net/node-network.ts';
+import { NetlinkAttributes, repeatedAttribute } from '../netlink/attributes.ts';
+import type { NetlinkSocket } from '../netlink/socket.ts';
+import { decodeAddress, dumpAddresses } from './address.ts';
+import { dumpLinks } from './link.ts';
+import { AF } from '../socket/socket-options.ts';
+
+/** How the interfaces of a namespace handle frames: linux/if_link.h, linux/if_bridge.h, linux/if_bonding.h. */
+
+export const RTM_VLAN = { NEW: 112, DEL: 113, GET: 114 } as const;
+
+const IFLA = {
+  ...{ ADDRESS: 1, IFNAME: 3, LINK: 5, MASTER: 10, LINKINFO: 18, AF_SPEC: 26 },
+  ...{ LINK_NETNSID: 37, XDP: 43 },
+} as const;
+const INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
+const IFF = { UP: 0x1, LOOPBACK: 0x8, NOARP: 0x80, LOWER_UP: 0x10000 } as const;
+const XDP_ATTACHED = 2;
+const VLAN = { ID: 1, PROTOCOL: 5 } as const;
+/** ETH_P_8021Q in network byte order. */
+const DOT1Q = 0x0081;
+const DOT1AD_TAGS = 4096;
+const MACVLAN = { MODE: 1, PRIVATE: 1, VEPA: 2, BRIDGE: 4 } as const;
+const VRF_TABLE = 1;
+const BRIDGE = { VLAN_FILTERING: 7, VLAN_PROTOCOL: 8 } as const;
+const PORT = { STATE: 1, HAIRPIN: 4, ISOLATED: 33 } as const;
+const STATE_FORWARDING = 3;
+/** Bridge port options that are understood only at their default: attribute, default, name in bridge(8). */
+const PORT_DEFAULTS = [
+  [9, 1, 'flood off'],
+  [10, 0, 'proxy_arp'],
+  [12, 0, 'proxy_arp_wifi'],
+  [27, 1, 'mcast_flood off'],
+  [30, 1, 'bcast_flood off'],
+  [32, 0, 'neigh_suppress'],
+  [34, 0, 'backup_port'],
+  [39, 0, 'locked'],
+] as const;
+const BOND = { MODE: 1, ACTIVE: 2, HASH_POLICY: 14, ALL_ACTIVE: 17, AD_INFO: 23 } as const;
+const BOND_MODE = { ROUND_ROBIN: 0, ACTIVE_BACKUP: 1, XOR: 2, BROADCAST: 3, LACP: 4 } as const;
+/** The hash policies layer2 and vlan+srcmac. */
+const MAC_HASH_POLICIES: readonly number[] = [0, 5];
+const AD_INFO_AGGREGATOR = 1;
+const MEMBER = { IS_BACKUP: 1, MII_STATUS: 2, AGGREGATOR: 6 } as const;
+const MII_UP = 0;
+/** Positions in the arrays IFLA_INET_CONF and IFLA_INET6_CONF. */
+const INET_CONF = {
+  TYPE: 1,
+  FORWARDING: 0,
+  PROXY_ARP: 2,
+  RP_FILTER: 7,
+  ARP_FILTER: 12,
+  ARP_IGNORE: 18,
+} as const;
+const INET6_CONF = { TYPE: 2, PROXY_NDP: 22, FORCE_FORWARDING: 59 } as const;
+const IFA_F = { OPTIMISTIC: 0x04, DADFAILED: 0x08, TENTATIVE: 0x40 } as const;
+const VLANDB = { HEADER_BYTES: 8, ENTRY: 1, INFO: 1, RANGE: 2, STATE: 3 } as const;
+const VLAN_FLAG = { PVID: 2, UNTAGGED: 4 } as const;
+
+interface RawLink {
+  readonly index: number;
+  readonly flags: number;
+  readonly attributes: NetlinkAttributes;
+  readonly info: NetlinkAttributes;
+}
+
+/** The interfaces of the socket's namespace. */
+export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
+  const links = socket.dump(dumpLinks(), ({ body }): RawLink => {
+    // The message buffer is reused after this callback.
+    const attributes = new NetlinkAttributes(Buffer.from(body), 16);
+    const info = attributes.nested(IFLA.LINKINFO);
+    return { index: body.readInt32LE(4), flags: body.readUInt32LE(8), attributes, info };
+  });
+  const addresses = groupBy(readAddresses(socket), ({ index }) => index);
+  const filtersVlans = links
+    .map(decodeDeviceType)
+    .some((type) => 'filtersVlans' in type && type.filtersVlans);
+  const vlans = groupBy(filtersVlans ? readVlans(socket) : [], ({ index }) => index);
+  return links.map((link): NetworkDevice => {
+    const { index, flags, attributes, info } = link;
+    const master = attributes.number(IFLA.MASTER);
+    const role = info.text(INFO.SLAVE_KIND);
+    const port = info.nested(INFO.SLAVE_DATA);
+    const type = decodeDeviceType(link);
+    const isUp = (flags & IFF.UP) !== 0 && (flags & IFF.LOWER_UP) !== 0;
+    const bond = role === 'bond' ? links.find((each) => each.index === master) : undefined;
+    const unsupported =
+      'unsupported' in type
+        ? type.unsupported
+        : (unsupportedOption(link) ?? unsupportedRole(role, port));
+    return {
+      ...{ index, master, isUp, name: attributes.text(IFLA.IFNAME) },
+      mac: formatMac(attributes.bytes(IFLA.ADDRESS)),
+      type: 'unsupported' in type ? { kind: 'other' } : type,
+      addresses: addresses.get(index)?.map(({ address }) => address) ?? [],
+      vlans: vlans.get(index)?.map(({ vlan }) => vlan) ?? [],
+      ip: decodeIpSettings(attributes.nested(IFLA.AF_SPEC)),
+      ...(role === 'bridge' && {
+        bridgePort: {
+          forwards: port.number(PORT.STATE) === STATE_FORWARDING,
+          isIsolated: port.number(PORT.ISOLATED) !== 0,
+          hairpin: port.number(PORT.HAIRPIN) !== 0,
+        },
+      }),
+      ...(bond !== undefined && {
+        bondMember: decodeBondMember(link, isUp, bond.info.nested(INFO.DATA)),
+      }),
+      ...(unsupported !== undefined && { unsupported }),
+    };
+  });
+}
+
+/** The allow-list of link kinds. */
+function decodeDeviceType({
+  flags,
+  attributes,
+  info,
+}: RawLink): DeviceType | { readonly unsupported: string } {
+  if (flags & IFF.LOOPBACK) return { kind: 'loopback' };
+  const [kind, data] = [info.text(INFO.KIND), info.nested(INFO.DATA)];
+  const lower = attributes.number(IFLA.LINK);
+  const isLowerElsewhere = attributes.has(IFLA.LINK_NETNSID);
+  if (kind === 'veth') return isLowerElsewhere ? { kind } : { kind, peer: lower };
+  if (isLowerElsewhere)
+    return { unsupported: `a ${kind} interface that leads to another namespace` };
+  switch (kind) {
+    case 'dummy':
+      return { kind };
+    case 'vrf':
+      return { kind, table: data.number(VRF_TABLE) };
+    case 'vlan': {
+      const id = data.number(VLAN.ID);
+      if (id === 0) return { unsupported: 'VLAN ID 0' };
+      return { kind, lower, tag: id + (data.number(VLAN.PROTOCOL) === DOT1Q ? 0 : DOT1AD_TAGS) };
+    }
+    case 'macvlan': {
+      const mode = data.number(MACVLAN.MODE);
+      const isBridged = mode === MACVLAN.BRIDGE;
+      if (isBridged || mode === MACVLAN.PRIVATE || mode === MACVLAN.VEPA)
+        return { kind, lower, isBridged };
+      return { unsupported: 'a macvlan in passthru or source mode' };
+    }
+    case 'bridge': {
+      const filtersVlans = data.number(BRIDGE.VLAN_FILTERING) !== 0;
+      const isDot1ad = filtersVlans && data.number(BRIDGE.VLAN_PROTOCOL) !== DOT1Q;
+      return isDot1ad ? { unsupported: '802.1ad VLAN filtering' } : { kind, filtersVlans };
+    }
+    case 'bond': {
+      const mode = data.number(BOND.MODE);
+      if (mode > BOND_MODE.LACP) return { unsupported: 'a balance-tlb or balance-alb bond' };
+      if (mode === BOND_MODE.BROADCAST) return { kind, sharing: 'copy' };
+      const isByMac =
+        mode !== BOND_MODE.ROUND_ROBIN && MAC_HASH_POLICIES.includes(data.number(BOND.HASH_POLICY));
+      return { kind, sharing: isByMac ? 'by-mac' : 'spread' };
+    }
+    default:
+      return { unsupported: kind === '' ? 'a physical interface' : `an interface of type ${kind}` };
+  }
+}
+
+function unsupportedOption({ flags, attributes, info }: RawLink): string | undefined {
+  if (attributes.nested(IFLA.XDP).number(XDP_ATTACHED) !== 0) return 'an XDP program';
+  const needsArp = !['dummy', 'vrf'].includes(info.text(INFO.KIND));
+  return needsArp && flags & IFF.NOARP ? 'an interface with ARP turned off' : undefined;
+}
+
+function unsupportedRole(role: string, port: NetlinkAttributes): string | undefined {
+  if (['', 'bond', 'vrf'].includes(role)) return undefined;
+  if (role !== 'bridge') return `a port of ${role}`;
+  const changed = PORT_DEFAULTS.find(
+    ([type, defaultValue]) => port.has(type) && port.number(type) !== defaultValue,
+  );
+  return changed === undefined ? undefined : `a bridge port with ${changed[2]}`;
+}
+
+function decodeBondMember(
+  { index, info }: RawLink,
+  isUp: boolean,
+  bond: NetlinkAttributes,
+): BondMember {
+  const member = info.nested(INFO.SLAVE_DATA);
+  const mode = bond.number(BOND.MODE);
+  const isActive = member.number(MEMBER.IS_BACKUP) === 0;
+  const receives = isActive || bond.number(BOND.ALL_ACTIVE) !== 0;
+  if (mode === BOND_MODE.ACTIVE_BACKUP)
+    return { sends: bond.number(BOND.ACTIVE) === index, receives };
+  const isAggregated =
+    mode !== BOND_MODE.LACP ||
+    member.number(MEMBER.AGGREGATOR) === bond.nested(BOND.AD_INFO).number(AD_INFO_AGGREGATOR);
+  const isUsable = isUp && isActive && member.number(MEMBER.MII_STATUS) === MII_UP;
+  return { sends: isUsable && isAggregated, receives };
+}
+
+function decodeIpSettings(families: NetlinkAttributes): IpSettings {
+  const v4 = families.nested(AF.INET).bytes(INET_CONF.TYPE);
+  const v6 = families.nested(AF.INET6).bytes(INET6_CONF.TYPE);
+  const at = (values: Buffer, i: number): number =>
+    values.length > 4 * i ? values.readInt32LE(4 * i) : 0;
+  return {
+    // IPv6 forwarding is a setting of the whole node. Only force_forwarding applies to one interface.
+    forwards: {
+      ipv4: at(v4, INET_CONF.FORWARDING) !== 0,
+      ipv6: at(v6, INET6_CONF.FORCE_FORWARDING) !== 0,
+    },
+    proxies: { ipv4: at(v4, INET_CONF.PROXY_ARP) !== 0, ipv6: at(v6, INET6_CONF.PROXY_NDP) !== 0 },
+    rpFilter: at(v4, INET_CONF.RP_FILTER) !== 0,
+    arpFilter: at(v4, INET_CONF.ARP_FILTER) !== 0,
+    arpIgnore: at(v4, INET_CONF.ARP_IGNORE),
+  };
+}
+
+function readAddresses(socket: NetlinkSocket): readonly { index: number; address: string }[] {
+  return socket
+    .dump(dumpAddresses(), (message) => {
+      const [family, , flags = 0] = message.body;
+      const isTentative = (flags & (IFA_F.TENTATIVE | IFA_F.OPTIMISTIC)) === IFA_F.TENTATIVE;
+      const isUsable = !isTentative && !(flags & IFA_F.DADFAILED);
+      return (family === AF.INET || family === AF.INET6) && isUsable
+        ? [decodeAddress(message)]
+        : [];
+    })
+    .flat();
+}
+
+function readVlans(socket: NetlinkSocket): readonly { index: number; vlan: BridgeVlan }[] {
+  const header = Buffer.alloc(VLANDB.HEADER_BYTES);
+  header.writeUInt8(AF.BRIDGE);
+  return socket
+    .dump({ about: 'list VLANs', type: RTM_VLAN.GET, flags: 0, body: header }, ({ body }) =>
+      repeatedAttribute(body, VLANDB.ENTRY, VLANDB.HEADER_BYTES).map((entry) => {
+        // struct bridge_vlan_info
+        const info = entry.bytes(VLANDB.INFO);
+        const [flags, first] = [info.readUInt16LE(0), info.readUInt16LE(2)];
+        const vlan = {
+          ...{ first, last: Math.max(first, entry.number(VLANDB.RANGE)) },
+          isPvid: (flags & VLAN_FLAG.PVID) !== 0,
+          isUntagged: (flags & VLAN_FLAG.UNTAGGED) !== 0,
+          forwards: entry.number(VLANDB.STATE) === STATE_FORWARDING,
+        };
+        return { index: body.readInt32LE(4), vlan };
+      }),
+    )
+    .flat();
+}

@@ -1,0 +1,32 @@
+import { attribute, decodeAttributes, encodeI32, encodeU32 } from '../netlink/message.ts';
+import type { NetlinkRequest } from '../netlink/message.ts';
+import type { NetlinkSocket } from '../netlink/socket.ts';
+
+/** Network namespace ids: linux/net_namespace.h, ip-netns(8). A number by which one namespace knows another. */
+
+const RTM_NSID = { NEW: 88, GET: 90 } as const;
+const NETNSA = { NSID: 1, FD: 3 } as const;
+
+/** The namespace behind the fd gets this id in the socket's namespace. EEXIST when it has one. */
+export function assignNsid(netnsFd: number, nsid: number): NetlinkRequest {
+  return {
+    about: `give the namespace of fd ${String(netnsFd)} the id ${String(nsid)}`,
+    type: RTM_NSID.NEW,
+    flags: 0,
+    body: Buffer.concat([
+      Buffer.alloc(4),
+      attribute(NETNSA.NSID, encodeI32(nsid)),
+      attribute(NETNSA.FD, encodeU32(netnsFd)),
+    ]),
+  };
+}
+
+/** The id that the namespace behind the fd has; -1 for none. */
+export function lookUpNsid(socket: NetlinkSocket, netnsFd: number): number {
+  const body = Buffer.concat([Buffer.alloc(4), attribute(NETNSA.FD, encodeU32(netnsFd))]);
+  const about = `look up the id of the namespace of fd ${String(netnsFd)}`;
+  const [nsid] = socket.get([{ about, type: RTM_NSID.GET, flags: 0, body }], (message) =>
+    decodeAttributes(message.body, 4).get(NETNSA.NSID)?.readInt32LE(0),
+  );
+  return nsid ?? -1;
+}

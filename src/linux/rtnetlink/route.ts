@@ -1,0 +1,216 @@
+import { ROUTE_TABLE, type NextHop, type Route } from '../../net/route.ts';
+import { align4, attribute, decodeAttributes, NLM_F, encodeU32 } from '../netlink/message.ts';
+import type { NetlinkMessage, NetlinkRequest } from '../netlink/message.ts';
+import { NETLINK_OPTION, setNetlinkOption, type NetlinkSocket } from '../netlink/socket.ts';
+import { formatIpBytes } from './address.ts';
+import { AF } from '../socket/socket-options.ts';
+
+/** Routes: rtnetlink(7), linux/rtnetlink.h. */
+
+export const RTM_ROUTE = { NEW: 24, DEL: 25, GET: 26 } as const;
+
+/** The attributes that are understood, or that do not affect where a packet goes. */
+const RTA = {
+  ...{ DST: 1, OIF: 4, GATEWAY: 5, PRIORITY: 6, PREFSRC: 7, METRICS: 8, MULTIPATH: 9, FLOW: 11 },
+  ...{ CACHEINFO: 12, TABLE: 15, VIA: 18, PREF: 20, PAD: 24, NH_ID: 30 },
+} as const;
+const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(RTA));
+const RTA_ENCAP_TYPE = 21;
+/** LWTUNNEL_ENCAP_*, as ip-route(8) spells them. */
+const ENCAPSULATIONS = 'none mpls ip ila ip6 seg6 bpf seg6local rpl ioam6 xfrm'.split(' ');
+/** The size of struct rtmsg and of struct fib_rule_hdr. */
+export const ROUTE_HEADER_BYTES = 12;
+const PROTOCOL_BOOT = 3;
+const TYPE = {
+  UNICAST: 1,
+  LOCAL: 2,
+  BROADCAST: 3,
+  ANYCAST: 4,
+  BLACKHOLE: 6,
+  PROHIBIT: 8,
+  THROW: 9,
+} as const;
+const RTNH_F_DEAD = 1;
+/** The offset of rtm_flags in struct rtmsg. */
+const FLAGS_OFFSET = 8;
+/** Marks an exception: the path MTU or the redirect that the kernel has cached for one destination. */
+const RTM_F_CLONED = 0x200;
+const RTCF_REDIRECTED = 0x40000;
+/** The offset of rta_expires in struct rta_cacheinfo. */
+const EXPIRES_OFFSET = 8;
+/** The kernel reports lifetimes in ticks of USER_HZ. */
+export const LIFETIME_TICK_NS = 10e6;
+
+export interface KernelRoute extends Route {
+  readonly table: number;
+  readonly prefix: string;
+  readonly metric: number;
+  /** It matches only packets with a certain source or TOS, so it does not hide routes with a higher metric. */
+  readonly isConditional: boolean;
+  /** The remaining lifetime. It is negative after expiry, and 0 for a permanent route and during the tick of expiry. */
+  readonly lifetimeNs: number;
+  /** It stands for a cached ICMP redirect, which comes and goes without an event. */
+  readonly isRedirect?: true;
+}
+
+/** `ip route add throw default metric METRIC`: a route that is there, and leads to what no route leads to. */
+export function addThrowDefaultRoute(metric: number): NetlinkRequest {
+  const header = [AF.INET, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, TYPE.THROW, 0, 0, 0, 0];
+  return {
+    about: 'add a default route',
+    type: RTM_ROUTE.NEW,
+    flags: NLM_F.CREATE | NLM_F.EXCL,
+    body: Buffer.concat([Buffer.from(header), attribute(RTA.PRIORITY, encodeU32(metric))]),
+  };
+}
+
+/** The IPv4 and IPv6 routes in all tables of the socket's namespace, and a host route for each cached redirect. */
+export function readRoutes(socket: NetlinkSocket): readonly KernelRoute[] {
+  const body = Buffer.alloc(ROUTE_HEADER_BYTES);
+  // The kernel lists the exceptions of a route right after that route.
+  let parent: KernelRoute | undefined;
+  return socket
+    .dump({ about: 'list routes', type: RTM_ROUTE.GET, flags: 0, body }, (message) => {
+      if (isException(message)) return parent && decodeRedirect(message, parent);
+      parent = decodeRoute(message);
+      return parent;
+    })
+    .filter((route) => route !== undefined);
+}
+
+/** Whether the kernel has cached a path MTU or a redirect. This is much cheaper than reading all routes. */
+export function hasRouteExceptions(socket: NetlinkSocket): boolean {
+  // The kernel filters the dump only with strict checking.
+  setNetlinkOption(socket.fd, NETLINK_OPTION.GET_STRICT_CHK, 1);
+  try {
+    return [AF.INET, AF.INET6].some((family) => {
+      const body = Buffer.alloc(ROUTE_HEADER_BYTES);
+      body.writeUInt8(family);
+      body.writeUInt32LE(RTM_F_CLONED, FLAGS_OFFSET);
+      const request = { about: 'list route exceptions', type: RTM_ROUTE.GET, flags: 0, body };
+      return socket.dump(request, isException).includes(true);
+    });
+  } finally {
+    setNetlinkOption(socket.fd, NETLINK_OPTION.GET_STRICT_CHK, 0);
+  }
+}
+
+function isException({ body }: NetlinkMessage): boolean {
+  return (body.readUInt32LE(FLAGS_OFFSET) & RTM_F_CLONED) !== 0;
+}
+
+/** Returns undefined for an exception that holds only a path MTU. */
+function decodeRedirect({ body }: NetlinkMessage, parent: KernelRoute): KernelRoute | undefined {
+  const flags = body.readUInt32LE(FLAGS_OFFSET);
+  const attributes = decodeAttributes(body, ROUTE_HEADER_BYTES);
+  const { gateway } = toNextHop({ flags, ifindex: 0, attributes });
+  // IPv6 has no flag for a redirect.
+  const isRedirect =
+    body.readUInt8(0) === AF.INET
+      ? (flags & RTCF_REDIRECTED) !== 0
+      : parent.action === 'forward' && parent.hops.every((hop) => hop.gateway !== gateway);
+  if (!isRedirect) return undefined;
+  return {
+    table: parent.table,
+    prefix: decodeDestinationPrefix(body, attributes),
+    metric: 0,
+    isConditional: true,
+    lifetimeNs: 0,
+    isRedirect,
+    action: 'other',
+    hops: [],
+    unsupported: 'a cached ICMP redirect',
+  };
+}
+
+/** Routes and rules use the same numbers for blackhole, unreachable and prohibit. */
+export function isDiscardType(type: number): boolean {
+  return type >= TYPE.BLACKHOLE && type <= TYPE.PROHIBIT;
+}
+
+/** The destination prefix of a route or rule. */
+export function decodeDestinationPrefix(
+  body: Buffer,
+  attributes: ReadonlyMap<number, Buffer>,
+): string {
+  const any = Buffer.alloc(body.readUInt8(0) === AF.INET ? 4 : 16);
+  return `${formatIpBytes(attributes.get(RTA.DST) ?? any)}/${body.readUInt8(1)}`;
+}
+
+/** Returns undefined for other messages, and for the link-local and multicast routes that every IPv6 interface has. */
+export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undefined {
+  if (type !== RTM_ROUTE.NEW && type !== RTM_ROUTE.DEL) return undefined;
+  const [family, , sourceLength, tos, table = 0, , , kind = 0] = body;
+  const flags = body.readUInt32LE(FLAGS_OFFSET);
+  if ((family !== AF.INET && family !== AF.INET6) || flags & RTM_F_CLONED) return undefined;
+  const attributes = decodeAttributes(body, ROUTE_HEADER_BYTES);
+  const prefix = decodeDestinationPrefix(body, attributes);
+  if (prefix.startsWith('fe80:') || prefix === 'ff00::/8') return undefined;
+  const key = {
+    table: attributes.get(RTA.TABLE)?.readUInt32LE(0) ?? table,
+    prefix,
+    metric: attributes.get(RTA.PRIORITY)?.readUInt32LE(0) ?? 0,
+    isConditional: sourceLength !== 0 || tos !== 0,
+    lifetimeNs:
+      (attributes.get(RTA.CACHEINFO)?.readInt32LE(EXPIRES_OFFSET) ?? 0) * LIFETIME_TICK_NS,
+  };
+  const multipath = attributes.get(RTA.MULTIPATH);
+  const ifindex = attributes.get(RTA.OIF)?.readInt32LE(0) ?? 0;
+  const all =
+    multipath === undefined ? [{ flags, ifindex, attributes }] : [...decodeHops(multipath)];
+  const hops = all.filter((hop) => !(hop.flags & RTNH_F_DEAD)).map(toNextHop);
+  // IPv6 events and dumps list next hops in different orders.
+  hops.sort((a, b) => a.ifindex - b.ifindex || ((a.gateway ?? '') < (b.gateway ?? '') ? -1 : 1));
+  const unsupportedRoute = (unsupported: string): KernelRoute => ({
+    ...key,
+    action: 'other',
+    hops,
+    unsupported,
+  });
+  if (key.isConditional)
+    return unsupportedRoute(tos === 0 ? 'a source-specific route' : 'a TOS route');
+  if (kind === TYPE.THROW) return { ...key, action: 'throw', hops: [] };
+  if (isDiscardType(kind)) return { ...key, action: 'discard', hops: [] };
+  const extra = [attributes, ...all.map((hop) => hop.attributes)]
+    .map(unknownAttribute)
+    .find(Boolean);
+  if (extra !== undefined) return unsupportedRoute(extra);
+  if (kind === TYPE.LOCAL) return { ...key, action: 'local', hops: [] };
+  if (kind === TYPE.BROADCAST) return { ...key, action: 'broadcast', hops: [] };
+  if (kind === TYPE.ANYCAST) return { ...key, action: 'anycast', hops: [] };
+  if (kind !== TYPE.UNICAST) return unsupportedRoute(`a route of type ${kind}`);
+  if (all.some((hop) => hop.ifindex === 0))
+    return unsupportedRoute('a next-hop object (nexthop_compat_mode is 0)');
+  return { ...key, action: 'forward', hops };
+}
+
+function unknownAttribute(attributes: ReadonlyMap<number, Buffer>): string | undefined {
+  const encap = attributes.get(RTA_ENCAP_TYPE)?.readUInt16LE(0);
+  if (encap !== undefined) return `a route with encap ${ENCAPSULATIONS[encap] ?? encap}`;
+  const unknown = [...attributes.keys()].find((type) => !KNOWN_ATTRIBUTES.has(type));
+  return unknown === undefined ? undefined : `a route with netlink attribute ${unknown}`;
+}
+
+/** struct rtnexthop */
+interface RawHop {
+  readonly flags: number;
+  readonly ifindex: number;
+  readonly attributes: ReadonlyMap<number, Buffer>;
+}
+
+function* decodeHops(payload: Buffer): Generator<RawHop> {
+  for (let at = 0; at < payload.length; at += align4(payload.readUInt16LE(at))) {
+    const hop = payload.subarray(at, at + payload.readUInt16LE(at));
+    yield {
+      flags: hop.readUInt8(2),
+      ifindex: hop.readInt32LE(4),
+      attributes: decodeAttributes(hop, 8),
+    };
+  }
+}
+
+function toNextHop({ ifindex, attributes }: RawHop): NextHop {
+  // RTA_VIA: a gateway of the other family, behind the number of that
+  const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
+  return { ifindex, gateway: gateway === undefined ? null : formatIpBytes(gateway) };
+}

@@ -1,0 +1,54 @@
+import { allocateDatagramBuffers, MMSGHDR, type DatagramBuffers } from './datagram-receiver.ts';
+import { libcUnchecked, lastErrno } from '../syscall/libc.ts';
+
+export interface SenderSizes {
+  /** datagrams per system call */
+  readonly batch: number;
+  /** of the longest datagram */
+  readonly dataBytes: number;
+}
+
+/** Sends many datagrams with one sendmmsg(2). */
+export class DatagramSender {
+  readonly #sizes: SenderSizes;
+  readonly #buffers: DatagramBuffers;
+
+  constructor(sizes: SenderSizes) {
+    this.#sizes = sizes;
+    this.#buffers = allocateDatagramBuffers(sizes.batch, sizes.dataBytes);
+  }
+
+  get data(): Buffer {
+    return this.#buffers.data;
+  }
+
+  get batch(): number {
+    return this.#sizes.batch;
+  }
+
+  /** Makes this the k-th datagram of the next call; gives where its bytes start in `data`. */
+  put(k: number, datagram: Uint8Array): number {
+    const at = k * this.#sizes.dataBytes;
+    this.data.set(datagram, at);
+    this.#buffers.vectors.writeUInt32LE(datagram.length, k * 16 + 8);
+    return at;
+  }
+
+  /**
+   * Sends the first `count`, and gives how many the kernel took. `refused` hears of each other one. The kernel says why only
+   * of the first in a call: errno is 0 for one that came after others.
+   */
+  send(fd: number, count: number, flags: number, onRejected: (errno: number) => void): number {
+    const { headers } = this.#buffers;
+    let accepted = 0;
+    for (let next = 0; next < count; next++) {
+      const rest = next === 0 ? headers : headers.subarray(next * MMSGHDR.bytes);
+      const sent = libcUnchecked.sendmmsg(fd, rest, count - next, flags);
+      const errno = sent < 0 ? lastErrno() : 0;
+      accepted += Math.max(0, sent);
+      next += Math.max(0, sent);
+      if (next < count) onRejected(errno);
+    }
+    return accepted;
+  }
+}

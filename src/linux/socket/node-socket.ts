@@ -1,0 +1,40 @@
+import type { IpFamily } from '../../net/ip-address.ts';
+import { libc } from '../syscall/libc.ts';
+import {
+  SOCKET_DOMAIN,
+  encodeSockaddr,
+  type SocketEndpoints,
+  type SocketNamespace,
+} from './socket-address.ts';
+import { SO, setSocketOption } from './socket-options.ts';
+
+/** A socket in the network namespace of a node; it is closed again if `prepare` throws. */
+export function openSocketInNode(
+  node: SocketNamespace,
+  type: number,
+  family: IpFamily,
+  prepare: (fd: number) => void,
+): number {
+  const fd = node.inNet(() => libc.socket(SOCKET_DOMAIN[family], type, 0));
+  try {
+    prepare(fd);
+    return fd;
+  } catch (error) {
+    libc.close(fd);
+    throw error;
+  }
+}
+
+/** Bound to the source and the interface of a path, for Node to connect. @throws SystemCallError where there is no such source */
+export function openClientSocket(
+  node: SocketNamespace,
+  type: number,
+  { target, source }: SocketEndpoints,
+): number {
+  return openSocketInNode(node, type, target.family, (fd) => {
+    if (target.scope !== 0) setSocketOption(fd, SO.BINDTOIFINDEX, target.scope);
+    if (source === undefined) return;
+    const from = encodeSockaddr(source, 0);
+    libc.bind(fd, from, from.length);
+  });
+}

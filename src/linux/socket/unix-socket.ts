@@ -1,0 +1,118 @@
+import { Socket, type SocketConstructorOpts, type OnReadOpts } from 'node:net';
+import { DatagramReceiver } from './datagram-receiver.ts';
+import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from '../syscall/libc.ts';
+import { AF, MSG, SO, SOCK, SOL } from './socket-options.ts';
+
+/** What Node cannot do with unix(7) sockets: receive descriptors, and read SOCK_SEQPACKET. */
+
+const SCM_RIGHTS = 1;
+const CMSG_HEADER_BYTES = 16;
+const STREAM = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
+const SIZES = { batch: 64, dataBytes: 1024, nameBytes: 0 };
+
+const receiver = new DatagramReceiver(SIZES);
+
+/** A non-blocking stream; null: nobody accepts a connection there. */
+export function connectUnix(path: string): number | null {
+  const address = Buffer.concat([Buffer.of(AF.UNIX, 0), Buffer.from(`${path}\0`)]);
+  const fd = libc.socket(AF.UNIX, STREAM, 0);
+  try {
+    libc.connect(fd, address, address.length);
+    return fd;
+  } catch (error) {
+    libc.close(fd);
+    if (error instanceof SystemCallError) return null;
+    throw error;
+  }
+}
+
+export interface UnixReceiveResult {
+  readonly chunks: readonly Buffer[];
+  /** the caller closes them */
+  readonly descriptors: readonly number[];
+  readonly isEnded: boolean;
+}
+
+/** One batch of what waits in a socket. */
+export function receiveUnix(fd: number): UnixReceiveResult {
+  const count = receiver.receive(fd, MSG.CMSG_CLOEXEC);
+  const pieces: Buffer[] = [];
+  const descriptors: number[] = [];
+  for (let k = 0; k < count; k++) {
+    const at = receiver.controlOffset(k, SOL.SOCKET, SCM_RIGHTS);
+    const header = at - CMSG_HEADER_BYTES;
+    const end = at < 0 ? at : header + receiver.control.readUInt32LE(header);
+    for (let next = at; next < end; next += 4) descriptors.push(receiver.control.readInt32LE(next));
+    const [start, length] = [receiver.dataOffset(k), receiver.length(k)];
+    if (length > 0) pieces.push(Buffer.from(receiver.data.subarray(start, start + length)));
+  }
+  const isEnded = count < 0 ? lastErrno() !== ERRNO.EAGAIN : pieces.length < count;
+  return { chunks: pieces, descriptors, isEnded };
+}
+
+export function sendUnix(fd: number, text: string): boolean {
+  const bytes = Buffer.from(text);
+  return libcUnchecked.send(fd, bytes, bytes.length, MSG.NOSIGNAL) === bytes.length;
+}
+
+export function isSeqpacket(fd: number): boolean {
+  const type = Buffer.alloc(4);
+  try {
+    libc.getsockopt(fd, SOL.SOCKET, SO.TYPE, type, Buffer.of(type.length, 0, 0, 0));
+  } catch (error) {
+    if (!(error instanceof SystemCallError)) throw error;
+  }
+  return type.readInt32LE() === SOCK.SEQPACKET;
+}
+
+const F_SETFL = 4;
+/** More than a socket buffer holds, and an end to reading from a sender that never pauses. */
+const MAX_BATCHES = 16;
+
+/** Reads a SOCK_SEQPACKET socket in Node's event loop. Packets are cut at 1 KiB. */
+export class SeqpacketReader {
+  readonly #fd: number = libc.socket(AF.UNIX, STREAM, 0);
+  readonly #socket: Socket;
+  readonly #onPackets: (packets: readonly Buffer[]) => void;
+
+  /** Takes `fd` over. */
+  constructor(fd: number, onPackets: (packets: readonly Buffer[]) => void, onEnd: () => void) {
+    this.#onPackets = onPackets;
+    const buffer = Buffer.alloc(SIZES.dataBytes);
+    const callback = (length: number): boolean => {
+      this.#readRemaining([buffer.subarray(0, length)]);
+      return true;
+    };
+    const options: SocketConstructorOpts & { onread: OnReadOpts } = {
+      fd: this.#fd,
+      readable: true,
+      writable: false,
+      onread: { buffer, callback },
+    };
+    // Node accepts only stream sockets, but reads any: the real one takes the place of a stream before the loop polls it.
+    this.#socket = new Socket(options);
+    libcUnchecked.fcntl(fd, F_SETFL, O.NONBLOCK);
+    libc.dup3(fd, this.#fd, O.CLOEXEC);
+    libc.close(fd);
+    this.#socket.on('error', onEnd).on('end', onEnd);
+  }
+
+  /** Hands over what is waiting now, ahead of the event loop. */
+  drain(): void {
+    if (!this.#socket.destroyed) this.#readRemaining([]);
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #readRemaining(packets: Buffer[]): void {
+    for (let batch = 0; batch < MAX_BATCHES; batch++) {
+      const { chunks: pieces, descriptors } = receiveUnix(this.#fd);
+      for (const unwanted of descriptors) libc.close(unwanted);
+      packets.push(...pieces);
+      if (pieces.length < SIZES.batch) break;
+    }
+    if (packets.length > 0) this.#onPackets(packets);
+  }
+}

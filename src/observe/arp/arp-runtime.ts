@@ -1,0 +1,91 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  decodeBridge,
+  isLinkMessage,
+  listBridges,
+  subscribeToBridgesAndNeighbors,
+  type BridgeMessage,
+} from '../../linux/rtnetlink/bridge.ts';
+import {
+  decodeNeighbor,
+  listNeighbors,
+  type NeighborMessage,
+} from '../../linux/rtnetlink/neighbor.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
+import type { TableReducer } from '../tables/table-mirror.ts';
+import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
+import type { StartWatch } from '../watch.ts';
+import { getArpHosts, getArpSwitches, type ArpParams } from './arp.ts';
+import { NeighborCacheReducer } from './neighbor-cache-reducer.ts';
+import { MacTablesReducer } from './mac-tables-reducer.ts';
+import type { BridgeEntry, ArpEntry } from './arp-entries.ts';
+
+type ArpTableEntry = ArpEntry | BridgeEntry;
+
+/** One socket reports bridges and their entries, so that they stay in order. */
+const NEIGHBORS: KernelTable<ArpTableEntry> = {
+  subscribe: subscribeToBridgesAndNeighbors,
+  dump: () => [
+    ...listBridges().map(toBridgeEntry),
+    ...listNeighbors()
+      .flatMap(toNeighborEntries)
+      .filter(({ present }) => present),
+  ],
+  decode: (event) =>
+    isLinkMessage(event)
+      ? decodeBridge(event).map(toBridgeEntry)
+      : decodeNeighbor(event).flatMap(toNeighborEntries),
+  hasChanged: (before, after) => !isDeepStrictEqual(before, after),
+  maxEventsPerSecond: 2500,
+};
+
+export const startArp: StartWatch<ArpParams> = (params, context) => {
+  const { id, set } = context;
+  const { topology } = context.lab;
+  const hosts = getArpHosts(params, topology);
+  const caches =
+    params.address === undefined
+      ? undefined
+      : new NeighborCacheReducer(id, canonicalAddress(params.address), hosts, set);
+  const switches = new MacTablesReducer(id, params, topology, set);
+  const reducers = caches === undefined ? [switches] : [caches, switches];
+  const nodes = new Set([...hosts, ...getArpSwitches(params, topology)]);
+  const tables = watchTables(NEIGHBORS, [...nodes], combineReducers(reducers, switches), context);
+  return {
+    ...tables,
+    onReport(report) {
+      tables.onReport(report);
+      if (report.type === 'address') caches?.onAddress(report);
+      if (report.type === 'link') for (const reducer of reducers) reducer.onLink(report);
+    },
+  };
+};
+
+function toBridgeEntry(bridge: BridgeMessage): BridgeEntry {
+  return { key: `bridge ${bridge.index}`, ...bridge };
+}
+
+function toNeighborEntries(message: NeighborMessage): readonly ArpEntry[] {
+  const { address, index, mac, bridge, vlan, isPermanent, present } = message;
+  if (address !== null) {
+    return [{ key: `${index} ${address}`, address, mac, index, present: present && mac !== '' }];
+  }
+  // interfaces have lists of MAC addresses too
+  if (bridge === 0) return [];
+  const key = `${bridge} ${vlan} ${mac}`;
+  return [{ key, address, mac, index, bridge, vlan, present: present && !isPermanent }];
+}
+
+function combineReducers(
+  reducers: readonly TableReducer<ArpEntry>[],
+  switches: MacTablesReducer,
+): TableReducer<ArpTableEntry> {
+  return {
+    onEntry(node, entry, tNs) {
+      if ('filtersVlans' in entry) switches.onBridge(node, entry, tNs);
+      else for (const each of reducers) each.onEntry(node, entry, tNs);
+    },
+    onKnown: (...args) => reducers.forEach((each) => each.onKnown(...args)),
+    onLost: (...args) => reducers.forEach((each) => each.onLost(...args)),
+  };
+}

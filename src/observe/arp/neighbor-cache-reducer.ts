@@ -1,0 +1,135 @@
+import {
+  withMonotonicTime,
+  type AddressObservation,
+  type LinkObservation,
+  type SetSignal,
+} from '../observations.ts';
+import { instancePath } from '../signal-path.ts';
+import type { TableReducer } from '../tables/table-mirror.ts';
+import { summarizeNames, type ArpEntry } from './arp-entries.ts';
+import { AddressOwners } from './address-owners.ts';
+
+interface HostNeighborCache {
+  readonly host: string;
+  /** the MAC address that it has for the address, by interface */
+  readonly macs: Map<string, string>;
+  /** the same with those that it has forgotten: a move may come by way of no answer */
+  readonly lastMacs: Map<string, string>;
+  /** null: some may have been missed */
+  moves: number | null;
+}
+
+/** What the neighbour caches of hosts say of one address, held against who has it. */
+export class NeighborCacheReducer implements TableReducer<ArpEntry> {
+  readonly #id: string;
+  readonly #address: string;
+  readonly #set: SetSignal;
+  readonly #owners: AddressOwners;
+  readonly #caches: ReadonlyMap<string, HostNeighborCache>;
+  readonly #known = new Set<HostNeighborCache>();
+  readonly #misled = new Set<HostNeighborCache>();
+  #holders: ReadonlySet<string> = new Set();
+  #moves: number | null = 0;
+
+  constructor(id: string, address: string, hosts: readonly string[], set: SetSignal) {
+    this.#id = id;
+    this.#address = address;
+    this.#set = withMonotonicTime(set);
+    this.#owners = new AddressOwners(address);
+    this.#caches = new Map(
+      hosts.map((host) => [host, { host, macs: new Map(), lastMacs: new Map(), moves: 0 }]),
+    );
+  }
+
+  onLink(report: LinkObservation): void {
+    this.#owners.onLink(report);
+    this.#onOwnersChanged(report.tNs);
+  }
+
+  onAddress(report: AddressObservation): void {
+    this.#owners.onAddress(report);
+    this.#onOwnersChanged(report.tNs);
+  }
+
+  onEntry(host: string, { key, address, mac, present }: ArpEntry, tNs: number): void {
+    const cache = this.#caches.get(host);
+    if (cache === undefined || address !== this.#address) return;
+    if (present) {
+      if ((cache.lastMacs.get(key) ?? mac) !== mac) this.#countMove(cache);
+      cache.macs.set(key, mac);
+      cache.lastMacs.set(key, mac);
+    } else cache.macs.delete(key);
+    if (this.#known.has(cache)) this.#publish([cache], tNs);
+  }
+
+  onKnown(host: string, tNs: number): void {
+    const cache = this.#caches.get(host);
+    if (cache === undefined) return;
+    this.#known.add(cache);
+    this.#publish([cache], tNs);
+  }
+
+  onLost(host: string, tNs: number): void {
+    const cache = this.#caches.get(host);
+    if (cache === undefined) return;
+    this.#known.delete(cache);
+    cache.moves = null;
+    this.#moves = null;
+    const names = [
+      'conflict',
+      'misled',
+      'moves',
+      instancePath('owner', host),
+      instancePath('moves', host),
+    ];
+    for (const name of names) this.#set(`${this.#id}.${name}`, null, tNs);
+  }
+
+  #countMove(cache: HostNeighborCache): void {
+    if (cache.moves !== null) cache.moves += 1;
+    if (this.#moves !== null) this.#moves += 1;
+  }
+
+  #onOwnersChanged(tNs: number): void {
+    this.#holders = this.#owners.holders();
+    this.#publish(this.#known, tNs);
+  }
+
+  #publish(changed: Iterable<HostNeighborCache>, tNs: number): void {
+    for (const cache of changed) {
+      const macs = [...cache.macs.values()];
+      // a holder sends nothing by what its cache still says
+      const isMisled =
+        !this.#holders.has(cache.host) &&
+        macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
+      if (isMisled) this.#misled.add(cache);
+      else this.#misled.delete(cache);
+      const owner = summarizeNames(macs.flatMap((mac) => this.#findOwners(mac)));
+      this.#set(instancePath(`${this.#id}.owner`, cache.host), owner, tNs);
+      this.#set(instancePath(`${this.#id}.moves`, cache.host), cache.moves, tNs);
+    }
+    if (this.#known.size < this.#caches.size) return;
+    this.#set(`${this.#id}.conflict`, this.#isConflict(), tNs);
+    this.#set(`${this.#id}.misled`, this.#misled.size, tNs);
+    this.#set(`${this.#id}.moves`, this.#moves, tNs);
+  }
+
+  #findHoldersWithMac(mac: string): readonly string[] {
+    return this.#owners.nodesWithMac(mac).filter((node) => this.#holders.has(node));
+  }
+
+  /** Of nodes that share a virtual MAC address, those that have the address answer. */
+  #findOwners(mac: string): readonly string[] {
+    const candidateLists = [
+      this.#findHoldersWithMac(mac),
+      this.#owners.nodesWithMac(mac),
+      this.#owners.nodesThatHadMac(mac),
+    ];
+    return candidateLists.find(({ length }) => length > 0) ?? ['other'];
+  }
+
+  #isConflict(): boolean {
+    if (this.#holders.size > 0) return this.#holders.size > 1 || this.#misled.size > 0;
+    return new Set([...this.#misled].flatMap(({ macs }) => [...macs.values()])).size > 1;
+  }
+}

@@ -1,0 +1,33 @@
+import { subscribeToRouters } from '../clients/router-client-runtime.ts';
+import { getRouterNodes } from '../clients/router-nodes.ts';
+import { UnknownReasons } from '../unknown-reasons.ts';
+import type { StartWatch } from '../watch.ts';
+import { BfdReducer } from './bfd-reducer.ts';
+import type { BfdParams } from './bfd.ts';
+import { bfdd } from './frr-bfd.ts';
+
+export const startBfd: StartWatch<BfdParams> = (params, context) => {
+  const { topology } = context.lab;
+  const unknowns = new UnknownReasons(context);
+  const reducer = new BfdReducer(context.id, params, topology, context.set, unknowns.report);
+  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
+  const nodes = getRouterNodes(params.nodes, topology);
+  return {
+    ...subscribeToRouters(
+      {
+        nodes,
+        dialect: bfdd,
+        areNamed: params.nodes !== undefined,
+        pollNs: params.poll,
+        reducer,
+        reportUnknown: unknowns.report,
+      },
+      context,
+    ),
+    onReport(report) {
+      if (report.type === 'address') reducer.onAddress(report);
+      else if (report.type === 'link') reducer.onLink(report);
+    },
+    explain: () => [...unknowns.all, ...reducer.describeMissing()],
+  };
+};

@@ -1,0 +1,266 @@
+import type { StartedNode } from '../../lab/lab.ts';
+import { birdBfd } from '../bfd/bird-bfd.ts';
+import { birdBgp } from '../bgp/bird-bgp.ts';
+import { createBirdOspfDialect } from '../ospf/bird-ospf.ts';
+import { BirdControl, type BirdReply } from './bird-control-runtime.ts';
+import {
+  parseInstanceName,
+  parseBirdInstances,
+  SHOW_PROTOCOLS,
+  type BirdDialect,
+  type BirdInstance,
+} from './bird-dialect.ts';
+import { BirdProtocolMonitor } from './bird-protocol-monitor-runtime.ts';
+import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
+import { DaemonDisconnectedError } from './daemon-session.ts';
+import { NS_PER_MILLISECOND } from './dialect.ts';
+import { TIMEOUT_POLLS } from './polling-runtime.ts';
+
+const DIALECTS: readonly BirdDialect[] = [
+  birdBfd,
+  createBirdOspfDialect(2),
+  createBirdOspfDialect(3),
+  birdBgp,
+];
+/** with the largest buffer that it allows */
+const ECHO_COMMAND = 'echo all 65536';
+
+/** What lasts as long as one process of the daemon. */
+interface BirdConnection {
+  readonly control: BirdControl;
+  /** undefined: not tried yet */
+  isEchoed?: boolean;
+  /** by the name of an instance */
+  readonly protocols: Map<string, BirdProtocolMonitor>;
+  /** the debug flags that we have given to each instance */
+  readonly flags: Map<string, string>;
+}
+
+/** Follows the BIRD of one node through its restarts. Its messages bear no time, so they are dated on arrival. */
+export class BirdMonitor {
+  readonly #node: StartedNode;
+  readonly #context: DaemonMonitorContext;
+  readonly #protocols: readonly BirdProtocolMonitor[];
+  #connection: BirdConnection | undefined;
+  #queryLoop: Promise<void> | undefined;
+  #pendingQuery: { readonly askedNs: number; polls: number } | undefined;
+  #isDue = false;
+  #alarm: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
+
+  constructor(node: StartedNode, context: DaemonMonitorContext) {
+    this.#node = node;
+    this.#context = context;
+    this.#protocols = DIALECTS.map(
+      (dialect) => new BirdProtocolMonitor(node.name, dialect, context),
+    );
+  }
+
+  poll(): void {
+    const pending = this.#pendingQuery;
+    if (pending !== undefined && ++pending.polls === TIMEOUT_POLLS) {
+      for (const { table, tick } of this.#protocols) {
+        table.onSilence(pending.askedNs);
+        tick?.search(this.#context.now());
+      }
+    }
+    void this.#refresh();
+  }
+
+  onStarted(): void {
+    void this.#refresh();
+  }
+
+  /** Has the debug flags set again with the next question. */
+  renewDebugs(): void {
+    this.#connection?.flags.clear();
+  }
+
+  /** From now on steps and timers are emitted. Resolves when the daemon tells them. */
+  async startSteps(): Promise<void> {
+    for (const protocol of this.#protocols) protocol.startSteps();
+    await this.#refresh();
+  }
+
+  stop(): void {
+    this.#connection?.control.close();
+    this.#connection = undefined;
+    clearTimeout(this.#alarm?.timer);
+    const pending = this.#pendingQuery;
+    for (const { table } of this.#protocols) {
+      if (pending !== undefined && pending.polls > 0) table.onSilence(pending.askedNs);
+      else table.flush();
+    }
+  }
+
+  async #refresh(): Promise<void> {
+    const connection = (this.#connection ??= this.#connect());
+    if (connection === undefined) return this.#onDisconnected();
+    this.#isDue = true;
+    await (this.#queryLoop ??= this.#runQueryLoop(connection));
+  }
+
+  #connect(): BirdConnection | undefined {
+    const control = BirdControl.open(this.#node, {
+      onMessage: (text) => this.#onLogMessage(text),
+      onLoss: () => this.#onLoss(-Infinity),
+      onClose: () => {
+        if (this.#connection !== undefined) this.#onDisconnected();
+      },
+    });
+    return control && { control, protocols: new Map(), flags: new Map() };
+  }
+
+  async #runQueryLoop(connection: BirdConnection): Promise<void> {
+    try {
+      connection.isEchoed ??= await this.#enableEcho(connection);
+      while (this.#isDue || this.#protocols.some(({ table }) => table.needsQuery)) {
+        this.#isDue = false;
+        await this.#queryAllProtocols(connection);
+      }
+    } catch (error) {
+      if (!(error instanceof DaemonDisconnectedError)) throw error;
+    } finally {
+      this.#queryLoop = undefined;
+      this.#setAlarm();
+    }
+  }
+
+  /** What BIRD logs in a timer is echoed only when something next wakes it, so we do when a timer is due. */
+  #setAlarm(): void {
+    if (this.#connection === undefined) return;
+    const nowNs = this.#context.now();
+    const ticksNs = this.#protocols.map(({ tick }) => tick?.nextWakeNs(nowNs) ?? Infinity);
+    const atNs = Math.min(this.#deadlineNs, ...ticksNs);
+    if (atNs >= (this.#alarm?.atNs ?? Infinity)) return;
+    clearTimeout(this.#alarm?.timer);
+    this.#alarm = {
+      atNs,
+      timer: setTimeout(() => this.#onAlarm(), Math.ceil((atNs - nowNs) / NS_PER_MILLISECOND)),
+    };
+  }
+
+  #onAlarm(): void {
+    this.#alarm = undefined;
+    // a conversation keeps it awake, and sets the alarm when it is over
+    if (this.#connection === undefined || this.#queryLoop !== undefined) return;
+    if (this.#deadlineNs <= this.#context.now()) {
+      void this.#refresh();
+    } else {
+      this.#connection.control.wake();
+      this.#setAlarm();
+    }
+  }
+
+  get #deadlineNs(): number {
+    return Math.min(...this.#protocols.map(({ deadlineNs }) => deadlineNs));
+  }
+
+  async #enableEcho(connection: BirdConnection): Promise<boolean> {
+    const { mayDebug } = this.#context;
+    const isEchoed = mayDebug && !(await this.#send(connection, ECHO_COMMAND)).isError;
+    const noLogReason = mayDebug
+      ? 'this BIRD version does not echo its log'
+      : 'chaos does not change the debug settings of an existing lab';
+    for (const protocol of this.#protocols)
+      protocol.onConnected(isEchoed ? undefined : noLogReason);
+    return isEchoed;
+  }
+
+  async #queryAllProtocols(connection: BirdConnection): Promise<void> {
+    const sentNs = this.#context.now();
+    for (const { table } of this.#protocols) table.onQuerySent(sentNs);
+    const { isError, text } = await this.#send(connection, SHOW_PROTOCOLS);
+    const instances = parseBirdInstances(text);
+    if (connection.isEchoed === true && (await this.#applyDebugFlags(connection, instances))) {
+      // what has changed between the answer and the flags is in no message
+      this.#isDue = true;
+      return;
+    }
+    for (const protocol of this.#protocols) {
+      const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
+      const hidden = protocol.dialect.hiddenIn?.(
+        (name) =>
+          this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
+      );
+      await protocol.update(
+        sentNs,
+        async (command) =>
+          isError ? null : this.#queryInstances(connection, protocolInstances, command),
+        hidden,
+      );
+    }
+  }
+
+  /** True: some instances did not have our flags yet. */
+  async #applyDebugFlags(
+    connection: BirdConnection,
+    instances: readonly BirdInstance[],
+  ): Promise<boolean> {
+    let hasNew = false;
+    for (const protocol of this.#protocols) {
+      const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
+      const flags = protocol.flagsFor(protocolInstances);
+      for (const { name } of protocolInstances) {
+        if (connection.flags.get(name) === flags) continue;
+        hasNew = true;
+        protocol.onConfigured();
+        connection.protocols.set(name, protocol);
+        connection.flags.set(name, flags);
+        await this.#send(connection, `debug '${name}' ${flags}`);
+      }
+    }
+    return hasNew;
+  }
+
+  /** Null: the command was refused. */
+  async #queryInstances(
+    connection: BirdConnection,
+    instances: readonly BirdInstance[],
+    command: string,
+  ): Promise<string | null> {
+    if (command === SHOW_PROTOCOLS) return instances.map(({ text }) => text).join('\n');
+    const responses: string[] = [];
+    for (const { name } of instances) {
+      const { isError, text } = await this.#send(connection, `${command} '${name}'`);
+      if (isError) return null;
+      responses.push(text);
+    }
+    return responses.join('\n');
+  }
+
+  async #send(connection: BirdConnection, command: string): Promise<BirdReply> {
+    this.#pendingQuery = { askedNs: this.#context.now(), polls: 0 };
+    const reply = await connection.control.query(command);
+    this.#pendingQuery = undefined;
+    if (reply === null || this.#connection !== connection) throw new DaemonDisconnectedError();
+    return reply;
+  }
+
+  #onLogMessage(message: string): void {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+    const nowNs = this.#context.now();
+    if (message.startsWith('Reconfigur')) {
+      // a new configuration brings its own debug flags
+      connection.flags.clear();
+      this.#onLoss(nowNs);
+    }
+    const protocol = connection.protocols.get(parseInstanceName(message) ?? '');
+    protocol?.onMessage(message, nowNs);
+    if (protocol?.table.needsQuery === true) void this.#refresh();
+    else if (protocol?.tick !== undefined) this.#setAlarm();
+  }
+
+  /** @param sinceNs -Infinity: at any time since the tables were last told */
+  #onLoss(sinceNs: number): void {
+    if (this.#connection === undefined) return;
+    for (const { table } of this.#protocols) if (table.isLogged) table.onLoss(sinceNs);
+    void this.#refresh();
+  }
+
+  #onDisconnected(): void {
+    this.#connection = undefined;
+    const nowNs = this.#context.now();
+    for (const { table } of this.#protocols) table.onDown(nowNs);
+  }
+}

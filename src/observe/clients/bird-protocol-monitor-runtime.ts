@@ -1,0 +1,125 @@
+import type { RoutingStep } from '../../events/routing-events.ts';
+import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
+import { BirdTickFinder } from './bird-tick-finder.ts';
+import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
+import { NS_PER_MILLISECOND, NS_PER_SECOND, type NeighborRow } from './dialect.ts';
+import { RoutingStepReader } from './routing-step-reader.ts';
+import { NeighborHistory } from './neighbor-history.ts';
+import { RoutingTimerReader } from './routing-timer-reader.ts';
+
+/** Gives a command for each instance of the protocol. Null: it was refused. */
+type QueryInstances = (command: string) => Promise<string | null>;
+
+/** The neighbours, steps and timers of one protocol of one BIRD. */
+export class BirdProtocolMonitor {
+  readonly dialect: BirdDialect;
+  readonly table: NeighborHistory<NeighborRow>;
+  readonly tick: BirdTickFinder | undefined;
+  /** when the first timer of its table runs out, unless a neighbour is heard before */
+  deadlineNs: number = Infinity;
+  /** The last answer to the command for its table. */
+  lastResponse: string = '';
+  readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
+  readonly #context: DaemonMonitorContext;
+  readonly #steps: RoutingStepReader;
+  readonly #timers: RoutingTimerReader;
+  #wantsSteps = false;
+  #areTimersDue = false;
+  #last = { answer: '', askedNs: 0 };
+
+  constructor(node: string, dialect: BirdDialect, context: DaemonMonitorContext) {
+    this.dialect = dialect;
+    this.#source = { node, protocol: dialect.protocol };
+    this.#context = context;
+    this.tick = dialect.tick && new BirdTickFinder(dialect.tick);
+    this.#steps = new RoutingStepReader(dialect.steps);
+    this.#timers = new RoutingTimerReader(dialect.timers);
+    this.table = new NeighborHistory(dialect.table, {
+      onTable: (...args) => context.onTable(dialect.protocol, ...args),
+      onUnsupported: (reason) => context.onUnsupported(dialect.protocol, reason),
+      onUnexplained: () => context.onUnexplained(),
+      onDetected: (what, since) => {
+        this.#emitStep({ stage: 'detected', what, since });
+        // sessions negotiate theirs
+        this.#areTimersDue = true;
+      },
+    });
+  }
+
+  /** For the command `debug`: '{ states, events }'. */
+  flagsFor(instances: readonly BirdInstance[]): string {
+    const stepFlags = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
+    return `{ ${[...this.dialect.table.debugs, ...(stepFlags ?? [])].join(', ')} }`;
+  }
+
+  startSteps(): void {
+    this.#wantsSteps = true;
+    this.onConfigured();
+  }
+
+  /** @param whyUnlogged why no messages will come, if so */
+  onConnected(noLogReason: string | undefined): void {
+    this.table.isLogged = noLogReason === undefined && this.dialect.unlogged === undefined;
+    if (noLogReason !== undefined) this.#context.onUnlogged(this.dialect.protocol, noLogReason);
+    this.#last = { answer: '', askedNs: 0 };
+    this.onConfigured();
+  }
+
+  onConfigured(): void {
+    if (this.#wantsSteps) this.tick?.search(this.#context.now());
+    this.#areTimersDue = true;
+  }
+
+  onMessage(message: string, tNs: number): void {
+    this.table.onLine(message, tNs);
+    if (!this.#wantsSteps) return;
+    this.tick?.onMessage(message, tNs);
+    const step = this.#steps.read(message, tNs);
+    if (step !== undefined) this.#emitStep(step);
+  }
+
+  /**
+   * Asks for its table, and for its timers where they may have changed.
+   *
+   * @param hidden why its table is incomplete, if it is
+   */
+  async update(
+    askedNs: number,
+    query: QueryInstances,
+    incompleteReason: string | undefined,
+  ): Promise<void> {
+    const { protocol, table, unlogged, countdown } = this.dialect;
+    const answer = await query(table.command);
+    const nowNs = this.#context.now();
+    this.deadlineNs =
+      nowNs + (countdown && answer ? getMinRemainingNs(answer, countdown) : Infinity);
+    if (answer === null) return this.table.onSilence(askedNs);
+    this.lastResponse = answer;
+    if (incompleteReason !== undefined) return this.table.onUnsupported(incompleteReason, askedNs);
+    if (unlogged !== undefined && answer !== '') {
+      this.#context.onUnlogged(protocol, unlogged.why);
+      if (unlogged.hasFlapped(this.#last.answer, answer)) this.table.onSilence(this.#last.askedNs);
+      this.#last = { answer, askedNs };
+    }
+    if (table.usesWallClock === true) this.table.isSkewed ||= this.#context.isSkewed();
+    this.table.onResponse(answer, nowNs);
+    if (this.#wantsSteps && this.#areTimersDue) await this.#emitTimers(query);
+  }
+
+  async #emitTimers(query: QueryInstances): Promise<void> {
+    this.#areTimersDue = false;
+    const timers = await this.#timers.read(async (command) => (await query(command)) ?? '');
+    if (timers !== undefined)
+      this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
+  }
+
+  #emitStep(step: Pick<RoutingStep, 'stage' | 'what' | 'since'>): void {
+    if (this.#wantsSteps) this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
+  }
+}
+
+/** Tables round down to milliseconds. */
+function getMinRemainingNs(answer: string, countdown: RegExp): number {
+  const seconds = [...answer.matchAll(countdown)].map(([, remaining]) => Number(remaining));
+  return Math.min(...seconds) * NS_PER_SECOND + 2 * NS_PER_MILLISECOND;
+}

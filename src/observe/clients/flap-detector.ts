@@ -1,0 +1,50 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
+import type { NeighborRow, TableDialect } from './dialect.ts';
+
+/** Finds the neighbour that is up in two answers, but was down between them. */
+export class FlapDetector<Row extends NeighborRow> {
+  readonly #dialect: TableDialect<Row>;
+  /** by key: the first answer that showed it up */
+  readonly #first = new Map<string, { readonly row: Row; readonly tNs: number }>();
+
+  constructor(dialect: TableDialect<Row>) {
+    this.#dialect = dialect;
+  }
+
+  hasFlapped(response: readonly Row[], queriedNs: number): boolean {
+    const slackNs = (this.#dialect.uptimeErrorNs ?? 0) + ROUTING_RESOLUTION_NS;
+    return [...this.#upRows(response)].some(([key, row]) => {
+      const first = this.#first.get(key);
+      return (
+        first !== undefined &&
+        this.#dialect.hasStayedUp?.(row, first.row, queriedNs - first.tNs - slackNs) === false
+      );
+    });
+  }
+
+  onResponse(response: readonly Row[], tNs: number): void {
+    const up = this.#upRows(response);
+    for (const key of this.#first.keys()) if (!up.has(key)) this.#first.delete(key);
+    for (const [key, row] of up) if (!this.#first.has(key)) this.#first.set(key, { row, tNs });
+  }
+
+  /** The log has told that this one came or went. */
+  onChange(key: string): void {
+    this.#first.delete(key);
+  }
+
+  clear(): void {
+    this.#first.clear();
+  }
+
+  /** Rows that share a key cannot be told apart, and are left out. */
+  #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
+    const byKey = groupBy(rows, (row) => this.#dialect.keyOf(row));
+    return new Map(
+      [...byKey].flatMap(([key, [row, duplicate]]) =>
+        row?.state === this.#dialect.up && !duplicate ? [[key, row] as const] : [],
+      ),
+    );
+  }
+}

@@ -1,0 +1,56 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { connectUnix, isSeqpacket, receiveUnix, sendUnix } from '../../linux/socket/unix-socket.ts';
+import { parseVtyResponse } from './frr-vty-runtime.ts';
+
+export interface FrrLogLine {
+  readonly tNs: number;
+  /** lines that the daemon has dropped so far, because the socket was full */
+  readonly lost: number;
+  readonly text: string;
+}
+
+/** Offsets in struct zlog_live_hdr, lib/zlog_live.h of FRR. It starts with the time. */
+const HEADER = { length: 12, lost: 32, prefixLength: 48, leastBytes: 72 } as const;
+const MAX_PAUSE_MS = 256;
+/** The commands that open the log are answered with a line at most. */
+const MAX_CHUNKS = 64;
+
+export function decodeLogLine(packet: Buffer, stamps: TimestampConverter): FrrLogLine | undefined {
+  if (packet.length < HEADER.leastBytes) return undefined;
+  const start = packet.readUInt32LE(HEADER.length) + packet.readUInt32LE(HEADER.prefixLength);
+  return {
+    tNs: stamps.toLabNs(packet, 0),
+    lost: packet.readUInt32LE(HEADER.lost),
+    text: packet.toString('utf8', start),
+  };
+}
+
+/**
+ * Asks the daemon at a vty socket for its live log: a socket with one packet for each line. Null if it hands over none.
+ * Waits for a daemon that stands still as long as `isWanted` says so.
+ */
+export async function openLiveLog(path: string, isWanted: () => boolean): Promise<number | null> {
+  const vty = connectUnix(path);
+  if (vty === null) return null;
+  const descriptors: number[] = [];
+  const sendCommand = async (command: string): Promise<void> => {
+    if (!sendUnix(vty, `${command}\0`)) return;
+    const chunks: Buffer[] = [];
+    // Node's event loop would read the answer itself, and drop the descriptor that comes with it
+    for (let pauseMs = 1; isWanted(); pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+      await sleep(pauseMs);
+      const received = receiveUnix(vty);
+      chunks.push(...received.chunks);
+      descriptors.push(...received.descriptors);
+      const exceedsLimit = chunks.length > MAX_CHUNKS || descriptors.length > 1;
+      if (received.isEnded || exceedsLimit || parseVtyResponse(chunks) !== null) return;
+    }
+  };
+  await sendCommand('enable');
+  await sendCommand('terminal monitor detach');
+  const log = isWanted() ? descriptors.find(isSeqpacket) : undefined;
+  for (const fd of [vty, ...descriptors]) if (fd !== log) libc.close(fd);
+  return log ?? null;
+}

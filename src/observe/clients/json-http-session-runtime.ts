@@ -1,0 +1,89 @@
+import { Agent, request } from 'node:http';
+import type { Socket } from 'node:net';
+import type { SocketAddress } from '../../linux/socket/socket-address.ts';
+import { connectTcpFrom, classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import { parseDaemonJson } from './parse-json.ts';
+
+/** 'down': nobody listens there; null: no answer, or none that can be read */
+export type JsonHttpResponse = { readonly body: unknown } | 'down' | null;
+
+/** Where a daemon listens for those in its own node. */
+export interface LocalListenAddress {
+  readonly address: SocketAddress;
+  readonly port: number;
+}
+
+/**
+ * Questions to a daemon's HTTP interface from within its own node, over one connection that stays open: no process for each,
+ * and no way around what a fault does to the node's links. One question at a time.
+ */
+export class JsonHttpSession {
+  readonly #node: StartedNode;
+  readonly #target: LocalListenAddress;
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  #socket: Socket | null = null;
+  #isBusy = false;
+
+  constructor(node: StartedNode, to: LocalListenAddress) {
+    this.#node = node;
+    this.#target = to;
+    this.#agent.createConnection = () => {
+      this.#socket = connectTcpFrom(node, { target: to.address, port: to.port });
+      return this.#socket;
+    };
+  }
+
+  get isBusy(): boolean {
+    return this.#isBusy;
+  }
+
+  async post(path: string, body: unknown): Promise<JsonHttpResponse> {
+    if (isPoweredOff(this.#node)) {
+      this.#socket?.destroy();
+      return 'down';
+    }
+    this.#isBusy = true;
+    try {
+      return await this.#send(path, JSON.stringify(body));
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  /** Whatever was asked is not waited for any more. */
+  drop(): void {
+    this.#socket?.destroy();
+  }
+
+  close(): void {
+    this.#agent.destroy();
+    this.#socket?.destroy();
+  }
+
+  #send(path: string, text: string): Promise<JsonHttpResponse> {
+    return new Promise((resolve) => {
+      const headers = {
+        host: `localhost:${String(this.#target.port)}`,
+        'content-type': 'application/json',
+        'content-length': Buffer.byteLength(text),
+      };
+      const httpRequest = request({ method: 'POST', path, headers, agent: this.#agent });
+      httpRequest.once('error', (error) => {
+        resolve(classifyConnectionError(error) === 'refused' ? 'down' : null);
+      });
+      httpRequest.once('response', (response) => {
+        const chunks: Buffer[] = [];
+        response.on('data', (data: Buffer) => chunks.push(data));
+        response.once('error', () => {
+          resolve(null);
+        });
+        response.once('end', () => {
+          const body = parseDaemonJson(Buffer.concat(chunks).toString('utf8'));
+          resolve(body === undefined ? null : { body });
+        });
+      });
+      httpRequest.end(text);
+    });
+  }
+}

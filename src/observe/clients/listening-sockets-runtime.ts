@@ -1,0 +1,66 @@
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+import { readArgv, processesInNetns } from '../../linux/process/processes.ts';
+import {
+  toSocketAddress,
+  type SocketAddress,
+  type SocketEndpoints,
+} from '../../linux/socket/socket-address.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+
+/** __SO_ACCEPTCON, include/uapi/linux/net.h */
+const SO_ACCEPTCON = 0x10000;
+
+/**
+ * Where we see the socket that a daemon of a node listens at, wherever its configuration has it; null: there is none. In the
+ * order of their names, so that those in /run come first.
+ */
+export function findListeningSocket(node: StartedNode, name: RegExp): string | null {
+  const first = listListeningSockets(node).find((path) => name.test(path));
+  return first === undefined ? null : resolveInRoot(`/proc/${String(node.initPid)}/root`, first);
+}
+
+/** The paths of all Unix sockets that listen in a node, as the node sees them, sorted. */
+export function listListeningSockets({ initPid }: StartedNode): readonly string[] {
+  if (initPid === null) return [];
+  const table = readOrDefault('', () => readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'));
+  return parseListeningPaths(table).sort();
+}
+
+/** Of proc(5), net/unix: 'number: references protocol flags type state inode path'. */
+export function parseListeningPaths(table: string): string[] {
+  return table.split('\n').flatMap((line) => {
+    const [, flags = '', path = ''] = /^\S+: \S+ \S+ (\S+) \S+ \S+ +\d+ (\/.*)$/.exec(line) ?? [];
+    return (parseInt(flags, 16) & SO_ACCEPTCON) === 0 ? [] : [path];
+  });
+}
+
+/** Where a daemon that listens at `host` is reached in its own node. */
+export function toLocalAddress(host: string): SocketAddress {
+  if (host === '::' || host === '::*') return toSocketAddress('::1');
+  return toSocketAddress(host === '0.0.0.0' || isIP(host) === 0 ? '127.0.0.1' : host);
+}
+
+/** Where a Redis server or sentinel that runs in a node listens, as its title says it: 'redis-server *:6380'. */
+export function findRedisAddress(
+  node: StartedNode,
+  mode: 'server' | 'sentinel',
+): SocketEndpoints | null {
+  for (const { pid } of processesInNetns(node.netnsFd)) {
+    const path = parseRedisAddress(readArgv(pid).join(' '), mode);
+    if (path !== null) return path;
+  }
+  return null;
+}
+
+export function parseRedisAddress(
+  title: string,
+  mode: 'server' | 'sentinel',
+): SocketEndpoints | null {
+  const [, host, port, titleMode] =
+    /^\S*redis-\S+ -?(\S*):(\d+)(?: \[(\w+)\])?$/.exec(title.trim()) ?? [];
+  if (host === undefined || (titleMode === 'sentinel') !== (mode === 'sentinel')) return null;
+  return { target: toLocalAddress(host), port: Number(port) };
+}

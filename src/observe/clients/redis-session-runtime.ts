@@ -1,0 +1,93 @@
+import { AbstractConnector, Redis } from 'ioredis';
+import type { Socket } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import { toSocketAddress, type SocketEndpoints } from '../../linux/socket/socket-address.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
+import type { DaemonResponse } from './daemon-session.ts';
+import { connectTcpFrom, classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
+import { ReconnectingSession } from './reconnecting-session-runtime.ts';
+import { findRedisAddress } from './listening-sockets-runtime.ts';
+
+const PORTS = { server: 6379, sentinel: 26379 } as const;
+type RedisMode = keyof typeof PORTS;
+const LOCALHOST = toSocketAddress('127.0.0.1');
+
+/** A Redis server or a sentinel, asked over one connection. */
+export class RedisSession<T extends object> extends ReconnectingSession<T> {
+  readonly #mode: RedisMode;
+  #path: SocketEndpoints;
+  readonly #runQuery: (client: Redis) => Promise<T | null>;
+  #client: Redis | null = null;
+  #socket: Socket | null = null;
+  #socketError: unknown;
+
+  constructor(node: StartedNode, mode: RedisMode, query: (client: Redis) => Promise<T | null>) {
+    super(node);
+    this.#mode = mode;
+    this.#path = { target: LOCALHOST, port: PORTS[mode] };
+    this.#runQuery = query;
+  }
+
+  protected isOpen(): boolean {
+    return this.#client !== null;
+  }
+
+  protected async queryOnce(): Promise<DaemonResponse<T>> {
+    try {
+      return await this.#runQuery((this.#client ??= this.#open()));
+    } catch (error) {
+      if (error instanceof UnsupportedStateError) throw error;
+      const isRefused = classifyConnectionError(this.#socketError) === 'refused';
+      this.disconnect();
+      return isRefused && !this.#updateAddress() ? 'down' : null;
+    }
+  }
+
+  /** It runs, and listens at another address or port: it is asked there from now on. */
+  #updateAddress(): boolean {
+    const path = findRedisAddress(this.node, this.#mode) ?? this.#path;
+    const hasChanged = !isDeepStrictEqual(path, this.#path);
+    this.#path = path;
+    return hasChanged;
+  }
+
+  protected disconnect(): void {
+    this.#socket?.destroy();
+    this.#client?.disconnect();
+    this.#client = null;
+  }
+
+  #open(): Redis {
+    this.#socketError = undefined;
+    const connect = (): Socket => {
+      const socket = connectTcpFrom(this.node, this.#path);
+      socket.once('error', (error) => {
+        this.#socketError = error;
+      });
+      this.#socket = socket;
+      return socket;
+    };
+    const client = new Redis({
+      Connector: class extends AbstractConnector {
+        constructor() {
+          super(0);
+        }
+
+        override connect(): Promise<Socket> {
+          this.connecting = true;
+          const socket = connect();
+          this.stream = socket;
+          return Promise.resolve(socket);
+        }
+      },
+      // whoever asks next connects again
+      retryStrategy: () => null,
+      maxRetriesPerRequest: 0,
+      enableReadyCheck: false,
+      disableClientInfo: true,
+    });
+    client.on('error', () => undefined);
+    return client;
+  }
+}

@@ -1,0 +1,299 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { skewFilePath } from '../../fault/clock-skew/clock-skew.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { monotonicNs, TimestampConverter } from '../../linux/syscall/clock.ts';
+import type { StartedLab, StartedNode } from '../../lab/lab.ts';
+import type { RoutingProtocol } from '../../events/routing-events.ts';
+import { bfdd } from '../bfd/frr-bfd.ts';
+import { bgpd } from '../bgp/frr-bgp.ts';
+import { isisd } from '../isis/frr-isis.ts';
+import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
+import { ospf6d, ospfd } from '../ospf/frr-ospf.ts';
+import { DEFAULT_POLL_NS } from '../parameters.ts';
+import type { ReportUnknown } from '../unknown-reasons.ts';
+import type { Watch, WatchContext } from '../watch.ts';
+import { BirdMonitor } from './bird-monitor-runtime.ts';
+import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
+import type { DaemonResponse } from './daemon-session.ts';
+import { FrrMonitor } from './frr-monitor-runtime.ts';
+import type { NeighborRow } from './dialect.ts';
+import type { FrrDialect } from './frr-dialect.ts';
+import { vtyDirectory } from './frr-vty-runtime.ts';
+import { zebraDialect } from './frr-zebra.ts';
+import { listListeningSockets } from './listening-sockets-runtime.ts';
+import type { ResponseReducer } from './polling-runtime.ts';
+import { runsBird } from './router-nodes.ts';
+import { findProtocolSpeaker } from './protocol-speakers.ts';
+
+interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
+  /** Changes may be missed until the next table of this node. */
+  onGap?(node: string): void;
+  /** This node speaks the protocol and is not observed. */
+  onUnwatched(node: string, tNs: number): void;
+}
+
+export interface RouterSubscription<Row extends NeighborRow> {
+  readonly nodes: readonly string[];
+  /** false: `nodes` is meant to be every router of the lab */
+  readonly areNamed: boolean;
+  readonly dialect: FrrDialect<Row>;
+  readonly pollNs: number;
+  /** gets the whole table at each change, with the daemon's stamp as `sinceNs`, and again at each poll */
+  readonly reducer: NeighborTableReducer<Row>;
+  readonly reportUnknown: ReportUnknown;
+}
+
+/** Has the events `routing-step` and `routing-timers` of these nodes emitted, once however many observers ask. */
+export function monitorRouters(nodes: readonly string[], context: WatchContext): Watch {
+  const client = getClient(context);
+  for (const node of nodes) client.monitor(node);
+  return { stop: () => Promise.resolve(client.stop()) };
+}
+
+/** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons; of BIRD, that of the same protocol. */
+export function subscribeToRouters<Row extends NeighborRow>(
+  subscription: RouterSubscription<Row>,
+  context: WatchContext,
+): Watch {
+  const { nodes, dialect } = subscription;
+  const listener = { ...subscription, protocol: dialect.protocol, context, isWarned: false };
+  if (!subscription.areNamed)
+    context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
+  for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
+  if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
+    context.limitResolution(BIRD_RESOLUTION_NS);
+  }
+  return monitorRouters(nodes, context);
+}
+
+/** The lab file does not show every router: a pulled image can bring its own daemons and configuration. */
+function reportUnobservedRouters<Row extends NeighborRow>(
+  { nodes, dialect, reducer, reportUnknown }: RouterSubscription<Row>,
+  { lab, linkNamespace }: WatchContext,
+): void {
+  for (const { name } of lab.topology.nodes) {
+    const speaker = nodes.includes(name)
+      ? undefined
+      : findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
+    if (speaker === undefined) continue;
+    reducer.onUnwatched(name, linkNamespace.now());
+    reportUnknown(
+      `unwatched ${name}`,
+      `${name} runs ${speaker} but is not observed. Bind its configuration, or list the other routers in \`nodes\``,
+    );
+  }
+}
+
+const DIALECTS: readonly FrrDialect[] = [zebraDialect, ospfd, ospf6d, isisd, bgpd, bfdd];
+/** one daemon for all protocols */
+const BIRD = 'bird';
+/** Its messages are dated on arrival, when it and the engine have both had the processor. */
+const BIRD_RESOLUTION_NS = 20e6;
+/** Tables of different daemons arrive out of order. They wait this long, and are handed on in the order of their stamps. */
+const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
+/** The timeline waits no longer for a daemon that stands still. */
+const START_TIMEOUT_MS = 5000;
+
+interface RouterTableListener {
+  readonly protocol: RoutingProtocol;
+  readonly pollNs: number;
+  readonly reducer: NeighborTableReducer<NeighborRow>;
+  readonly reportUnknown: ReportUnknown;
+  readonly context: WatchContext;
+  isWarned: boolean;
+}
+
+interface MonitoredDaemon {
+  readonly node: string;
+  readonly daemon: FrrMonitor | BirdMonitor;
+  readonly listeners: RouterTableListener[];
+  readonly noLogReasons: Map<RoutingProtocol, string>;
+}
+
+interface NeighborTableUpdate {
+  readonly source: MonitoredDaemon;
+  readonly protocol: RoutingProtocol;
+  readonly table: DaemonResponse<readonly NeighborRow[]>;
+  readonly sinceNs: number;
+  readonly isGap: boolean;
+}
+
+const clients = new WeakMap<StartedLab, RouterClient>();
+
+function getClient(context: WatchContext): RouterClient {
+  const client = clients.get(context.lab) ?? new RouterClient(context);
+  clients.set(context.lab, client);
+  return client;
+}
+
+/** The one client of a run. It treats all daemons of a node alike whoever listens, so a second observer costs them nothing. */
+class RouterClient {
+  readonly #context: WatchContext;
+  readonly #stamps: TimestampConverter;
+  /** by node and daemon */
+  readonly #monitored = new Map<string, ReadonlyMap<string, MonitoredDaemon>>();
+  readonly #periodsNs = new Set<number>();
+  readonly #updates: NeighborTableUpdate[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(context: WatchContext) {
+    this.#context = context;
+    // a delay between the two readings can only add to their difference
+    const origins = Array.from({ length: 4 }, () => -context.linkNamespace.now() + monotonicNs());
+    this.#stamps = new TimestampConverter(Math.min(...origins));
+    this.#pollEvery(DEFAULT_POLL_NS);
+    context.beforeTimeline(() => this.#startSteps());
+    context.onLabEvent((event) => {
+      if (event.type !== 'service-started' || this.#isStopped) return;
+      this.#monitored.get(event.node)?.get(event.service)?.daemon.onStarted();
+    });
+  }
+
+  monitor(name: string): void {
+    if (this.#monitored.has(name)) return;
+    const node = this.#context.lab.node(name);
+    const daemons = runsBird(node.topology)
+      ? [[BIRD, this.#createMonitor(node, BIRD)] as const]
+      : DIALECTS.map((each) => [each.daemon, this.#createMonitor(node, each)] as const);
+    this.#monitored.set(name, new Map(daemons));
+  }
+
+  subscribe(node: string, daemon: string, listener: RouterTableListener): void {
+    this.monitor(node);
+    const daemons = this.#monitored.get(node);
+    (daemons?.get(daemon) ?? daemons?.get(BIRD))?.listeners.push(listener);
+    this.#pollEvery(listener.pollNs);
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    for (const daemon of this.#daemons) daemon.stop();
+    clearTimeout(this.#timer);
+    this.#deliver(Infinity);
+  }
+
+  get #daemons(): readonly MonitoredDaemon['daemon'][] {
+    return [...this.#monitored.values()].flatMap((nodeDaemons) =>
+      [...nodeDaemons.values()].map(({ daemon }) => daemon),
+    );
+  }
+
+  #createMonitor(node: StartedNode, dialect: FrrDialect | typeof BIRD): MonitoredDaemon {
+    const { linkNamespace, lab } = this.#context;
+    const service = dialect === BIRD ? BIRD : dialect.daemon;
+    const context: DaemonMonitorContext = {
+      stamps: this.#stamps,
+      mayDebug: lab.topology.attached === undefined,
+      now: () => linkNamespace.now(),
+      isSkewed: () => existsSync(`/proc/${String(node.initPid)}/root${skewFilePath(service)}`),
+      emit: (event) => this.#context.emit(linkNamespace.now(), event),
+      onTable: (protocol, table, sinceNs, isGap) => {
+        if (monitored.listeners.length === 0) return;
+        this.#updates.push({ source: monitored, protocol, table, sinceNs, isGap });
+        this.#scheduleDelivery();
+      },
+      onUnexplained: () => {
+        for (const each of this.#monitored.get(node.name)?.values() ?? []) {
+          each.daemon.renewDebugs();
+        }
+      },
+      onUnsupported: (protocol, reason) => {
+        for (const listener of monitored.listeners.filter((each) => each.protocol === protocol)) {
+          listener.reportUnknown(`table of ${node.name}`, reason && `${node.name} ${reason}`);
+        }
+      },
+      onUnlogged: (protocol, reason) => {
+        monitored.noLogReasons.set(protocol, reason);
+      },
+    };
+    const daemon =
+      dialect === BIRD ? new BirdMonitor(node, context) : new FrrMonitor(node, dialect, context);
+    const monitored: MonitoredDaemon = {
+      node: node.name,
+      daemon,
+      listeners: [],
+      noLogReasons: new Map(),
+    };
+    return monitored;
+  }
+
+  #pollEvery(periodNs: number): void {
+    if (this.#periodsNs.has(periodNs)) return;
+    this.#periodsNs.add(periodNs);
+    const poll = (): void => {
+      this.#stamps.synchronize();
+      this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs);
+    };
+    this.#context.every(periodNs, poll, this.#context.linkNamespace.now());
+  }
+
+  #poll(isDue: (monitored: MonitoredDaemon) => boolean): void {
+    if (this.#isStopped) return;
+    for (const [node, daemons] of this.#monitored) {
+      let files: readonly string[] | undefined;
+      const vtyFiles = (): readonly string[] =>
+        (files ??= readOrDefault([], () =>
+          readdirSync(vtyDirectory(this.#context.lab.node(node))),
+        ));
+      for (const monitored of daemons.values()) {
+        if (!isDue(monitored)) continue;
+        // only an observer of the daemon's table needs to know who else speaks its protocol
+        const listening = (): readonly string[] =>
+          monitored.listeners.length === 0
+            ? []
+            : listListeningSockets(this.#context.lab.node(node));
+        monitored.daemon.poll({ vtyFiles, listening });
+      }
+    }
+  }
+
+  async #startSteps(): Promise<void> {
+    // a lab may be ready before the first poll
+    this.#poll(() => true);
+    let timer: NodeJS.Timeout | undefined;
+    await Promise.race([
+      Promise.all(this.#daemons.map((daemon) => daemon.startSteps())),
+      new Promise((resolve) => (timer = setTimeout(resolve, START_TIMEOUT_MS))),
+    ]);
+    clearTimeout(timer);
+  }
+
+  #scheduleDelivery(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.#deliver(this.#context.linkNamespace.now() - ROUTING_RESOLUTION_NS);
+      if (this.#updates.length > 0) this.#scheduleDelivery();
+    }, REORDER_NS / 1e6);
+  }
+
+  #deliver(upToNs: number): void {
+    const nowNs = this.#context.linkNamespace.now();
+    this.#updates.sort((a, b) => a.sinceNs - b.sinceNs);
+    const due = this.#updates.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
+    for (const { source, protocol, table, sinceNs, isGap } of this.#updates.splice(0, due)) {
+      const noLogReason = source.noLogReasons.get(protocol);
+      for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
+        if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
+        if (isGap) listener.reducer.onGap?.(source.node);
+        listener.reducer.onAnswer(source.node, table, nowNs, sinceNs);
+      }
+    }
+  }
+}
+
+function getPollPeriodNs(listeners: readonly RouterTableListener[]): number {
+  return listeners.length === 0
+    ? DEFAULT_POLL_NS
+    : Math.min(...listeners.map(({ pollNs }) => pollNs));
+}
+
+function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {
+  if (listener.isWarned) return;
+  listener.isWarned = true;
+  const { context, pollNs } = listener;
+  context.limitResolution(pollNs);
+  const message = `${context.id}: the time resolution is limited to the \`poll\` interval, because ${reason}`;
+  context.emit(context.linkNamespace.now(), { type: 'notice', node, message });
+}

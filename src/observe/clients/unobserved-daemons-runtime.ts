@@ -1,0 +1,35 @@
+import { processesInNetns } from '../../linux/process/processes.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import type { WatchContext } from '../watch.ts';
+
+export function runsProgram(node: StartedNode, name: RegExp): boolean {
+  return processesInNetns(node.netnsFd).some(({ command }) => name.test(command));
+}
+
+/**
+ * When the lab is ready, looks for a node that runs the same daemon as the observed nodes but is not one of them. The lab file
+ * does not show such a node if its daemon comes from a pulled image or an added package.
+ *
+ * @param runsDaemon by the name of the daemon
+ */
+export function reportUnobservedDaemons(
+  observed: readonly string[],
+  runsDaemon: ReadonlyMap<string, (node: StartedNode) => boolean>,
+  onFound: (reason: string, tNs: number) => void,
+  context: WatchContext,
+): void {
+  context.beforeTimeline(() => {
+    const others = context.lab.topology.nodes
+      .filter(({ name }) => !observed.includes(name))
+      .map(({ name }) => context.lab.node(name))
+      .filter(({ initPid }) => initPid !== null);
+    for (const [daemon, runs] of runsDaemon) {
+      const node = others.find(runs);
+      if (node === undefined) continue;
+      onFound(
+        `${node.name} runs ${daemon} but is not observed, so the totals are unknown. List the nodes to observe in \`nodes\``,
+        context.linkNamespace.now(),
+      );
+    }
+  });
+}

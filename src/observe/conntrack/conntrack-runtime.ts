@@ -1,0 +1,155 @@
+import { readFileSync } from 'node:fs';
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import {
+  countInvalidPackets,
+  decodeConnection,
+  listConnections,
+  subscribeToConnections,
+} from '../../linux/netlink/conntrack.ts';
+import { OutgoingFlowMonitor } from '../../linux/packet/outgoing-flows.ts';
+import { withNetlink } from '../../linux/netlink/socket.ts';
+import { readRoutes } from '../../linux/rtnetlink/route.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { ROUTE_TABLE } from '../../net/route.ts';
+import { instancePath } from '../signal-path.ts';
+import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
+import { UnknownReasons } from '../unknown-reasons.ts';
+import type { StartWatch, WatchContext } from '../watch.ts';
+import { getConnectionPhase, type TrackedConnection } from './tracked-connection.ts';
+import { ConntrackReducer } from './conntrack-reducer.ts';
+import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
+
+/** Polled as well: no event tells of counters, of an entry that has timed out, or of one that is older than every listener. */
+const CONNECTIONS: KernelTable<TrackedConnection> = {
+  subscribe: subscribeToConnections,
+  dump: listConnections,
+  decode: (event) => [decodeConnection(event)],
+  hasChanged: ({ tcpState: before }, { tcpState: after }) =>
+    before !== null && after !== null && getConnectionPhase(before) !== getConnectionPhase(after),
+  maxEventsPerSecond: 20_000,
+};
+
+export const startConntrack: StartWatch<ConntrackParams> = (params, context) => {
+  const { id, lab, linkNamespace } = context;
+  const nodes = getConntrackNodes(params, lab.topology);
+  const counters = nodes.map((node) => createInvalidPublisher(lab.node(node), context));
+  const publishInvalidCounts = (): void => {
+    for (const publish of counters) publish();
+  };
+  context.every(params.poll, publishInvalidCounts, linkNamespace.now());
+
+  const unknowns = new UnknownReasons(context);
+  const reducer = new ConntrackReducer(id, params, lab.topology, context.set, unknowns.report);
+  const running = [...nodes];
+  const readLocalRoutes = (): void => {
+    for (const node of running) reducer.onLocalRoutes(node, readLocalPrefixes(lab.node(node)));
+  };
+  readLocalRoutes();
+  context.every(params.poll, readLocalRoutes, linkNamespace.now());
+  const taps = (params.pair ?? []).map((node) => tapEgress(lab.node(node), reducer, context));
+  const readTaps = (): void => {
+    for (const tap of taps) tap.read();
+  };
+  context.every(params.poll, readTaps, linkNamespace.now());
+  const accountingWarnings = (params.pair ?? [])
+    .filter((node) => !isAccountingEnabled(lab.node(node)))
+    .map(
+      (node) =>
+        `${node} has conntrack accounting disabled: set its sysctl net.netfilter.nf_conntrack_acct to 1`,
+    );
+  if (accountingWarnings.length > 0) reducer.onAccountingDisabled();
+  for (const warning of accountingWarnings) {
+    context.emit(linkNamespace.now(), {
+      type: 'notice',
+      message: `${id}.survived is unknown. ${warning}`,
+    });
+  }
+
+  const tables = watchTables({ ...CONNECTIONS, pollNs: params.poll }, nodes, reducer, context);
+  return {
+    onReport(report) {
+      tables.onReport(report);
+      if (report.type === 'address') reducer.onAddress(report);
+    },
+    known(toNs) {
+      publishInvalidCounts();
+      readTaps();
+      return tables.known(toNs);
+    },
+    explain: () => unknowns.all,
+    stop() {
+      counters.length = 0;
+      running.length = 0;
+      for (const tap of taps.splice(0)) tap.close();
+      return tables.stop();
+    },
+  };
+};
+
+/** Reports the packets that leave a firewall, through its restarts. */
+function tapEgress(
+  node: StartedNode,
+  reducer: ConntrackReducer,
+  { linkNamespace }: WatchContext,
+): { read(): void; close(): void } {
+  const open = (): OutgoingFlowMonitor => node.inNet(() => new OutgoingFlowMonitor());
+  let packets = open();
+  const read = (): void => reducer.onEgress(node.name, packets.read(), linkNamespace.now());
+  const stopFollowing = node.onNetnsReplaced?.(() => {
+    read();
+    packets.close();
+    packets = open();
+  });
+  return {
+    read,
+    close() {
+      stopFollowing?.();
+      packets.close();
+    },
+  };
+}
+
+/** Gives what sets a node's signal `invalid`. */
+function createInvalidPublisher(
+  node: StartedNode,
+  { id, linkNamespace, set }: WatchContext,
+): () => void {
+  let last = readInvalid(node);
+  let total = 0;
+  node.onNetnsReplaced?.(() => {
+    last = 0;
+  });
+  return () => {
+    const count = readInvalid(node);
+    total += count - last;
+    last = count;
+    set(instancePath(`${id}.invalid`, node.name), total, linkNamespace.now());
+  };
+}
+
+function readInvalid(node: StartedNode): number {
+  try {
+    return node.inNet(countInvalidPackets);
+  } catch (cause) {
+    const message = `cannot read the conntrack table of ${node.name}: ${errorMessage(cause)}`;
+    const hint = 'use --kernel embedded, or run modprobe nf_conntrack_netlink as root';
+    throw new ChaosError('cannot-run-here', message, { cause, hint });
+  }
+}
+
+/** Local routes in other tables apply only to the packets that a rule selects, as with a transparent proxy. */
+function readLocalPrefixes(node: StartedNode): readonly string[] {
+  return node
+    .inNet(() => withNetlink(readRoutes))
+    .filter(
+      ({ action, table }) =>
+        action === 'local' && (table === ROUTE_TABLE.LOCAL || table === ROUTE_TABLE.MAIN),
+    )
+    .map(({ prefix }) => prefix);
+}
+
+function isAccountingEnabled(node: StartedNode): boolean {
+  const path = '/proc/sys/net/netfilter/nf_conntrack_acct';
+  return node.inNet(() => readOrDefault(false, () => readFileSync(path, 'utf8').trim() === '1'));
+}

@@ -1,0 +1,32 @@
+import { subscribeToRouters } from '../clients/router-client-runtime.ts';
+import { getFrrNodes } from '../clients/frr-nodes.ts';
+import { UnknownReasons } from '../unknown-reasons.ts';
+import type { StartWatch } from '../watch.ts';
+import { IsisReducer } from './isis-reducer.ts';
+import type { IsisParams } from './isis.ts';
+import { isisd } from './frr-isis.ts';
+
+export const startIsis: StartWatch<IsisParams> = (params, context) => {
+  const { topology } = context.lab;
+  const unknowns = new UnknownReasons(context);
+  const reducer = new IsisReducer(context.id, params, topology, context.set, unknowns.report);
+  context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
+  const nodes = getFrrNodes(params.nodes, topology);
+  return {
+    ...subscribeToRouters(
+      {
+        nodes,
+        dialect: isisd,
+        areNamed: params.nodes !== undefined,
+        pollNs: params.poll,
+        reducer,
+        reportUnknown: unknowns.report,
+      },
+      context,
+    ),
+    onReport(report) {
+      if (report.type === 'link') reducer.onLink(report);
+    },
+    explain: () => [...unknowns.all, ...reducer.describeMissing()],
+  };
+};

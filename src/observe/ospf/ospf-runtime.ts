@@ -1,0 +1,36 @@
+import { subscribeToRouters } from '../clients/router-client-runtime.ts';
+import { getRouterNodes } from '../clients/router-nodes.ts';
+import { UnknownReasons } from '../unknown-reasons.ts';
+import type { StartWatch } from '../watch.ts';
+import { ospf6d, ospfd } from './frr-ospf.ts';
+import { OspfReducer } from './ospf-reducer.ts';
+import type { OspfParams } from './ospf.ts';
+
+export const startOspf: StartWatch<OspfParams> = (params, context) => {
+  const { topology } = context.lab;
+  const unknowns = new UnknownReasons(context);
+  const reducer = new OspfReducer(context.id, params, topology, context.set);
+  const nodes = getRouterNodes(params.nodes, topology);
+  const dialect = params.version === 2 ? ospfd : ospf6d;
+  return Promise.resolve({
+    ...subscribeToRouters(
+      {
+        nodes,
+        dialect,
+        areNamed: params.nodes !== undefined,
+        pollNs: params.poll,
+        reducer,
+        reportUnknown: unknowns.report,
+      },
+      context,
+    ),
+    onReport(report) {
+      if (report.type === 'address') reducer.onAddress(report);
+      else if (report.type === 'link') reducer.onLink(report);
+    },
+    onFrame(frame) {
+      reducer.onFrame(frame);
+    },
+    explain: () => [...unknowns.all, ...reducer.describeMissing()],
+  });
+};

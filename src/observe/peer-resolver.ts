@@ -1,0 +1,146 @@
+import { toHostAddress } from '../net/ip-prefix.ts';
+import { endpointName, type Topology, type TopologyEndpoint } from '../lab/topology.ts';
+import { getRouterNodes } from './clients/router-nodes.ts';
+import { findConnectedPairs, findLayer2Segments } from './topology-queries.ts';
+import { stripVlanTags, LanLocator, type LanLocation } from './lan-locator.ts';
+import type { AddressObservation, LinkObservation } from './observations.ts';
+
+/** Sessions may cross other routers, so any two routers that a scenario names are a pair. Otherwise those that a network joins. */
+export function getSessionPairs(
+  nodes: readonly string[],
+  areNamed: boolean,
+  topology: Topology,
+): readonly (readonly [string, string])[] {
+  if (!areNamed) return findConnectedPairs(nodes, topology);
+  return nodes.flatMap((from) =>
+    nodes.filter((to) => to !== from).map((to) => [from, to] as const),
+  );
+}
+
+export const DEFAULT_VRF_NAME = 'default';
+
+/** How a daemon identifies a neighbour. */
+export interface NeighborRef {
+  /** An IP or MAC address. An unnumbered neighbour has none while it is down. */
+  readonly address?: string | undefined;
+  /** The local interface that leads to the neighbour. */
+  readonly interface?: string | undefined;
+  readonly vrf?: string | undefined;
+  /** The host name that the neighbour announced. */
+  readonly hostname?: string | undefined;
+}
+
+/** Finds the node that a daemon means by an address or an interface. */
+export class PeerResolver {
+  readonly #locator: LanLocator;
+  readonly #routers: ReadonlySet<string>;
+  readonly #segmentByEndpoint = new Map<string, readonly TopologyEndpoint[]>();
+  readonly #remoteEnds = new Map<string, TopologyEndpoint>();
+  /** the nodes that share a segment with each node */
+  readonly #adjacentNodes = new Map<string, Set<string>>();
+  /** The interfaces that have or had an address, by address and node. A session can outlive its address. */
+  readonly #owners = new Map<string, Map<string, Set<string>>>();
+
+  constructor(topology: Topology) {
+    this.#locator = new LanLocator(topology);
+    this.#routers = new Set(getRouterNodes(undefined, topology));
+    for (const { a, b } of topology.links) {
+      this.#remoteEnds.set(endpointName(a), b).set(endpointName(b), a);
+    }
+    for (const ends of findLayer2Segments(topology)) {
+      for (const end of ends) {
+        this.#segmentByEndpoint.set(endpointName(end), ends);
+        const adjacent = this.#adjacentNodes.get(end.node) ?? new Set();
+        for (const { node } of ends) adjacent.add(node);
+        this.#adjacentNodes.set(end.node, adjacent);
+      }
+    }
+  }
+
+  onLink(link: LinkObservation): void {
+    // A session can outlive its interface too.
+    if (!link.gone) this.#locator.onLink(link);
+  }
+
+  /** An IP address, with or without its prefix length, or a MAC address. */
+  onAddress({ node, interface: name, address, present }: Omit<AddressObservation, 'tNs'>): void {
+    if (!present) return;
+    const host = toHostAddress(address);
+    const owners = this.#owners.get(host) ?? new Map<string, Set<string>>();
+    this.#owners.set(host, owners.set(node, (owners.get(node) ?? new Set()).add(name)));
+  }
+
+  /**
+   * The nodes that `from` may mean. Networks and VRFs can use the same addresses, so there are several candidates if nothing
+   * tells them apart. There are none if the neighbour is not a node of the lab.
+   */
+  findCandidates(from: string, neighbor: NeighborRef): readonly string[] {
+    const { address, interface: name = '', hostname } = neighbor;
+    const matchesHostname = (node: string): boolean => node === hostname;
+    if (address === undefined) {
+      const local = this.#locator.locateInterface(from, name);
+      return narrow(this.#findNodesBehind(from, name), [
+        (node) => this.#routers.has(node),
+        matchesHostname,
+        (node) => this.#locator.locateNode(node).some((location) => local.includes(location)),
+      ]);
+    }
+    const owners = this.#owners.get(address) ?? new Map<string, Set<string>>();
+    const others = [...owners.keys()].filter((node) => node !== from);
+    if (others.length < 2) return others;
+    const interfaces = this.#interfacesTo(from, neighbor);
+    const localLocations = this.#getLocations(from, interfaces);
+    const getRemoteLocations = (node: string): readonly LanLocation[] =>
+      this.#getLocations(node, owners.get(node) ?? []);
+    const reachable = interfaces.flatMap((each) => this.#findNodesBehind(from, each));
+    return narrow(others, [
+      matchesHostname,
+      (node) => getRemoteLocations(node).some((location) => localLocations.includes(location)),
+      (node) =>
+        getRemoteLocations(node).some((location) =>
+          localLocations.map(stripVlanTags).includes(stripVlanTags(location)),
+        ),
+      (node) => reachable.includes(node),
+      (node) => this.#adjacentNodes.get(from)?.has(node) === true,
+    ]);
+  }
+
+  #interfacesTo(from: string, { interface: name = '', vrf }: NeighborRef): readonly string[] {
+    if (name !== '') return [name];
+    return vrf === undefined
+      ? []
+      : this.#locator.withMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
+  }
+
+  #getLocations(node: string, interfaces: Iterable<string>): readonly LanLocation[] {
+    return [...interfaces].flatMap((name) => this.#locator.locateInterface(node, name));
+  }
+
+  /** The other nodes on the segments of an interface, which may be a VLAN or a bond. */
+  #findNodesBehind(from: string, name: string): readonly string[] {
+    const ends = this.#locator.getUnderlyingPorts(from, name).flatMap((wire) => {
+      const local = endpointName({ node: from, interface: wire.interface });
+      const remote = this.#remoteEnds.get(local);
+      // A router that has a bridge, such as a VTEP, does not bridge the frames of its routed ports.
+      if (remote !== undefined && this.#isRoutedPort(remote)) return [remote];
+      return this.#segmentByEndpoint.get(local) ?? [];
+    });
+    return [...new Set(ends.map(({ node }) => node))].filter((node) => node !== from);
+  }
+
+  #isRoutedPort({ node, interface: name }: TopologyEndpoint): boolean {
+    return this.#routers.has(node) && this.#locator.withMaster(node, null).includes(name);
+  }
+}
+
+/** Applies each test in turn, and skips a test that no candidate passes. */
+function narrow(
+  candidates: readonly string[],
+  tests: readonly ((node: string) => boolean)[],
+): readonly string[] {
+  return tests.reduce(
+    (remaining, test) =>
+      remaining.length > 1 && remaining.some(test) ? remaining.filter(test) : remaining,
+    candidates,
+  );
+}

@@ -1,0 +1,141 @@
+import type { ChildProcess } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+import { processesInNetns, isSuspended } from '../../linux/process/processes.ts';
+import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import type { DaemonSession } from '../clients/daemon-session.ts';
+import type { QuorumMemberStatus } from './quorum-reducer.ts';
+
+/** One process that tells every change, its output line by line. */
+const MONITOR_COMMAND = ['stdbuf', '-oL', 'corosync-quorumtool', '-m'];
+const CONFIG_PATH = '/etc/corosync/corosync.conf';
+
+/**
+ * A member of a corosync cluster. It has no leader: a membership is called after the member that stands for it, and by a
+ * number that grows; those who believe to have a majority follow it.
+ */
+export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+  const reader = new QuorumtoolReader();
+  let monitor: ChildProcess | undefined;
+  let clusterKeys: readonly string[] = [];
+  const findDaemonPid = (): number | null => {
+    const service = node.services.find(({ name }) => name === 'corosync');
+    if (service !== undefined) return service.pid;
+    // a container of somebody else's has started it itself
+    return (
+      processesInNetns(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null
+    );
+  };
+  const start = (): void => {
+    reader.reset();
+    clusterKeys = parseCorosyncClusterKeys(readConfig(node));
+    const child = node.spawn(MONITOR_COMMAND, { stdio: ['ignore', 'pipe', 'ignore'] });
+    monitor = child;
+    const end = (): void => {
+      if (monitor === child) monitor = undefined;
+    };
+    child.once('error', end);
+    child.once('exit', end);
+    if (child.stdout === null) return;
+    createInterface({ input: child.stdout }).on('line', (line) => {
+      if (monitor === child) reader.read(line);
+    });
+  };
+  const stop = (): void => {
+    monitor?.kill('SIGKILL');
+    monitor = undefined;
+  };
+  return {
+    query() {
+      const pid = findDaemonPid();
+      if (pid === null) {
+        stop();
+        return Promise.resolve('down');
+      }
+      // its monitor tells changes: the last one would stand for as long as it stands still
+      if (isSuspended(pid)) return Promise.resolve(null);
+      if (monitor === undefined) start();
+      return Promise.resolve(reader.status && { ...reader.status, marks: clusterKeys });
+    },
+    drop: stop,
+    close: stop,
+  };
+}
+
+function readConfig({ initPid }: StartedNode): string {
+  if (initPid === null) return '';
+  try {
+    const path = resolveInRoot(`/proc/${String(initPid)}/root`, CONFIG_PATH);
+    return readTextFileIfExists(path) ?? '';
+  } catch {
+    return '';
+  }
+}
+
+/** Whom corosync.conf(5) lists as members; where it lists none, whoever has the cluster's name is one. */
+export function parseCorosyncClusterKeys(configuration: string): readonly string[] {
+  const findValues = (key: RegExp): readonly string[] =>
+    configuration.split('\n').flatMap((line) => {
+      const [, name = '', value = ''] = /^\s*(\w+)\s*:\s*(\S+)/.exec(line) ?? [];
+      return key.test(name) ? [value] : [];
+    });
+  const members = findValues(/^ring\d+_addr$/);
+  return members.length > 0 ? members : findValues(/^cluster_name$/);
+}
+
+/** What corosync-quorumtool(8) prints at each change: a block that the rows of its members end. */
+export class QuorumtoolReader {
+  #values = new Map<string, string>();
+  /** so far; null: before their heading */
+  #members: string[] | null = null;
+  #status: QuorumMemberStatus | null = null;
+
+  get status(): QuorumMemberStatus | null {
+    return this.#status;
+  }
+
+  reset(): void {
+    this.#startBlock();
+    this.#status = null;
+  }
+
+  read(line: string): void {
+    if (line.startsWith('Quorum information')) this.#startBlock();
+    const [, name = '', value = ''] = /^([A-Z][\w ]*):\s+(.*?)\s*$/.exec(line) ?? [];
+    if (name !== '') this.#values.set(name, value);
+    // '         2          1 node-b (local)'; a quorum device is called 0, and not counted as a node
+    const [, member] = /^\s*(\d+)\s+\d+\s/.exec(line) ?? [];
+    if (line.startsWith('Membership information')) this.#members = [];
+    else if (member !== undefined && member !== '0') this.#members?.push(member);
+    if (this.#members !== null && this.#members.length >= this.#nodeCount)
+      this.#endBlock(this.#members);
+  }
+
+  get #nodeCount(): number {
+    return Number(this.#values.get('Nodes') ?? 0);
+  }
+
+  #startBlock(): void {
+    this.#values = new Map();
+    this.#members = null;
+  }
+
+  #endBlock(members: readonly string[]): void {
+    const id = this.#values.get('Node ID');
+    const ring = this.#values.get('Ring ID') ?? '';
+    // 'Ring ID: a.1f': the lowest member and a number, both hexadecimal, where a node's own id is decimal
+    const [, first, sequence] = /^([\da-f]+)\.([\da-f]+)$/.exec(ring) ?? [];
+    const quorate = this.#values.get('Quorate');
+    this.#startBlock();
+    this.#status =
+      id === undefined || first === undefined || sequence === undefined || quorate === undefined
+        ? null
+        : {
+            id,
+            leader: quorate === 'Yes' ? String(parseInt(first, 16)) : null,
+            term: parseInt(sequence, 16),
+            view: { name: ring, members },
+          };
+  }
+}

@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import type { StartedNode } from '../../lab/lab.ts';
+import { toLocalAddress } from '../clients/listening-sockets-runtime.ts';
+import { JsonHttpSession, type LocalListenAddress } from '../clients/json-http-session-runtime.ts';
+import type { DaemonSession } from '../clients/daemon-session.ts';
+import { runsProgram } from '../clients/unobserved-daemons-runtime.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
+import type { QuorumMemberStatus } from './quorum-reducer.ts';
+
+/** StatusResponse of etcd's rpc.proto as its gateway writes it: 64-bit numbers are text, zeros are left out. */
+const statusSchema = z.object({
+  header: z.object({ member_id: z.string(), cluster_id: z.string().optional() }),
+  leader: z.string().default('0'),
+  raftTerm: z.string().default('0'),
+});
+
+/** A member of an etcd cluster, asked for its status, which it gives without a leader too. */
+export function openEtcd(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+  const listenAddress = getClientAddress(node.topology.env['ETCD_LISTEN_CLIENT_URLS']);
+  const session = new JsonHttpSession(node, listenAddress);
+  let hasListened = false;
+  return {
+    async query() {
+      const response = await session.post('/v3/maintenance/status', {});
+      hasListened ||= response !== 'down';
+      if (!hasListened && runsProgram(node, /^etcd$/)) {
+        throw new UnsupportedStateError(
+          `runs etcd, but not on port ${listenAddress.port}. Set ETCD_LISTEN_CLIENT_URLS to its client URL`,
+        );
+      }
+      return response === null || response === 'down' ? response : parseEtcdStatus(response.body);
+    },
+    drop: () => {
+      session.drop();
+    },
+    close: () => {
+      session.close();
+    },
+  };
+}
+
+export function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
+  const parsed = statusSchema.safeParse(body);
+  if (!parsed.success) return null;
+  const { header, leader, raftTerm } = parsed.data;
+  return {
+    id: header.member_id,
+    leader: leader === '0' ? null : leader,
+    term: Number(raftTerm),
+    ...(header.cluster_id !== undefined && { marks: [header.cluster_id] }),
+  };
+}
+
+/** Where etcd listens for clients, as its environment says it (the first URL), or as our image does. */
+function getClientAddress(urls = 'http://0.0.0.0:2379'): LocalListenAddress {
+  const { hostname, port } = new URL(urls.split(',')[0] ?? '');
+  const host = hostname.replace(/^\[|\]$/g, '');
+  return { address: toLocalAddress(host), port: Number(port || 2379) };
+}

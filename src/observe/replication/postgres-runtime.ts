@@ -1,0 +1,126 @@
+import { dirname, extname } from 'node:path';
+import pg from 'pg';
+import { isListening } from '../../linux/process/processes.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import { ReconnectingSession } from '../clients/reconnecting-session-runtime.ts';
+import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
+import type { DaemonResponse, DaemonSession } from '../clients/daemon-session.ts';
+import type { ReplicationStatus } from './replication-status.ts';
+
+/** In one of its unix_socket_directories, called after its port. */
+const SOCKET = /\/\.s\.PGSQL\.\d+$/;
+const PORT = 5432;
+
+/** Nobody listens, or nobody is served: starting, shutting down (errcodes-appendix: 57P0x). */
+const DOWN_ERROR_CODES = ['ENOENT', 'ECONNREFUSED', 'ECONNRESET', '57P01', '57P02', '57P03'];
+
+/**
+ * The timeline of a replica is in three places: its receiver knows it while there is one, the control file has how far it
+ * has replayed, and the last restart point.
+ */
+const STATUS_QUERY = `
+  select s.replica, (select system_identifier::text from pg_control_system()) as database,
+    case when s.replica
+      then greatest((select received_tli from pg_stat_wal_receiver), r.min_recovery_end_timeline, c.timeline_id)
+      else ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int
+    end as timeline,
+    pg_wal_lsn_diff(case when s.replica
+      then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+      else pg_current_wal_lsn()
+    end, '0/0')::float8 as position
+  from (select pg_is_in_recovery() as replica) s, pg_control_checkpoint() c, pg_control_recovery() r`;
+
+interface PostgresStatusRow {
+  readonly replica: boolean;
+  readonly database: string;
+  readonly timeline: number;
+  readonly position: number;
+}
+
+/** A PostgreSQL server, asked through its own socket: no process for each question, and no way around a partition. */
+export function openPostgres(node: StartedNode): DaemonSession<ReplicationStatus> {
+  return new PostgresStatusSession(node);
+}
+
+class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
+  #client: pg.Client | null = null;
+  /** of the primary's timeline; what is written there never changes */
+  #history: { readonly timeline: number; readonly branches: ReadonlyMap<string, number> } = {
+    timeline: 1,
+    branches: new Map(),
+  };
+
+  protected isOpen(): boolean {
+    return this.#client !== null;
+  }
+
+  protected async queryOnce(): Promise<DaemonResponse<ReplicationStatus>> {
+    try {
+      const client = (this.#client ??= await this.#connect());
+      // it may serve others, and nobody here
+      if (client === null) return isListening(this.node.initPid, PORT) ? null : 'down';
+      const { rows } = await client.query<PostgresStatusRow>(STATUS_QUERY);
+      const [row] = rows;
+      if (row === undefined) return null;
+      const { database, timeline, position } = row;
+      const branches = row.replica
+        ? new Map<string, number>()
+        : await this.#branches(client, timeline);
+      return {
+        role: row.replica ? 'replica' : 'primary',
+        ...{ database, history: String(timeline), timeline, position, branches },
+      };
+    } catch (error) {
+      this.disconnect();
+      return DOWN_ERROR_CODES.includes((error as { readonly code?: string }).code ?? '')
+        ? 'down'
+        : null;
+    }
+  }
+
+  protected disconnect(): void {
+    const client = this.#client;
+    this.#client = null;
+    // it would say goodbye to a server that does not listen
+    (client as unknown as { connection: pg.Connection } | null)?.connection.stream.destroy();
+  }
+
+  /** null: there is no socket */
+  async #connect(): Promise<pg.Client | null> {
+    const socket = findListeningSocket(this.node, SOCKET);
+    if (socket === null) return null;
+    const client = new pg.Client({
+      ...{ host: dirname(socket), port: Number(extname(socket).slice(1)) },
+      ...{ user: 'postgres', database: 'postgres', application_name: 'chaos' },
+    });
+    this.#client = client;
+    // whoever asks next finds out
+    client.on('error', () => {
+      if (this.#client === client) this.#client = null;
+    });
+    await client.connect();
+    return client;
+  }
+
+  async #branches(client: pg.Client, timeline: number): Promise<ReadonlyMap<string, number>> {
+    if (this.#history.timeline === timeline) return this.#history.branches;
+    const file = `pg_wal/${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
+    const { rows } = await client.query<{ readonly text: string }>(
+      'select pg_read_file($1) as text',
+      [file],
+    );
+    this.#history = { timeline, branches: parseTimelineHistory(rows[0]?.text ?? '') };
+    return this.#history.branches;
+  }
+}
+
+/** A timeline history file: the earlier timelines, each with the position at which it was left ('1\t0/3000148\t...'). */
+export function parseTimelineHistory(text: string): ReadonlyMap<string, number> {
+  const lines = text.matchAll(/^(\d+)\t([\dA-F]+)\/([\dA-F]+)/gim);
+  return new Map(
+    [...lines].map(([, timeline = '', high = '', low = '']) => [
+      timeline,
+      Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16),
+    ]),
+  );
+}

@@ -1,0 +1,67 @@
+import {
+  decodeNeighbor,
+  listNeighbors,
+  subscribeToNeighbors,
+  type NeighborMessage,
+} from '../../linux/rtnetlink/neighbor.ts';
+import { monitorRouters } from '../clients/router-client-runtime.ts';
+import { getRouterNodes } from '../clients/router-nodes.ts';
+import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
+import type { StartWatch } from '../watch.ts';
+import { macKey, neighborKey, type NeighborEntry } from './neighbor-tables.ts';
+import { RoutesReducer } from './routes-reducer.ts';
+import type { RoutesParams } from './routes.ts';
+
+const NEIGHBORS: KernelTable<NeighborEntry> = {
+  subscribe: subscribeToNeighbors,
+  dump: () =>
+    listNeighbors()
+      .flatMap(toNeighborEntries)
+      .filter(({ present }) => present),
+  decode: (event) => decodeNeighbor(event).flatMap(toNeighborEntries),
+  hasChanged: (before, after) => before.mac !== after.mac || before.index !== after.index,
+  maxEventsPerSecond: 2500,
+};
+
+export const startRoutes: StartWatch<RoutesParams> = async (params, context) => {
+  const { id, linkNamespace, set } = context;
+  const { topology } = context.lab;
+  const reducer = new RoutesReducer(id, params, topology, set);
+  const nodes = topology.nodes.map(({ name }) => name);
+  const neighbors = watchTables(NEIGHBORS, nodes, reducer, context);
+  // The daemons' own steps give the phases of a convergence.
+  const routers = monitorRouters(getRouterNodes(undefined, topology), context);
+  context.beforeTimeline(async () => {
+    // The kernel does not announce changes of some sysctls and of legacy iptables, which start-up scripts make.
+    await linkNamespace.watchRoutes();
+    await neighbors.known(linkNamespace.now());
+    reducer.startNotices(linkNamespace.now(), (message, tNs) => {
+      context.emit(tNs, { type: 'notice', message });
+    });
+  });
+  await linkNamespace.watchRoutes();
+  return {
+    onReport(report) {
+      neighbors.onReport(report);
+      if (report.type === 'edge') reducer.onObstacles(report.obstacles, report.toNs);
+      else if (report.type === 'routes') {
+        const event = reducer.onRoutes(report);
+        if (event !== undefined) context.emit(report.tNs, event);
+      }
+    },
+    explain: () => reducer.explain(),
+    known: neighbors.known,
+    async stop() {
+      await neighbors.stop();
+      await routers.stop();
+    },
+  };
+};
+
+function toNeighborEntries(message: NeighborMessage): readonly NeighborEntry[] {
+  const { address, index, mac, bridge, vlan, isPermanent, present } = message;
+  // An interface's own list of MAC addresses is not a MAC table.
+  if (address === null && bridge === 0) return [];
+  const key = address === null ? macKey(bridge, vlan, mac) : neighborKey(index, address);
+  return [{ key, mac, index, isPermanent, present: present && mac !== '' }];
+}

@@ -1,0 +1,95 @@
+import { toNetworkPrefix } from '../../net/ip-prefix.ts';
+import type { Route } from '../../net/route.ts';
+import { ForwardingGraph } from './forwarding-graph.ts';
+import { toTraceDestination, type TraceDestination } from './route-tables.ts';
+
+/** Addresses that all routes treat alike, but for more specific ones. */
+export interface TracedPrefix extends TraceDestination {
+  readonly graph: ForwardingGraph;
+  /** The tables, as 'node table', that route exactly this prefix to a gateway or discard it. */
+  readonly routers: Set<string>;
+  /** those whose fate depends on it */
+  readonly wholes: TrackedPrefix[];
+}
+
+/** A prefix that signals tell of. Its fate is the worst of its own and those of its parts that somebody routes. */
+export interface TrackedPrefix {
+  readonly own: TracedPrefix;
+  readonly parts: TracedPrefix[];
+  /** as the scenario has it; undefined: it was found in a table */
+  readonly written: string | undefined;
+}
+
+/** Which prefixes are followed, and which of them a route bears on. */
+export class TrackedPrefixes {
+  readonly tracked: Map<string, TrackedPrefix> = new Map();
+  /** those that are followed, and their parts */
+  readonly traced: Set<TracedPrefix> = new Set();
+  readonly #areNamed: boolean;
+  readonly #known = new Map<string, TracedPrefix>();
+  /** by a prefix, what a route for it can match */
+  readonly #covered = new Map<string, TracedPrefix[]>();
+  readonly #untraced: TracedPrefix[] = [];
+
+  constructor(listed: readonly string[] | undefined) {
+    this.#areNamed = listed !== undefined;
+    for (const written of listed ?? [])
+      this.#track(this.#getOrCreate(toNetworkPrefix(written)), written);
+  }
+
+  /** @param isSendersTable whether the followed packets start in this table, so that its prefixes are discovered */
+  onRoute(table: string, prefix: string, route: Route | null, isSendersTable: boolean): void {
+    const isRouted = route?.hops.some(({ gateway }) => gateway !== null) === true;
+    const hasExplicitRoute = isRouted || (route !== null && route.action !== 'forward');
+    const known = hasExplicitRoute ? this.#getOrCreate(prefix) : this.#known.get(prefix);
+    if (known === undefined) return;
+    const hadRouters = known.routers.size > 0;
+    if (hasExplicitRoute) known.routers.add(table);
+    else known.routers.delete(table);
+    const isDiscovered = isRouted && isSendersTable && !this.#areNamed;
+    if (isDiscovered && !this.tracked.has(prefix) && !prefix.endsWith('/0')) {
+      this.#track(known, undefined);
+    }
+    if (hadRouters !== known.routers.size > 0 && this.traced.has(known)) this.#untraced.push(known);
+  }
+
+  matchedBy(prefix: string): readonly TracedPrefix[] {
+    return (this.#covered.get(prefix) ?? []).filter((each) => this.traced.has(each));
+  }
+
+  /** What is new, or has begun or ceased to count, since the last time. */
+  takeUntraced(): ReadonlySet<TracedPrefix> {
+    return new Set(this.#untraced.splice(0));
+  }
+
+  #getOrCreate(prefix: string): TracedPrefix {
+    const known = this.#known.get(prefix);
+    if (known !== undefined) return known;
+    const created: TracedPrefix = {
+      ...toTraceDestination(prefix),
+      ...{ graph: new ForwardingGraph(), routers: new Set(), wholes: [] },
+    };
+    this.#known.set(prefix, created);
+    for (const cover of created.covering) {
+      const covered = this.#covered.get(cover) ?? [];
+      covered.push(created);
+      this.#covered.set(cover, covered);
+      const tracked = this.tracked.get(cover);
+      if (tracked !== undefined) this.#join(created, tracked);
+    }
+    return created;
+  }
+
+  #track(own: TracedPrefix, written: string | undefined): void {
+    const tracked: TrackedPrefix = { own, parts: [], written };
+    this.tracked.set(own.prefix, tracked);
+    for (const part of this.#covered.get(own.prefix) ?? []) this.#join(part, tracked);
+  }
+
+  #join(part: TracedPrefix, tracked: TrackedPrefix): void {
+    if (part !== tracked.own) tracked.parts.push(part);
+    part.wholes.push(tracked);
+    this.traced.add(part);
+    this.#untraced.push(part);
+  }
+}

@@ -1,0 +1,95 @@
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import type { DaemonResponse } from '../clients/daemon-session.ts';
+import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
+import { OvsRpc } from './ovs-rpc-runtime.ts';
+import { MONITOR_REQUESTS, OvsTables, type OvsStpStatus } from './ovs-tables.ts';
+
+const DATABASE_SOCKET = /\/db\.sock$/;
+const SWITCH_SOCKET = /\/ovs-vswitchd[.\d]*\.ctl$/;
+
+interface OvsConnections {
+  readonly database: OvsRpc;
+  readonly vswitchd: OvsRpc;
+  readonly tables: OvsTables;
+}
+
+/** `sinceNs`: of one that has fallen silent, its last sign of life */
+type OvsStatusListener = (response: DaemonResponse<OvsStpStatus>, sinceNs?: number) => void;
+
+/**
+ * Follows the database of a node's Open vSwitch, where ovs-vswitchd writes each change of the tree. The database keeps the last
+ * word of a switch that is dead or frozen, so it counts only while both daemons answer. Only a node without power is 'down':
+ * without its daemon the kernel goes on forwarding the flows that it has.
+ */
+export class OvsMonitor {
+  readonly node: StartedNode;
+  readonly #now: () => number;
+  readonly #onStatus: OvsStatusListener;
+  #session: OvsConnections | null = null;
+  #isPending = false;
+  /** when it was last known to be alive; null: it is not */
+  #aliveNs: number | null = null;
+
+  constructor(node: StartedNode, now: () => number, onStatus: OvsStatusListener) {
+    this.node = node;
+    this.#now = now;
+    this.#onStatus = onStatus;
+  }
+
+  get isAlive(): boolean {
+    return this.#aliveNs !== null;
+  }
+
+  /** Call it at an interval, which is the time that the daemons have to answer. */
+  check(): void {
+    const session = (this.#session ??= this.#open());
+    if (session === null || this.#isPending) {
+      this.#reportUnknown(this.#aliveNs ?? undefined);
+      return;
+    }
+    this.#isPending = true;
+    session.vswitchd.call('ofproto/list', [], (bridges) => {
+      // what the switch has written by now comes before this echo
+      session.database.call('echo', [], () => {
+        this.#isPending = false;
+        // a switch that has just started has no bridge yet, and has not replaced the status of the one before it
+        if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(session.tables);
+      });
+    });
+  }
+
+  close(): void {
+    this.#session?.database.close();
+    this.#session?.vswitchd.close();
+    this.#session = null;
+    this.#isPending = false;
+  }
+
+  #open(): OvsConnections | null {
+    const databasePath = findListeningSocket(this.node, DATABASE_SOCKET);
+    const switchPath = findListeningSocket(this.node, SWITCH_SOCKET);
+    if (databasePath === null || switchPath === null) return null;
+    const tables = new OvsTables();
+    const onClose = (): void => {
+      this.close();
+      this.#reportUnknown();
+    };
+    const onUpdate = (updates: unknown): void => {
+      if (!tables.update(updates)) onClose();
+      else if (this.isAlive) this.#reportStatus(tables);
+    };
+    const database = new OvsRpc(databasePath, { onUpdate, onClose });
+    database.call('monitor', ['Open_vSwitch', null, MONITOR_REQUESTS], onUpdate);
+    return { database, vswitchd: new OvsRpc(switchPath, { onClose }), tables };
+  }
+
+  #reportStatus(tables: OvsTables): void {
+    this.#aliveNs = this.#now();
+    this.#onStatus(tables.getStatus());
+  }
+
+  #reportUnknown(sinceNs?: number): void {
+    this.#aliveNs = null;
+    this.#onStatus(isPoweredOff(this.node) ? 'down' : null, sinceNs);
+  }
+}

@@ -1,0 +1,63 @@
+import { connect, type Socket } from 'node:net';
+import { z } from 'zod';
+import { parseDaemonJson } from '../clients/parse-json.ts';
+import { splitJsonObjects } from '../clients/split-json-objects.ts';
+
+const messageSchema = z.object({
+  id: z.unknown(),
+  method: z.string().optional(),
+  params: z.array(z.unknown()).default([]),
+  result: z.unknown().optional(),
+});
+
+interface RpcListener {
+  onUpdate?(tableUpdates: unknown): void;
+  onClose(): void;
+}
+
+/**
+ * JSON-RPC 1.0 as the daemons of Open vSwitch speak it (RFC 7047 4). Results go to callbacks, not promises, so that they stay
+ * in order with the updates that follow them.
+ */
+export class OvsRpc {
+  readonly #socket: Socket;
+  readonly #listener: RpcListener;
+  readonly #pending = new Map<unknown, (result: unknown) => void>();
+  #lastId = 0;
+  #received = '';
+
+  constructor(path: string, listener: RpcListener) {
+    this.#listener = listener;
+    this.#socket = connect(path).setEncoding('utf8');
+    this.#socket.on('data', (text: string) => this.#receive(text));
+    // 'close' follows
+    this.#socket.on('error', () => undefined);
+    this.#socket.on('close', () => listener.onClose());
+  }
+
+  call(method: string, params: readonly unknown[], onResult: (result: unknown) => void): void {
+    this.#lastId += 1;
+    this.#pending.set(this.#lastId, onResult);
+    this.#socket.write(JSON.stringify({ id: this.#lastId, method, params }));
+  }
+
+  /** The listener hears nothing more. */
+  close(): void {
+    this.#socket.removeAllListeners('close').destroy();
+  }
+
+  #receive(text: string): void {
+    const { objects, rest } = splitJsonObjects(this.#received + text);
+    this.#received = rest;
+    for (const object of objects) {
+      const { data } = messageSchema.safeParse(parseDaemonJson(object));
+      if (data === undefined || this.#socket.destroyed) {
+        this.#socket.destroy();
+        return;
+      }
+      if (data.method === 'update') this.#listener.onUpdate?.(data.params[1]);
+      this.#pending.get(data.id)?.(data.result);
+      this.#pending.delete(data.id);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+import { UnknownReasons } from '../unknown-reasons.ts';
+import type { StartWatch } from '../watch.ts';
+import { OvsMonitor } from './ovs-monitor-runtime.ts';
+import { StpReducer } from './stp-reducer.ts';
+import { getOvsBridges, type StpParams } from './stp.ts';
+
+const TICK_NS = 1_000_000_000;
+
+export const startStp: StartWatch<StpParams> = (params, context) => {
+  const { id, lab, linkNamespace } = context;
+  const now = (): number => linkNamespace.now();
+  const unknowns = new UnknownReasons(context);
+  const reducer = new StpReducer(id, params, lab.topology, context.set, unknowns.report);
+  const monitors = getOvsBridges(params, lab.topology).map(
+    (node) =>
+      new OvsMonitor(lab.node(node), now, (answer, sinceNs) => {
+        reducer.onOvs(node, answer, now(), sinceNs);
+      }),
+  );
+  context.every(TICK_NS, () => {
+    reducer.tick(now());
+    for (const monitor of monitors) monitor.check();
+  });
+  return Promise.resolve({
+    onReport(report) {
+      if (report.type === 'link') reducer.onLink(report);
+    },
+    onFrame(frame) {
+      reducer.onFrame(frame);
+    },
+    explain: () => [
+      ...unknowns.all,
+      ...monitors.flatMap(({ node, isAlive }) =>
+        isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`],
+      ),
+    ],
+    stop() {
+      for (const monitor of monitors.splice(0)) monitor.close();
+      return Promise.resolve();
+    },
+  });
+};

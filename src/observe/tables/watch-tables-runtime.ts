@@ -1,0 +1,164 @@
+import { decodeMessages, type NetlinkMessage } from '../../linux/netlink/message.ts';
+import type { NetlinkReport, LinkNamespaceReport } from '../../wire/link-namespace.ts';
+import type { Watch, WatchContext } from '../watch.ts';
+import { TableMirror, type TableEntry, type TableReducer } from './table-mirror.ts';
+
+const SECOND_NS = 1e9;
+
+/** A table that the kernel has for each network namespace. `subscribe` and `dump` are called in that of a node. */
+export interface KernelTable<E> {
+  subscribe(): number;
+  dump(): readonly E[];
+  decode(event: NetlinkMessage): readonly E[];
+  readonly hasChanged: (before: E, after: E) => boolean;
+  /** Beyond it (a loop of switches, a flood) a node's table is let go until the next dump, and is unknown. */
+  readonly maxEventsPerSecond: number;
+  /** How often it is dumped; absent: only while it is not known. */
+  readonly pollNs?: number;
+}
+
+/** Feeds a reducer with the tables of these nodes. */
+export function watchTables<E extends TableEntry>(
+  table: KernelTable<E>,
+  nodes: readonly string[],
+  reducer: TableReducer<E>,
+  context: WatchContext,
+): Required<Pick<Watch, 'onReport' | 'known' | 'stop'>> {
+  const bySubscription = new Map<string, NodeTable<E>>();
+  const tables = nodes.map(
+    (node) => new NodeTable(node, { table, reducer, context, bySubscription }),
+  );
+  let refreshed: Promise<unknown> = Promise.resolve();
+  const refresh = async (): Promise<void> => {
+    refreshed = refreshed.then(() => Promise.all(tables.map((each) => each.refresh())));
+    await refreshed;
+  };
+  let hasStarted = false;
+  return {
+    onReport(report: LinkNamespaceReport) {
+      // reports are held back until every watch has started, and a dump needs the events that came before it
+      if (!hasStarted)
+        context.every(table.pollNs ?? SECOND_NS, refresh, context.linkNamespace.now());
+      hasStarted = true;
+      if (report.type === 'netlink') bySubscription.get(report.id)?.onEvents(report);
+    },
+    known: refresh,
+    stop() {
+      for (const each of tables.splice(0)) each.stop();
+      return Promise.resolve();
+    },
+  };
+}
+
+interface TableWatchContext<E extends TableEntry> {
+  readonly table: KernelTable<E>;
+  readonly reducer: TableReducer<E>;
+  readonly context: WatchContext;
+  readonly bySubscription: Map<string, NodeTable<E>>;
+}
+
+interface TableSubscription {
+  readonly id: string;
+  readonly fd: number;
+  /** when the last dump began; null: there was none, and the table is not known */
+  dumpedNs: number | null;
+}
+
+class NodeTable<E extends TableEntry> {
+  readonly #node: string;
+  readonly #shared: TableWatchContext<E>;
+  readonly #mirror: TableMirror<E>;
+  readonly #stopFollowing: (() => void) | undefined;
+  #subscription: TableSubscription | null = null;
+  #subscriptions = 0;
+  /** no event was lost before this */
+  #completeUntilNs = 0;
+  #window = { fromNs: 0, events: 0 };
+
+  constructor(node: string, shared: TableWatchContext<E>) {
+    this.#node = node;
+    this.#shared = shared;
+    this.#mirror = new TableMirror(shared.table.hasChanged);
+    this.#subscribe();
+    // the old namespace was emptied and the new one is empty yet: nothing is missed
+    this.#stopFollowing = shared.context.lab.node(node).onNetnsReplaced?.(() => {
+      this.#unsubscribe();
+      this.#subscribe();
+    });
+  }
+
+  onEvents({ bytes, isWhole, tNs }: NetlinkReport): void {
+    const { table, reducer } = this.#shared;
+    const events = [...decodeMessages(Buffer.from(bytes), bytes.length)];
+    if (tNs >= this.#window.fromNs + SECOND_NS) this.#window = { fromNs: tNs, events: 0 };
+    this.#window.events += events.length;
+    if (!isWhole || this.#window.events > table.maxEventsPerSecond) {
+      this.#unsubscribe();
+      if (isWhole) this.#reportFlood(tNs);
+      else this.#reportGap(1, this.#completeUntilNs, tNs);
+      reducer.onLost(this.#node, tNs);
+      return;
+    }
+    this.#completeUntilNs = tNs;
+    for (const entry of events.flatMap((event) => table.decode(event))) {
+      this.#mirror.apply(entry);
+      reducer.onEntry(this.#node, entry, tNs);
+    }
+  }
+
+  /** Dump the table, if it is polled or not known. */
+  async refresh(): Promise<void> {
+    const { table, reducer, context } = this.#shared;
+    const subscription = this.#subscription ?? this.#subscribe();
+    const { dumpedNs } = subscription;
+    if (dumpedNs !== null && table.pollNs === undefined) return;
+    const beganNs = context.linkNamespace.now();
+    this.#mirror.beginDump();
+    const dump = context.lab.node(this.#node).inNet(() => table.dump());
+    const endedNs = context.linkNamespace.now();
+    await context.linkNamespace.drainNetlink(subscription.fd);
+    if (this.#subscription !== subscription) return;
+    const tNs = Math.max(this.#completeUntilNs, endedNs);
+    this.#completeUntilNs = tNs;
+    subscription.dumpedNs = beganNs;
+    const { entries, missed } = this.#mirror.endDump(dump);
+    if (dumpedNs !== null && missed > 0) this.#reportGap(missed, dumpedNs, tNs);
+    for (const entry of entries) reducer.onEntry(this.#node, entry, tNs);
+    reducer.onKnown(this.#node, tNs);
+  }
+
+  stop(): void {
+    this.#stopFollowing?.();
+    this.#unsubscribe();
+  }
+
+  #reportFlood(tNs: number): void {
+    const { table, context } = this.#shared;
+    const message = `${context.id}: the table of ${this.#node} is unknown while it changes more than ${table.maxEventsPerSecond} times per second`;
+    context.emit(tNs, { type: 'notice', message });
+  }
+
+  /** Checks take every signal of the observer as unknown for that time. */
+  #reportGap(lost: number, sinceNs: number, tNs: number): void {
+    const { context } = this.#shared;
+    context.emit(tNs, { type: 'gap', source: context.id, lost, since: sinceNs });
+  }
+
+  #subscribe(): TableSubscription {
+    const { table, context, bySubscription } = this.#shared;
+    // reports of the socket before may be on their way, and descriptors are used again
+    const id = `${context.id} ${this.#node} ${++this.#subscriptions}`;
+    const fd = context.lab.node(this.#node).inNet(() => table.subscribe());
+    bySubscription.set(id, this);
+    context.linkNamespace.watchNetlink(id, fd);
+    this.#subscription = { id, fd, dumpedNs: null };
+    return this.#subscription;
+  }
+
+  #unsubscribe(): void {
+    if (this.#subscription === null) return;
+    this.#shared.bySubscription.delete(this.#subscription.id);
+    this.#shared.context.linkNamespace.closeNetlink(this.#subscription.fd);
+    this.#subscription = null;
+  }
+}

@@ -1,0 +1,151 @@
+import {
+  endpointName,
+  isBridge,
+  linkNames,
+  findLinksByName,
+  type Topology,
+  type TopologyEndpoint,
+  type TopologyLink,
+  type TopologyNode,
+} from '../lab/topology.ts';
+import { rejectUnknownName, type ParamRejection } from '../scenario/rejection.ts';
+import type { YamlPath } from '../scenario/yaml.ts';
+import type { WireDirection } from '../desired-state/desired-effect.ts';
+import { groupBySharedKeys, buildUnionFind } from './union-find.ts';
+
+/** Questions that observers and probes ask about a lab before anything runs. */
+
+export { isBridge };
+
+export function getBridgeNames(topology: Topology): readonly string[] {
+  return topology.nodes.filter(isBridge).map((node) => node.name);
+}
+
+export function getNodeEndpoints(topology: Topology, node: string): readonly TopologyEndpoint[] {
+  return topology.links.flatMap((link) => [link.a, link.b]).filter((end) => end.node === node);
+}
+
+/** Tells of a frame at which endpoint it enters its wire, and at which it leaves. */
+export type LinkEndsLookup = (
+  frame: WireDirection,
+) => { readonly from: TopologyEndpoint; readonly to: TopologyEndpoint } | undefined;
+
+export function createLinkEndsLookup({ links }: Topology): LinkEndsLookup {
+  const ends = new Map(links.map((link) => [link.id, link]));
+  return ({ link, direction }) => {
+    const { a, b } = ends.get(link) ?? {};
+    if (a === undefined || b === undefined) return undefined;
+    return direction === 'a>b' ? { from: a, to: b } : { from: b, to: a };
+  };
+}
+
+/**
+ * What is wrong with the node that the parameter at `path` names, or with one of a list; undefined when they all will do.
+ * `whyNot`: why one that exists is not possible there
+ */
+export function validateNodeNames(
+  names: string | readonly string[] | undefined,
+  topology: Topology,
+  path: YamlPath,
+  validateNode: (node: TopologyNode) => string | undefined = () => undefined,
+): ParamRejection | undefined {
+  const known = topology.nodes.map(({ name }) => name);
+  return findFirstInvalid(names, path, (name) => {
+    const node = topology.nodes.find((each) => each.name === name);
+    if (node === undefined) return rejectUnknownName('node', name, known);
+    const message = validateNode(node);
+    return message === undefined ? undefined : { message };
+  });
+}
+
+/** The same of links: `linksNamed` gives one for each that is not refused. */
+export function validateLinkNames(
+  names: string | readonly string[] | undefined,
+  topology: Topology,
+  path: YamlPath,
+): ParamRejection | undefined {
+  const { links } = topology;
+  return findFirstInvalid(names, path, (name) => {
+    const found = findLinksByName(name, topology);
+    if (found.length === 1) return undefined;
+    const ids = links.map(({ id }) => id);
+    if (found.length === 0) return rejectUnknownName('link', name, links.flatMap(linkNames), ids);
+    const message = `'${name}' is ambiguous: it matches ${String(found.length)} links`;
+    return { message, expected: `one of ${found.map(formatLinkWithEnds).join(', ')}` };
+  });
+}
+
+function findFirstInvalid(
+  names: string | readonly string[] | undefined,
+  path: YamlPath,
+  validate: (name: string) => ParamRejection | undefined,
+): ParamRejection | undefined {
+  for (const [index, name] of [names ?? []].flat().entries()) {
+    const refusal = validate(name);
+    if (refusal !== undefined) {
+      return { ...refusal, path: typeof names === 'string' ? path : [...path, index] };
+    }
+  }
+  return undefined;
+}
+
+function formatLinkWithEnds({ id, a, b }: TopologyLink): string {
+  const ends = `${endpointName(a)}~${endpointName(b)}`;
+  return id === ends ? id : `${id} (${ends})`;
+}
+
+/**
+ * The layer-2 segments of a lab, without its bridges: endpoints of two nodes are in one segment when a frame can go
+ * from one to the other through bridges alone. In the order of the lab file.
+ */
+export function findLayer2Segments(topology: Topology): readonly (readonly TopologyEndpoint[])[] {
+  const bridges = new Set(getBridgeNames(topology));
+  const getLan = createLanLookup(topology);
+  const ends = topology.links.flatMap((link) => [link.a, link.b]);
+  return groupBySharedKeys(
+    ends.filter(({ node }) => !bridges.has(node)),
+    (end) => [getLan(end)],
+  );
+}
+
+/** Each of these nodes with each other one that a segment joins it to. */
+export function findConnectedPairs(
+  nodes: readonly string[],
+  topology: Topology,
+): readonly (readonly [string, string])[] {
+  // of each node its own segments: a fabric has thousands
+  const segmentsByNode = new Map<string, ReadonlySet<string>[]>();
+  for (const ends of findLayer2Segments(topology)) {
+    const members = new Set(ends.map((end) => end.node));
+    for (const node of members)
+      segmentsByNode.set(node, [...(segmentsByNode.get(node) ?? []), members]);
+  }
+  return nodes.flatMap((from) =>
+    nodes
+      .filter((to) => to !== from && segmentsByNode.get(from)?.some((members) => members.has(to)))
+      .map((to) => [from, to] as const),
+  );
+}
+
+/** The LAN of each link, by its id: links that bridges join are in one. Numbered in the order of the lab file. */
+export function getLanIndexByLink(topology: Topology): ReadonlyMap<string, number> {
+  const getLan = createLanLookup(topology);
+  const numbers = new Map<string, number>();
+  return new Map(
+    topology.links.map(({ id, a }) => {
+      const lan = getLan(a);
+      const number = numbers.get(lan) ?? numbers.size;
+      numbers.set(lan, number);
+      return [id, number];
+    }),
+  );
+}
+
+/** Tells the LAN of an endpoint, by a name that its other endpoints share. */
+function createLanLookup(topology: Topology): (end: TopologyEndpoint) => string {
+  const bridges = new Set(getBridgeNames(topology));
+  const getKey = (end: TopologyEndpoint): string =>
+    bridges.has(end.node) ? end.node : endpointName(end);
+  const findRoot = buildUnionFind(topology.links.map(({ a, b }) => [getKey(a), getKey(b)]));
+  return (end) => findRoot(getKey(end));
+}

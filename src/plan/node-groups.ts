@@ -1,0 +1,102 @@
+import type { Topology } from '../lab/topology.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
+import type { ProblemCollector } from '../scenario/problem-collector.ts';
+import { rejectUnknownName } from '../scenario/rejection.ts';
+import type { YamlPath } from '../scenario/yaml.ts';
+
+/** Groups of nodes: those that the scenario declares, and the selectors that it uses. */
+export class NodeGroups {
+  readonly #topology: Topology;
+  readonly #declared = new Map<string, readonly string[]>();
+  readonly #used = new Map<string, readonly string[]>();
+
+  constructor(
+    topology: Topology,
+    declared: Readonly<Record<string, readonly string[]>>,
+    problems: ProblemCollector,
+  ) {
+    this.#topology = topology;
+    for (const [name, members] of Object.entries(declared)) {
+      const path = ['groups', name];
+      if (topology.nodes.some((node) => node.name === name)) {
+        problems.addKey(path, `group '${name}' has the same name as a node in the lab`);
+      }
+      const nodes = members.flatMap(
+        (text, index) => this.find(text, problems, [...path, index]) ?? [],
+      );
+      this.#declared.set(name, this.#inLabOrder(nodes));
+    }
+  }
+
+  /** The nodes that a node's name, a group's name or a selector means; undefined (and a problem) where nothing fits. */
+  find(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
+    const declared = this.#declared.get(text);
+    if (declared !== undefined) return declared;
+    if (this.#topology.nodes.some((node) => node.name === text)) return [text];
+    if (text.includes('=')) return this.#select(text, problems, path);
+    const known = [...this.#declared.keys(), ...this.#topology.nodes.map((node) => node.name)];
+    problems.addRejection(path, rejectUnknownName('node or group', text, known));
+    return undefined;
+  }
+
+  /** The same of several, in the lab's order; there is a problem for each that does not fit. */
+  findAll(
+    texts: string | readonly string[],
+    problems: ProblemCollector,
+    path: YamlPath,
+  ): ReadonlySet<string> | undefined {
+    const found = [texts].flat().map((text, index) => this.find(text, problems, [...path, index]));
+    const nodes = found.filter((members) => members !== undefined);
+    return nodes.length < found.length ? undefined : new Set(this.#inLabOrder(nodes.flat()));
+  }
+
+  /** For the plan: group or selector -> nodes. */
+  all(): Readonly<Record<string, readonly string[]>> {
+    return Object.fromEntries([...this.#declared, ...this.#used]);
+  }
+
+  /** `site=b`, `role=leaf|role=spine`, over node labels */
+  #select(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
+    const found: string[] = [];
+    for (const term of text.split('|')) {
+      const [, key = '', value = ''] = /^\s*([^=\s]+)\s*=\s*(.*?)\s*$/su.exec(term) ?? [];
+      if (key === '' || value === '') {
+        problems.add(path, `'${text}' is not a valid selector`, {
+          expected: 'site=b, or role=leaf|role=spine',
+        });
+        return undefined;
+      }
+      const nodes = this.#topology.nodes.filter((node) => node.labels[key] === value);
+      if (nodes.length === 0) {
+        this.#reportEmptySelection(key, value, problems, path);
+        return undefined;
+      }
+      found.push(...nodes.map((node) => node.name));
+    }
+    const nodes = this.#inLabOrder(found);
+    this.#used.set(text, nodes);
+    return nodes;
+  }
+
+  #reportEmptySelection(
+    key: string,
+    value: string,
+    problems: ProblemCollector,
+    path: YamlPath,
+  ): void {
+    const labels = this.#topology.nodes.flatMap((node) => Object.keys(node.labels));
+    const values = this.#topology.nodes.flatMap((node) => node.labels[key] ?? []);
+    const message = `no node in the lab has the label ${key}=${value}`;
+    if (values.length === 0) {
+      problems.add(path, message, { near: suggestName(key, labels) });
+    } else {
+      const expected = [...new Set(values)].map((labelValue) => `${key}=${labelValue}`).join(', ');
+      problems.add(path, message, { expected });
+    }
+  }
+
+  #inLabOrder(nodes: readonly string[]): readonly string[] {
+    const selected = new Set(nodes);
+    return this.#topology.nodes.map((node) => node.name).filter((name) => selected.has(name));
+  }
+}

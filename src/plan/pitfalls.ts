@@ -1,0 +1,107 @@
+import type { Expression } from '../scenario/expression/ast.ts';
+import type { SourcePosition } from '../errors/chaos-error.ts';
+import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './plan.ts';
+import { formatQuantity } from '../scenario/quantity-format.ts';
+import { formatWindowBoundary } from './describe/format-window-boundary.ts';
+
+/** What is written, means what it says, and is probably not what was meant. */
+export interface ScenarioPitfall {
+  readonly position: SourcePosition;
+  readonly message: string;
+  readonly hint: string;
+}
+
+/**
+ * What `ready` asks for holds when a fault begins. A check, an end or a trigger that waits for the same from that moment
+ * on asks about the time before.
+ */
+export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioPitfall[] {
+  const readyTerms = new Set(ready.that.flatMap(({ expression }) => splitConjunction(expression)));
+  const isTrueAtReady = (expression: Expression): boolean =>
+    splitConjunction(expression).every((part) => readyTerms.has(part));
+  const areTrueAtReady = (conditions: readonly PlannedCondition[]): boolean =>
+    conditions.length > 0 && conditions.every(({ expression }) => isTrueAtReady(expression));
+  const faultSteps = new Set(steps.filter(({ act }) => act === undefined).map(({ id }) => id));
+  // After an earlier step, a time before the start of a fault tests the recovery from that earlier step.
+  const isStart = ({ of, edge, offsetNs }: WindowBoundary): boolean =>
+    faultSteps.has(of) &&
+    edge === 'start' &&
+    (offsetNs === 0 || (offsetNs < 0 && !followsStep(steps, of, offsetNs)));
+  const reason = (id: string, offsetNs: number): string =>
+    followsStep(steps, id, offsetNs)
+      ? 'before this fault has any effect, so it is probably true already'
+      : "but 'ready' already makes it true at that time";
+  /** a trigger counts from ready where the plan knows the edge that it is armed by */
+  const findArmingStep = ({ armed }: PlannedTrigger): string | undefined => {
+    if (isStart(armed)) return armed.of;
+    if (armed.of !== 'ready') return undefined;
+    return steps.find((step) => {
+      return faultSteps.has(step.id) && !step.starts && step.startNs === armed.offsetNs;
+    })?.id;
+  };
+
+  const pitfalls: ScenarioPitfall[] = [];
+  for (const check of checks) {
+    const { position, text, expression } = check;
+    const from =
+      check.form === 'eventually' ? check.of : check.form === 'that' ? check.at : undefined;
+    if (from === undefined || !isStart(from) || !isTrueAtReady(expression)) continue;
+    pitfalls.push({
+      position,
+      message: `'${check.form}' tests ${text} at ${formatWindowBoundary(from, formatOffset)}, ${reason(from.of, from.offsetNs)}`,
+      hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
+    });
+  }
+  for (const [index, { id, position, starts, ends }] of steps.entries()) {
+    const isFirst = !steps.slice(0, index).some((step) => faultSteps.has(step.id));
+    if (isFirst && ends?.type === 'condition' && areTrueAtReady(ends.conditions)) {
+      pitfalls.push({
+        position,
+        message: `step '${id}' lasts until ${formatConditions(ends.conditions)}, but 'ready' already makes this true when the step starts`,
+        hint: 'give the step a duration, such as for: 10s',
+      });
+    }
+    const armed = starts?.type === 'when' ? findArmingStep(starts) : undefined;
+    if (starts?.type === 'when' && armed !== undefined && areTrueAtReady(starts.conditions)) {
+      pitfalls.push({
+        position,
+        message: `step '${id}' waits for ${formatConditions(starts.conditions)} from ${armed}.start, ${reason(armed, 0)}`,
+        hint: `use after: ${armed}.end, or a condition that only becomes true because of the fault`,
+      });
+    }
+  }
+  return pitfalls;
+}
+
+/** Whether another step may start before `offsetNs` from the start of this step. File order decides for triggered steps. */
+function followsStep(steps: Plan['steps'], id: string, offsetNs: number): boolean {
+  const index = steps.findIndex((step) => step.id === id);
+  const thisStep = steps[index];
+  if (thisStep === undefined) return false;
+  return steps.some((other, otherIndex) =>
+    thisStep.starts === undefined && other.starts === undefined
+      ? other !== thisStep && other.startNs < thisStep.startNs + offsetNs
+      : otherIndex < index,
+  );
+}
+
+function formatOffset(ns: number): string {
+  return formatQuantity({ dimension: 'duration', value: ns });
+}
+
+function formatConditions(conditions: readonly PlannedCondition[]): string {
+  return conditions.map(({ text }) => text).join(', ');
+}
+
+/** What an expression asks for, joined by 'and', each as a text without its places. */
+function splitConjunction(expression: Expression): readonly string[] {
+  if (expression.type === 'binary' && expression.operator === 'and') {
+    return [...splitConjunction(expression.left), ...splitConjunction(expression.right)];
+  }
+  const positionKeys = new Set(['offset', 'length']);
+  return [
+    JSON.stringify(expression, (key, value: unknown) =>
+      positionKeys.has(key) ? undefined : value,
+    ),
+  ];
+}

@@ -1,0 +1,199 @@
+import { checkExpression, foldParams } from '../scenario/expression/type-check.ts';
+import type { Expression } from '../scenario/expression/ast.ts';
+import { getShortTypeName } from '../scenario/expression/dimensions.ts';
+import { parseExpression } from '../scenario/expression/parse.ts';
+import { expectForms, measureForms } from '../scenario/schema-check.ts';
+import type { ExpectData, MeasureData } from '../scenario/schema-check.ts';
+import type { YamlPath } from '../scenario/yaml.ts';
+import { parseConditionAt } from './conditions.ts';
+import { planConvergenceMeasure } from './convergence-measure.ts';
+import { withFormerNames, type CheckWithOrigin } from './former-names.ts';
+import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedMeasure } from './plan.ts';
+import { isIncluded, parseDurationAt } from './plan-context.ts';
+import type { SignalPlanContext } from './plan-context.ts';
+import type { NamedWindow, WindowResolver } from './window-resolver.ts';
+
+/** `measure:`, one figure a window. */
+export function planMeasures(
+  context: SignalPlanContext,
+  windows: WindowResolver,
+): readonly PlannedMeasure[] {
+  return Object.entries(context.scenario.data.measure ?? {}).flatMap(
+    ([name, measure]): PlannedMeasure[] => {
+      const path = ['measure', name];
+      const form = measureForms.find((key) => measure[key] !== undefined);
+      if (form === undefined || !isIncluded(context, [...path, 'only'], measure.only)) return [];
+      const text = measure[form] ?? '';
+      const position = context.scenario.document.positionOf(path, 'key');
+      const rest = { ...(measure.better !== undefined && { better: measure.better }), position };
+      if (form === 'convergence') {
+        const planned = planConvergenceMeasure(context, windows, path, measure);
+        return planned === undefined ? [] : [{ name, form, text, ...planned, ...rest }];
+      }
+      const expression = parseMeasureExpression(context, [...path, form], form, text);
+      const found = resolveMeasureWindows(path, measure, windows);
+      if (expression === undefined) return [];
+      return found.map(({ window, step }) => ({
+        name: withStepSuffix(name, step),
+        form,
+        text,
+        expression,
+        window,
+        ...rest,
+      }));
+    },
+  );
+}
+
+function resolveMeasureWindows(
+  path: YamlPath,
+  measure: MeasureData,
+  windows: WindowResolver,
+): readonly NamedWindow[] {
+  if (measure.at === undefined) return windows.during([...path, 'during'], measure.during ?? 'run');
+  const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
+  return boundary === undefined
+    ? []
+    : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
+}
+
+/** time and longest measure a condition, count either, a value anything, the others figures. */
+function parseMeasureExpression(
+  context: SignalPlanContext,
+  path: YamlPath,
+  form: MeasureForm,
+  text: string,
+): Expression | undefined {
+  if (form === 'time' || form === 'longest')
+    return parseConditionAt(context, path, text)?.expression;
+  const typed = context.problems.attempt(path, () =>
+    checkExpression(parseExpression(text), context),
+  );
+  if (typed === undefined || form === 'count' || form === 'value') return typed?.expression;
+  if (typed.type === 'boolean' || typed.type === 'state') {
+    context.problems.add(
+      path,
+      `'${form}' needs a numeric value, but ${text} is ${getShortTypeName(typed.type)}`,
+    );
+    return undefined;
+  }
+  return typed.expression;
+}
+
+/** `expect:`, one check a window. */
+export function planChecks(
+  context: SignalPlanContext,
+  windows: WindowResolver,
+): readonly PlannedCheck[] {
+  const checks = (context.scenario.data.expect ?? []).flatMap((expect, index) => {
+    const path = ['expect', index];
+    const form = expectForms.find((key) => expect[key] !== undefined);
+    if (form === undefined || !isIncluded(context, [...path, 'only'], expect.only)) return [];
+    return planCheck(context, windows, path, form, expect).map((planned) => ({
+      ...planned,
+      entry: index,
+    }));
+  });
+  const names = new Set<string>();
+  const uniquelyNamed = checks.map(({ check, ...origin }): CheckWithOrigin => {
+    let { name } = check;
+    for (let n = 2; names.has(name); n++) name = `${check.name} (${String(n)})`;
+    names.add(name);
+    return { ...origin, check: { ...check, name } };
+  });
+  return withFormerNames(context, uniquelyNamed);
+}
+
+/** As long as what is back must be seen to be well, where the file says nothing. */
+const BACK_HOLD_NS = 1_000_000_000;
+
+type ExpectForm = (typeof expectForms)[number];
+
+function planCheck(
+  context: SignalPlanContext,
+  windows: WindowResolver,
+  path: YamlPath,
+  form: ExpectForm,
+  expect: ExpectData,
+): readonly Omit<CheckWithOrigin, 'entry'>[] {
+  const condition = parseConditionAt(context, [...path, form], expect[form] ?? '');
+  const position = context.scenario.document.positionOf(path);
+  const base = (
+    step: string | null,
+  ): Omit<PlannedCheck, 'form' | 'during' | 'budget' | 'of' | 'at' | 'withinNs' | 'holdNs'> => ({
+    name: withStepSuffix(expect.name ?? `${form} ${condition?.text ?? ''}`, step),
+    text: condition?.text ?? '',
+    expression: condition?.expression ?? { type: 'boolean', value: false, offset: 0, length: 0 },
+    known: expect.known ?? null,
+    position,
+  });
+  switch (form) {
+    case 'always': {
+      const budget = planBudget(context, [...path, 'budget'], expect);
+      const during = windows.during([...path, 'during'], expect.during ?? 'run');
+      return during.map(({ window, step }) => ({
+        step,
+        check: { ...base(step), form, during: window, budget },
+      }));
+    }
+    case 'never': {
+      const during = windows.during([...path, 'during'], expect.during ?? 'run');
+      return during.map(({ window, step }) => ({
+        step,
+        check: { ...base(step), form, during: window },
+      }));
+    }
+    case 'back':
+    case 'eventually': {
+      const of = windows.parseTimePoint([...path, 'of'], expect.of ?? '');
+      const withinNs = parseDurationAt(context, [...path, 'within'], expect.within, {
+        positive: true,
+      });
+      const holdNs = parseDurationAt(context, [...path, 'hold'], expect.hold, {
+        fallbackNs: form === 'back' ? BACK_HOLD_NS : 0,
+      });
+      if (of === undefined || withinNs === undefined || holdNs === undefined) return [];
+      return [{ step: null, check: { ...base(null), form, of, withinNs, holdNs } }];
+    }
+    case 'that': {
+      const at = windows.parseTimePoint([...path, 'at'], expect.at ?? '');
+      return at === undefined ? [] : [{ step: null, check: { ...base(null), form, at } }];
+    }
+    default:
+      return form satisfies never;
+  }
+}
+
+function planBudget(
+  context: SignalPlanContext,
+  path: YamlPath,
+  { budget }: ExpectData,
+): PlannedBudget {
+  if (budget === undefined) return {};
+  const { problems, params } = context;
+  const longestNs = parseDurationAt(context, [...path, 'longest'], budget.longest);
+  const totalNs = parseDurationAt(context, [...path, 'total'], budget.total);
+  const { episodes } = budget;
+  const count =
+    episodes === undefined
+      ? undefined
+      : problems.attempt([...path, 'episodes'], () =>
+          foldParams(parseExpression(episodes), params),
+        );
+  const isCount =
+    typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);
+  if (count !== undefined && !isCount) {
+    problems.add([...path, 'episodes'], `'${episodes ?? ''}' is not a valid number of episodes`, {
+      expected: 'a whole number such as 5',
+    });
+  }
+  return {
+    ...(longestNs === undefined ? {} : { longestNs }),
+    ...(totalNs === undefined ? {} : { totalNs }),
+    ...(isCount ? { episodes: count.value } : {}),
+  };
+}
+
+function withStepSuffix(name: string, step: string | null): string {
+  return step === null ? name : `${name}[${step}]`;
+}

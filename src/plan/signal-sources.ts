@@ -1,0 +1,148 @@
+import { z } from 'zod';
+import type { SignalSpec } from '../observe/observer.ts';
+import { evaluateDuration } from '../scenario/expression/time.ts';
+import { foldParams } from '../scenario/expression/type-check.ts';
+import { parseExpression } from '../scenario/expression/parse.ts';
+import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
+import { isMap } from '../scenario/is-map.ts';
+import { substituteParams } from '../scenario/params.ts';
+import type { ParamRejectionInput } from '../scenario/rejection.ts';
+import { addIssues, addUnknownKey } from '../scenario/schema-problems.ts';
+import { durationField } from '../scenario/schema-fields.ts';
+import type { YamlPath } from '../scenario/yaml.ts';
+import type { PlannedObserver, PlannedProbe, PlannedProbeOk } from './plan.ts';
+import type { PlanContext } from './plan-context.ts';
+import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
+
+export interface PlannedSignalSources {
+  readonly observers: readonly PlannedObserver[];
+  readonly probes: readonly PlannedProbe[];
+  readonly signals: ReadonlyMap<string, KnownSignal>;
+}
+
+/** Observers and probes with checked parameters, and every signal that they will give. */
+export function planSignalSources(context: PlanContext): PlannedSignalSources {
+  const { scenario, kinds } = context;
+  const specs: SignalSpec[] = [];
+  const observers: PlannedObserver[] = [];
+  const probes: PlannedProbe[] = [];
+  for (const [id, entry] of Object.entries(scenario.data.observe ?? {})) {
+    const planned = planSource(context, ['observe', id], entry, kinds.observers, specs);
+    if (planned !== undefined) observers.push({ id, ...planned });
+  }
+  for (const [id, entry] of Object.entries(scenario.data.probes ?? {})) {
+    const [name = ''] = Object.keys(entry);
+    const { ok: okData, ...params } = asMap(entry[name]);
+    const ok = planProbeOk(context, ['probes', id, name, 'ok'], okData);
+    const planned = planSource(context, ['probes', id], { [name]: params }, kinds.probes, specs, [
+      'ok',
+    ]);
+    if (planned !== undefined && ok !== undefined) probes.push({ id, ...planned, ok });
+  }
+  const lags = getProbeLags(probes);
+  const signals = specs.map((spec) => ({
+    ...getDefaultRange(spec.valueType),
+    ...spec,
+    lagNs: lags.get(spec.path) ?? 0,
+  }));
+  return { observers, probes, signals: new Map(signals.map((signal) => [signal.path, signal])) };
+}
+
+/** What a probe's `ok` says of a moment is about the window before it: for so long it may still say how it was. */
+export function getProbeLags(
+  probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[],
+): ReadonlyMap<string, number> {
+  return new Map(probes.map(({ id, ok }) => [`${id}.ok`, ok.windowNs]));
+}
+
+interface SignalSourceKind {
+  readonly schema: z.ZodType;
+  signals(id: string, params: unknown, topology: PlanContext['topology']): readonly SignalSpec[];
+  refuse?(params: unknown, topology: PlanContext['topology']): ParamRejectionInput | undefined;
+}
+
+function planSource(
+  context: PlanContext,
+  path: YamlPath,
+  entry: Readonly<Record<string, unknown>>,
+  kinds: Readonly<Record<string, SignalSourceKind>>,
+  specs: SignalSpec[],
+  extraKeys: readonly string[] = [],
+): { readonly kind: string; readonly params: unknown } | undefined {
+  const { problems, topology } = context;
+  const [name = ''] = Object.keys(entry);
+  const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
+  if (kind === undefined) {
+    addUnknownKey(problems, [...path, name], Object.keys(kinds));
+    return undefined;
+  }
+  const kindPath = [...path, name];
+  const substituted = substituteParams(problems, kindPath, entry[name] ?? {}, context.params);
+  const result = kind.schema.safeParse(substituted, PLAIN_MESSAGES);
+  if (!result.success) {
+    addIssues(problems, kindPath, result.error, kind.schema, extraKeys);
+    return undefined;
+  }
+  const problem = kind.refuse?.(result.data, topology);
+  if (problem !== undefined) {
+    problems.addRejection(kindPath, problem);
+    return undefined;
+  }
+  specs.push(...kind.signals(String(path.at(-1)), result.data, topology));
+  return { kind: name, params: result.data };
+}
+
+/** When a probe is well, as written beside its own parameters. */
+export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string | undefined }> = z
+  .strictObject({
+    loss: z.string().describe('a limit such as "< 5%"'),
+    over: durationField
+      .optional()
+      .describe('the sliding window for the loss; default: each packet counts by itself'),
+  })
+  .describe('the probe is ok while its loss is below a limit');
+
+/** `ok: {loss: "< 5%", over: 1s}`; without it every single packet says whether the probe is ok. */
+function planProbeOk(
+  context: PlanContext,
+  path: YamlPath,
+  okData: unknown,
+): PlannedProbeOk | undefined {
+  const { problems, params } = context;
+  if (okData === undefined) return { lossBelow: 1, windowNs: 0 };
+  const result = okSchema.safeParse(okData, PLAIN_MESSAGES);
+  if (!result.success) {
+    addIssues(problems, path, result.error, okSchema);
+    return undefined;
+  }
+  const { loss, over } = result.data;
+  const limit = /^\s*<(?!=)\s*(.*\S)\s*$/su.exec(loss)?.[1];
+  const lossPath = [...path, 'loss'];
+  if (limit === undefined) {
+    problems.add(lossPath, `'${loss}' is not an upper limit`, { expected: '"< 5%"' });
+    return undefined;
+  }
+  const ratio = problems.attempt(lossPath, () => foldParams(parseExpression(limit), params));
+  if (ratio === undefined) return undefined;
+  if (
+    typeof ratio !== 'object' ||
+    ratio.dimension !== 'ratio' ||
+    !(ratio.value > 0) ||
+    ratio.value > 1
+  ) {
+    problems.add(lossPath, `'${limit}' is not a valid loss limit`, {
+      expected: 'a percentage above 0%, such as < 5%',
+    });
+    return undefined;
+  }
+  const overPath = [...path, 'over'];
+  const windowNs =
+    over === undefined
+      ? 0
+      : problems.attempt(overPath, () => evaluateDuration(parseExpression(over), params));
+  return windowNs === undefined ? undefined : { lossBelow: ratio.value, windowNs };
+}
+
+function asMap(value: unknown): Readonly<Record<string, unknown>> {
+  return isMap(value) ? value : {};
+}

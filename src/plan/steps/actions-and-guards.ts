@@ -1,0 +1,80 @@
+import { substituteParams } from '../../scenario/params.ts';
+import { rejectUnknownName } from '../../scenario/rejection.ts';
+import { addIssues } from '../../scenario/schema-problems.ts';
+import type { StepData } from '../../scenario/schema-step.ts';
+import { commandLine } from '../../scenario/units.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import { parseConditionsAt } from '../conditions.ts';
+import type { PlannedAction, PlannedGuard } from '../plan.ts';
+import { parseDurationAt } from '../plan-context.ts';
+import type { SignalPlanContext } from '../plan-context.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+
+const argvSchema = commandLine();
+
+/** Where an act does not say how long its command may take. */
+export const DEFAULT_ACTION_TIMEOUT_NS = 60e9;
+
+/** `act: {argv, as, rc, within}`; undefined: none, or a problem */
+export function planAction(
+  context: SignalPlanContext,
+  path: YamlPath,
+  { act }: StepData,
+): PlannedAction | undefined {
+  if (act === undefined) return undefined;
+  const sectionPath = [...path, 'act'];
+  const command = resolveCommand(context, [...sectionPath, 'argv'], act.argv);
+  const nodeName = resolveName(context, [...sectionPath, 'as'], act.as);
+  const withinNs = parseDurationAt(context, [...sectionPath, 'within'], act.within, {
+    fallbackNs: DEFAULT_ACTION_TIMEOUT_NS,
+    positive: true,
+  });
+  const node = context.topology.nodes.find(({ name }) => name === nodeName)?.name;
+  if (node === undefined && nodeName !== undefined) {
+    const names = context.topology.nodes.map(({ name }) => name);
+    context.problems.addRejection(
+      [...sectionPath, 'as'],
+      rejectUnknownName('node', nodeName, names),
+    );
+  }
+  if (withinNs === undefined || node === undefined || command === undefined) return undefined;
+  return { node, argv: command, rc: act.rc ?? 0, withinNs };
+}
+
+/** Parameters and `$$` as in the faults; undefined: a problem */
+function resolveCommand(
+  { problems, params }: SignalPlanContext,
+  path: YamlPath,
+  argv: readonly string[],
+): readonly string[] | undefined {
+  const problemCount = problems.count;
+  const substituted = substituteParams(problems, path, argv, params);
+  if (problems.count > problemCount) return undefined;
+  const result = argvSchema.safeParse(substituted, PLAIN_MESSAGES);
+  if (result.success) return result.data;
+  addIssues(problems, path, result.error, argvSchema);
+  return undefined;
+}
+
+function resolveName(
+  { problems, params }: SignalPlanContext,
+  path: YamlPath,
+  text: string,
+): string | undefined {
+  const name = substituteParams(problems, path, text, params);
+  return name === undefined || typeof name === 'string' ? name : text;
+}
+
+/** `guard: {name, when, for, then}`; undefined: none, or a problem */
+export function planGuard(
+  context: SignalPlanContext,
+  path: YamlPath,
+  { id, guard }: StepData,
+): PlannedGuard | undefined {
+  if (guard === undefined) return undefined;
+  const sectionPath = [...path, 'guard'];
+  const conditions = parseConditionsAt(context, [...sectionPath, 'when'], guard.when);
+  const holdNs = parseDurationAt(context, [...sectionPath, 'for'], guard.for, { fallbackNs: 0 });
+  if (conditions === undefined || holdNs === undefined) return undefined;
+  return { name: guard.name ?? id, conditions, holdNs, then: guard.then };
+}

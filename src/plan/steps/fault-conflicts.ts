@@ -1,0 +1,100 @@
+import { formatFaultName } from '../../fault/fault-name.ts';
+import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
+import { findFaultConflict } from '../../desired-state/conflicts.ts';
+import { iterateActiveSteps, findConcurrentSets, type WithStep } from './concurrent-steps.ts';
+import type { PlannedStep } from '../plan.ts';
+import type { PlanContext } from '../plan-context.ts';
+
+/** A step that could be refused: only what a fault wants of a wire's netem can be too much. */
+interface StepImpairments extends WithStep {
+  readonly step: PlannedStep;
+  readonly impairments: readonly DesiredEffect[];
+}
+
+/** Refuse faults that are in force at the same moment and don't go together, however few or many steps they are of. */
+export function reportFaultConflicts(context: PlanContext, steps: readonly PlannedStep[]): void {
+  const impairing: StepImpairments[] = steps
+    .map((step) => ({ step, impairments: getStepImpairments(context, step) }))
+    .filter(({ impairments: wants }) => wants.length > 0);
+  const reported = new Set<string>();
+  const visited = new Set<string>();
+  for (const candidates of iterateActiveSteps(impairing)) {
+    // a flap comes to the same moment again and again
+    const key = candidates.map(({ step }) => step.id).join('\0');
+    if (visited.has(key)) continue;
+    visited.add(key);
+    for (const concurrent of findConcurrentSets(candidates))
+      reportConflicts(context, reported, concurrent);
+  }
+}
+
+/** One message for each smallest part of these steps that is refused, until the rest goes together. */
+function reportConflicts(
+  context: PlanContext,
+  reported: Set<string>,
+  concurrent: readonly StepImpairments[],
+): void {
+  for (let rest = concurrent; ;) {
+    const subset = findMinimalConflict(rest);
+    const last = subset.at(-1);
+    if (last === undefined) return;
+    reportConflict(context, reported, subset);
+    rest = rest.filter((item) => item !== last);
+  }
+}
+
+/** Steps of which none can be left out; empty: all go together. */
+function findMinimalConflict(concurrent: readonly StepImpairments[]): readonly StepImpairments[] {
+  if (getConflictReason(concurrent) === undefined) return [];
+  let subset = concurrent;
+  for (const item of concurrent.toReversed()) {
+    const without = subset.filter((other) => other !== item);
+    if (getConflictReason(without) !== undefined) subset = without;
+  }
+  return subset;
+}
+
+function getConflictReason(concurrent: readonly StepImpairments[]): string | undefined {
+  return findFaultConflict(concurrent.flatMap(({ impairments: wants }) => wants))?.message;
+}
+
+function reportConflict(
+  { problems, scenario }: PlanContext,
+  reported: Set<string>,
+  subset: readonly StepImpairments[],
+): void {
+  // repetitions of a step are one place in the file: one message
+  const key = subset.map(({ step }) => step.id.split('[')[0]).join(' ');
+  const steps = subset.map(({ step }) => step);
+  const last = steps.at(-1);
+  if (reported.has(key) || last === undefined) return;
+  reported.add(key);
+  const others = steps.slice(0, -1).map(({ id, position: { line, column } }) => {
+    return `'${id}' (${scenario.file}:${String(line)}:${String(column)})`;
+  });
+  const subject =
+    others.length === 0
+      ? `the faults of step '${last.id}'`
+      : `steps ${others.join(', ')} and '${last.id}'`;
+  const reason = getConflictReason(subset) ?? '';
+  problems.addAt(last.position, `${subject} cannot be active at the same time: ${reason}`);
+}
+
+/** What the faults of a step want of netem, and of rules that could do it as well. */
+export function getStepImpairments(
+  { kinds }: PlanContext,
+  step: PlannedStep,
+): readonly DesiredEffect[] {
+  return step.faults.flatMap((fault, index) => {
+    const kind = kinds.faults[fault.kind];
+    if (kind === undefined) return [];
+    const name = formatFaultName(step, index);
+    // what a signal will name may be any of them
+    const liveDirections = Object.values(fault.live?.choices ?? {}).flatMap(
+      ({ directions }) => directions,
+    );
+    return [...fault.target.directions, ...liveDirections]
+      .flatMap((direction) => kind.wants?.(fault.params, direction, name) ?? [])
+      .filter((desired) => desired.kind === 'impair');
+  });
+}

@@ -1,0 +1,165 @@
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { FaultKind, ResolvedFaultParams, ReferencedFile } from '../../fault/fault.ts';
+import type { PlannedFault } from '../../fault/planned-fault.ts';
+import { createRandomStream } from '../../fault/random.ts';
+import { substituteParams } from '../../scenario/params.ts';
+import { getFaultKeys, rejectMultipleFaults } from '../../scenario/rules.ts';
+import { addIssues, addUnknownKey } from '../../scenario/schema-problems.ts';
+import { stepKeys } from '../../scenario/schema-step.ts';
+import type { StepData } from '../../scenario/schema-step.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import { planFaultTarget } from '../target/dynamic-target.ts';
+import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
+import { targetKeys } from '../target/resolve-target.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+
+/** The faults of a step, for each of its windows: what is picked is picked anew, all else is the same. */
+export function createFaultPlanner(
+  context: SignalPlanContext,
+  path: YamlPath,
+  step: StepData,
+): (window: string) => readonly PlannedFault[] {
+  let faults: readonly PlannedFault[] | undefined;
+  return (window) => {
+    const needsPlanning = faults === undefined || faults.some(({ picked }) => picked !== undefined);
+    faults = needsPlanning ? planFaults({ context, window }, path, step) : faults;
+    return faults ?? [];
+  };
+}
+
+interface FaultPlanScope {
+  readonly context: SignalPlanContext;
+  /** the id of the step's window */
+  readonly window: string;
+}
+
+function planFaults(
+  scope: FaultPlanScope,
+  path: YamlPath,
+  step: StepData,
+): readonly PlannedFault[] {
+  const keys = getFaultKeys(step);
+  // a key that is no kind is a slip of another sort, and said below
+  const areKinds = keys.every((key) => Object.hasOwn(scope.context.kinds.faults, key));
+  if (areKinds) rejectMultipleFaults(scope.context.problems, path, keys);
+  const single = keys.map((kind) => planFault(scope, path, kind, step[kind], stepKeys));
+  const several = (step.faults ?? []).flatMap((fault, index) =>
+    Object.entries(fault).map(([kind, value]) =>
+      planFault(scope, [...path, 'faults', index], kind, value, []),
+    ),
+  );
+  return [...single, ...several].filter((fault) => fault !== undefined);
+}
+
+function planFault(
+  { context, window }: FaultPlanScope,
+  parent: YamlPath,
+  name: string,
+  value: unknown,
+  extraKeys: readonly string[],
+): PlannedFault | undefined {
+  const { problems, kinds, params } = context;
+  const kind = Object.hasOwn(kinds.faults, name) ? kinds.faults[name] : undefined;
+  const path = [...parent, name];
+  if (kind === undefined) {
+    const known = [...Object.keys(kinds.faults), ...extraKeys];
+    addUnknownKey(problems, path, known, "run 'chaos list faults' to see all faults");
+    return undefined;
+  }
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    problems.add(path, `'${name}' needs a map with its target and parameters`, {
+      expected: kind.example,
+    });
+    return undefined;
+  }
+  const problemCount = problems.count;
+  const substituted = substituteParams(problems, path, value, params) as Readonly<
+    Record<string, unknown>
+  >;
+  // what is missing then would be said once more, as if it had never been written
+  if (problems.count > problemCount) return undefined;
+  const isTarget = ([key]: readonly [string, unknown]): boolean =>
+    kind.saysWhere !== true && targetKeys.includes(key);
+  const faultParams = Object.fromEntries(
+    Object.entries(substituted).filter((entry) => !isTarget(entry)),
+  );
+  const unfolded = kind.unfold?.(faultParams) ?? { written: faultParams };
+  if (!('written' in unfolded)) {
+    problems.addRejection(path, unfolded);
+    return undefined;
+  }
+  const result = kind.schema.safeParse(unfolded.written, PLAIN_MESSAGES);
+  if (!result.success) {
+    addIssues(problems, path, result.error, kind.schema, kind.saysWhere ? [] : targetKeys);
+    return undefined;
+  }
+  const problem = kind.refuse?.(result.data);
+  if (problem !== undefined) {
+    problems.addRejection(path, problem);
+    return undefined;
+  }
+  const resolved = resolveLabReferences(context, path, kind, result.data);
+  if (resolved === undefined) return undefined;
+  if (resolved.directions !== undefined) {
+    const target = { directions: resolved.directions, endpoints: [] };
+    return { kind: name, params: resolved.params, target };
+  }
+  const targetData = Object.fromEntries(Object.entries(substituted).filter(isTarget));
+  const random = createRandomStream(context.seed, 'pick', window, ...path.map(String));
+  const resolvedTarget = planFaultTarget(context, path, {
+    kind,
+    params: resolved.params,
+    written: targetData,
+    random,
+  });
+  return resolvedTarget && { kind: name, params: resolved.params, ...resolvedTarget };
+}
+
+/** What parameters that name parts of the lab mean there. */
+function resolveLabReferences(
+  context: PlanContext,
+  path: YamlPath,
+  kind: FaultKind<unknown>,
+  params: unknown,
+): ResolvedFaultParams<unknown> | undefined {
+  if (kind.inLab === undefined) return { params };
+  const { problems, groups, topology, seed } = context;
+  const resolved = kind.inLab(params, {
+    topology,
+    nodes: (name, subPath) => groups.find(name, problems, [...path, ...subPath]),
+    random: createRandomStream(seed, 'in-lab', ...path.map(String)),
+    read: (file, subPath) => readReferencedFile(context, file, [...path, ...subPath]),
+  });
+  if (resolved === undefined || 'params' in resolved) return resolved;
+  problems.addRejection(path, resolved);
+  return undefined;
+}
+
+function readReferencedFile(
+  { files, problems }: PlanContext,
+  name: string,
+  subPath: YamlPath,
+): ReferencedFile | undefined {
+  try {
+    const { path: file, text } = files(name);
+    return {
+      text,
+      refuse: ({ line, column }, { message, ...extra }) => {
+        problems.addAt({ file, line, column }, message, extra);
+      },
+    };
+  } catch (error) {
+    if (!(error instanceof ChaosError)) throw error;
+    for (const { position, message, ...extra } of error.problems) {
+      problems.addAt(position, message, extra);
+    }
+    if (error.code !== 'not-found') {
+      if (error.problems.length === 0) throw error;
+      return undefined;
+    }
+    problems.add(subPath, error.message, {
+      hint: error.hint ?? 'the path is relative to the scenario file',
+    });
+    return undefined;
+  }
+}

@@ -1,0 +1,89 @@
+import type { PlannedFault } from '../../fault/planned-fault.ts';
+import { formatQuantity } from '../../scenario/units.ts';
+import type { StepData } from '../../scenario/schema-step.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import { planAction, planGuard } from './actions-and-guards.ts';
+import { validateAttachedSteps } from './validate-attached.ts';
+import { describeFault } from '../describe/describe-fault.ts';
+import { createFaultPlanner } from './plan-faults.ts';
+import { planActivePeriods } from './flap.ts';
+import type { PlannedAction, PlannedStep } from '../plan.ts';
+import { isIncluded } from '../plan-context.ts';
+import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
+import { resolveStepTimes } from './step-times.ts';
+
+/** The steps that `only:` leaves in. */
+export function getIncludedSteps(context: PlanContext): ReadonlyMap<number, StepData> {
+  const steps = context.scenario.data.timeline ?? [];
+  return new Map(
+    [...steps.entries()].filter(([index, step]) =>
+      isIncluded(context, ['timeline', index, 'only'], step.only),
+    ),
+  );
+}
+
+/** The timeline with everything resolved, in order of time. */
+export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
+  const { scenario, kinds, topology } = context;
+  const steps = resolveStepTimes(context, getIncludedSteps(context)).flatMap(
+    ({ index, data, windows }) => {
+      const path = ['timeline', index];
+      const planFaults = createFaultPlanner(context, path, data);
+      const act = planAction(context, path, data);
+      const guard = planGuard(context, path, data);
+      return windows.flatMap((window): PlannedStep[] => {
+        const faults = planFaults(window.id);
+        const active = planActivePeriods(context, path, data, window);
+        if (active === undefined || isTooLong(context, path, faults, active)) return [];
+        const position = scenario.document.positionOf([...path, 'id']);
+        const descriptions = faults.map((fault) => describeFault(fault, topology, kinds.faults));
+        const describe = descriptions.join('; ');
+        if (act !== undefined)
+          return [{ ...window, position, active: [], faults, act, describe: describeAction(act) }];
+        const several = descriptions.length > 1 && { describeEach: descriptions };
+        return [
+          { ...window, position, active, faults, ...(guard && { guard }), describe, ...several },
+        ];
+      });
+    },
+  );
+  validateAttachedSteps(context, steps);
+  return steps.sort(compareByStart);
+}
+
+function describeAction({ node, argv, rc }: PlannedAction): string {
+  const expected = rc === 0 ? '' : `, expecting exit code ${String(rc)}`;
+  return `run on ${node}: ${argv.join(' ')}${expected}`;
+}
+
+/** Those whose start only the run knows come last, in the order in which they can come at the latest. */
+function compareByStart(a: PlannedStep, b: PlannedStep): number {
+  const [liveA, liveB] = [a.starts !== undefined, b.starts !== undefined];
+  if (liveA !== liveB) return liveA ? 1 : -1;
+  return (a.latest ?? a).startNs - (b.latest ?? b).startNs;
+}
+
+/** Some faults must not last long by mistake, and some have an end. */
+function isTooLong(
+  { problems, kinds }: PlanContext,
+  path: YamlPath,
+  faults: readonly PlannedFault[],
+  active: PlannedStep['active'],
+): boolean {
+  const activeNs = Math.max(...active.map(({ fromNs, toNs }) => toNs - fromNs));
+  const format = (value: number): string => formatQuantity({ dimension: 'duration', value });
+  for (const { kind, params } of faults) {
+    const longest = kinds.faults[kind]?.longest?.(params);
+    if (longest === undefined || activeNs <= longest.ns) continue;
+    problems.add(
+      [...path, 'id'],
+      `${kind} would be active for ${format(activeNs)}, which is too long`,
+      {
+        expected: `at most ${format(longest.ns)}`,
+        hint: longest.hint(format(activeNs)),
+      },
+    );
+    return true;
+  }
+  return false;
+}

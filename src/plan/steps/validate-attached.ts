@@ -1,0 +1,88 @@
+import { formatFaultName } from '../../fault/fault-name.ts';
+import type { FaultKind } from '../../fault/fault.ts';
+import { getPossibleTargets, type PlannedFault } from '../../fault/planned-fault.ts';
+import { endpointName, type AttachedLab, type Topology } from '../../lab/topology.ts';
+import { hasQdiscImpairment } from '../../desired-state/compose.ts';
+import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
+import type { PlannedStep } from '../plan.ts';
+import type { PlanContext } from '../plan-context.ts';
+
+/** Why a want of a wire cannot be had where both ends of a link are the nodes' own. */
+const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string>>> = {
+  carrier:
+    'is not supported: chaos cannot remove the carrier from outside a node, because this link connects two nodes directly (use admin-down instead)',
+  send: 'is not supported: chaos cannot inject packets into the links of an existing lab',
+  join: 'is not supported: chaos cannot join the links of an existing lab',
+};
+
+/** Where a run on a lab that runs already happens. */
+const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' } as const;
+
+/** Refuse what cannot be had of a lab that runs already, and where this one does not allow it; by name, with why. */
+export function validateAttachedSteps(
+  { topology, kinds, problems }: PlanContext,
+  steps: readonly PlannedStep[],
+): void {
+  const { attached } = topology;
+  if (attached === undefined) return;
+  for (const step of steps) {
+    const reasons = step.faults.flatMap((fault, index) => {
+      const kind = kinds.faults[fault.kind];
+      if (kind === undefined) return [];
+      const faultReasons = findUnsupportedReasons(kind, fault, formatFaultName(step, index), {
+        topology,
+        attached,
+      });
+      return faultReasons.map((item) => `${fault.kind} ${item}`);
+    });
+    for (const reason of new Set(reasons)) {
+      problems.addAt(step.position, `step '${step.id}': in lab '${attached.lab}', ${reason}`);
+    }
+  }
+}
+
+function findUnsupportedReasons(
+  kind: FaultKind<unknown>,
+  fault: PlannedFault,
+  name: string,
+  lab: { readonly topology: Topology; readonly attached: AttachedLab },
+): readonly string[] {
+  const targets = getPossibleTargets(fault);
+  const kindReason =
+    kind.acts === 'node' ? (kind.refuseWhere?.(fault.params, ATTACHED_ENVIRONMENT) ?? null) : null;
+  const missingNodes = targets
+    .flatMap(({ nodes = [], endpoints }) => [
+      ...nodes,
+      ...endpoints.map((end) => end.split(':')[0]),
+    ])
+    .filter((node) => !lab.attached.nodes.some((item) => item.name === node))
+    .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
+  const directions = targets.flatMap((target) => target.directions);
+  const desiredStates = directions.flatMap(
+    (direction) => kind.wants?.(fault.params, direction, name) ?? [],
+  );
+  return [
+    ...(kindReason === null ? [] : [kindReason]),
+    ...missingNodes,
+    ...desiredStates.flatMap(
+      (desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, lab) ?? [],
+    ),
+  ];
+}
+
+function findLinkLimitation(
+  desired: DesiredEffect,
+  { topology, attached }: { readonly topology: Topology; readonly attached: AttachedLab },
+): string | undefined {
+  const link = topology.links.find(({ id }) => id === desired.link);
+  if (link === undefined) return undefined;
+  const end = endpointName(desired.direction === 'a>b' ? link.a : link.b);
+  const needsQueue = desired.kind === 'impair' && hasQdiscImpairment(desired.impairment);
+  const limit = attached.limits.find(
+    (item) => item.end === end && (item.bars === 'all' || needsQueue),
+  );
+  if (limit === undefined) return undefined;
+  return limit.bars === 'queue'
+    ? `needs a qdisc on ${end} (link ${link.id}): ${limit.why}`
+    : `cannot be applied to link ${link.id}: ${limit.why}`;
+}

@@ -1,0 +1,159 @@
+import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
+import type { FaultKind } from '../../fault/fault.ts';
+import type { FaultTarget, LiveTarget, PickedTarget } from '../../fault/planned-fault.ts';
+import type { PlannedFault } from '../../fault/planned-fault.ts';
+import { uniform } from '../../fault/random.ts';
+import { endpointName } from '../../lab/topology.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { checkExpression } from '../../scenario/expression/type-check.ts';
+import { ExpressionError } from '../../scenario/expression/expression-error.ts';
+import { parseExpression } from '../../scenario/expression/parse.ts';
+import type { KnownSignal } from '../../scenario/expression/scope.ts';
+import { isMap } from '../../scenario/is-map.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import type { SignalPlanContext } from '../plan-context.ts';
+import { resolveTarget, targetKeys } from './resolve-target.ts';
+
+export interface FaultTargetInput {
+  readonly kind: FaultKind<unknown>;
+  readonly params: unknown;
+  /** the target keys as written */
+  readonly written: Readonly<Record<string, unknown>>;
+  /** this window's own */
+  readonly random: RandomGenerator;
+}
+
+/** Where a fault acts: as written, as chance picks it, or as a signal will name it. */
+export function planFaultTarget(
+  context: SignalPlanContext,
+  path: YamlPath,
+  target: FaultTargetInput,
+): Pick<PlannedFault, 'target' | 'live' | 'picked'> | undefined {
+  const { kind, params, random } = target;
+  const written: Record<string, unknown> = { ...target.written };
+  const picked: PickedTarget[] = [];
+  const liveKeys: string[] = [];
+  for (const key of targetKeys) {
+    const value = written[key];
+    if (isMapWith(value, 'pick')) {
+      const found = pickTargets(context, [...path, key], key, value, random);
+      if (found === undefined) return undefined;
+      picked.push(found);
+      const [only] = found.names;
+      written[key] = found.names.length === 1 ? only : found.names;
+    } else if (isMapWith(value, 'now')) liveKeys.push(key);
+  }
+  const pickedField = picked.length === 0 ? {} : { picked };
+  const [key, second] = liveKeys;
+  if (second !== undefined) {
+    context.problems.addKey([...path, second], "a fault can use 'now' for only one of its targets");
+    return undefined;
+  }
+  if (key !== undefined) {
+    const live = planLiveTarget(context, path, { ...target, written }, key);
+    return live && { target: { directions: [], endpoints: [] }, live, ...pickedField };
+  }
+  const found = resolveTarget(context, path, kind, params, written);
+  return found && { target: found, ...pickedField };
+}
+
+/** `{pick: 2, of: [a, b, c]}`, or of the nodes of a group; in the order in which they stand there. */
+function pickTargets(
+  { problems, groups }: SignalPlanContext,
+  path: YamlPath,
+  key: string,
+  { pick: requested, of, ...others }: Readonly<Record<string, unknown>>,
+  random: RandomGenerator,
+): PickedTarget | undefined {
+  const [other] = Object.keys(others);
+  if (other !== undefined) {
+    problems.addKey([...path, other], `'${other}' cannot be used with 'pick'`, {
+      expected: "only the keys 'pick' and 'of'",
+    });
+    return undefined;
+  }
+  const names = typeof of === 'string' ? groups.find(of, problems, [...path, 'of']) : of;
+  if (names === undefined && typeof of === 'string') return undefined;
+  const isList = Array.isArray(names) && names.every((name) => typeof name === 'string');
+  if (!isList) {
+    problems.add([...path, 'of'], "'pick' needs 'of' with the names to pick from", {
+      expected: 'a list, or a group',
+    });
+    return undefined;
+  }
+  const n = typeof requested === 'number' ? requested : toCount(requested);
+  if (n === undefined || !Number.isInteger(n) || n < 1 || n > names.length) {
+    const expected = `a whole number from 1 to ${String(names.length)}`;
+    problems.add([...path, 'pick'], 'cannot pick this number of targets', { expected });
+    return undefined;
+  }
+  const remaining = names.map((_, index) => index);
+  const chosen = Array.from({ length: n }, () => {
+    const [index = 0] = remaining.splice(Math.floor(uniform(random) * remaining.length), 1);
+    return index;
+  });
+  const inOrder = chosen.sort((a, b) => a - b).map((index) => String(names[index]));
+  return { key, names: inOrder, of: names.length };
+}
+
+/** A parameter that is a plain number. */
+function toCount(value: unknown): number | undefined {
+  return isMapWith(value, 'dimension') && value['dimension'] === 'count'
+    ? Number(value['value'])
+    : undefined;
+}
+
+/** `{now: gw.master}`: every value that names something in the lab, and what the fault would then act on. */
+function planLiveTarget(
+  context: SignalPlanContext,
+  path: YamlPath,
+  { kind, params, written }: FaultTargetInput,
+  key: string,
+): LiveTarget | undefined {
+  const nowPath = [...path, key, 'now'];
+  const { now, ...others } = written[key] as Readonly<Record<string, unknown>>;
+  const [other] = Object.keys(others);
+  if (other !== undefined || typeof now !== 'string') {
+    const message = "'now' takes the name of a signal and cannot be combined with other keys";
+    context.problems.add([...path, key], message, { expected: '{now: gw.master}' });
+    return undefined;
+  }
+  const signal = context.problems.attempt(nowPath, () => parseTargetSignal(context, now));
+  if (signal === undefined) return undefined;
+  const choices: Record<string, FaultTarget> = {};
+  for (const value of signal.states ?? []) {
+    const name = findTargetName(signal.path, value, context.topology);
+    if (name === undefined) continue;
+    const found = resolveTarget(context, path, kind, params, { ...written, [key]: name });
+    if (found === undefined) return undefined;
+    choices[value] = found;
+  }
+  if (Object.keys(choices).length > 0) return { key, signal: signal.path, choices };
+  context.problems.add(nowPath, `no value of '${signal.path}' is a node or a port in the lab`, {
+    expected: 'a signal such as gw.master, or tree.sw3.root-port',
+  });
+  return undefined;
+}
+
+/** @throws ExpressionError */
+function parseTargetSignal(context: SignalPlanContext, text: string): KnownSignal {
+  const { expression, type } = checkExpression(parseExpression(text), context);
+  const signal = expression.type === 'signal' ? context.signals.get(expression.path) : undefined;
+  if (signal !== undefined && type === 'state') return signal;
+  throw new ExpressionError(expression.offset, `'${text}' cannot be used as a target`, {
+    expected: 'a signal whose value is the name of a node or a port, such as gw.master',
+  });
+}
+
+/** A node by its name, or a port of a node that the signal's own path names (`tree.sw3.root-port`). */
+function findTargetName(path: string, value: string, topology: Topology): string | undefined {
+  if (topology.nodes.some(({ name }) => name === value)) return value;
+  const segments = new Set(path.split(/[.[\]",]+/));
+  const ends = topology.links.flatMap(({ a, b }) => [a, b]);
+  const found = ends.find((end) => end.interface === value && segments.has(end.node));
+  return found && endpointName(found);
+}
+
+function isMapWith(value: unknown, key: string): value is Readonly<Record<string, unknown>> {
+  return isMap(value) && key in value;
+}

@@ -1,0 +1,262 @@
+import { z } from 'zod';
+import type { FaultKind, NodeFaultKind } from '../../fault/fault.ts';
+import type { FaultTarget } from '../../fault/planned-fault.ts';
+import { endpointName, findLinksByName } from '../../lab/topology.ts';
+import type { TopologyLink } from '../../lab/topology.ts';
+import { validateLinkNames } from '../../observe/topology-queries.ts';
+import { addIssues } from '../../scenario/schema-problems.ts';
+import type { YamlPath } from '../../scenario/yaml.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+import { findLinkEnd, resolveDirectionToward } from './link-ends.ts';
+import type { PlanContext } from '../plan-context.ts';
+import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+
+interface TargetSpec {
+  readonly node?: string | readonly string[] | undefined;
+  readonly link?: string | readonly string[] | undefined;
+  readonly end?: string | readonly string[] | undefined;
+  readonly toward?: string | undefined;
+  readonly direction?: 'in' | 'out' | undefined;
+}
+
+const oneOrList = z.union([z.string(), z.array(z.string()).min(1)]);
+
+const targetDescriptions = {
+  link: 'a link, in both directions: its name, leaf1~spine1, or one of its endpoints; or a list of links',
+  end: 'one end of a link, such as leaf1:eth1; or a list of ends',
+  node: 'a node, a group, a selector, or a list of these; a link fault affects all link ends of these nodes',
+  toward: "with 'link': only the direction toward this node, group or link end",
+  direction: "with 'end': only the packets that the node receives (in) or sends (out)",
+} as const;
+
+/** Where a fault acts, as written: the same keys for every kind. */
+const targetSchema: z.ZodType<TargetSpec> = z.strictObject({
+  link: oneOrList.optional().describe(targetDescriptions.link),
+  end: oneOrList.optional().describe(targetDescriptions.end),
+  node: oneOrList.optional().describe(targetDescriptions.node),
+  toward: z.string().optional().describe(targetDescriptions.toward),
+  direction: z.enum(['in', 'out']).optional().describe(targetDescriptions.direction),
+});
+
+const liveTargetSchema = z
+  .strictObject({
+    now: z.string().describe('a signal whose value is the name of a node or a port'),
+  })
+  .describe('the node or port that the signal reports when the fault is injected');
+const pickedTargetSchema = z
+  .strictObject({ pick: z.union([z.int().min(1), z.string()]), of: oneOrList })
+  .describe("a random choice of 'pick' names from 'of', determined by the seed");
+
+/** The same with what is decided later or by chance (live-target.ts): what may be written. */
+export const targetInputSchema: z.ZodType = z.strictObject({
+  link: z
+    .union([oneOrList, liveTargetSchema, pickedTargetSchema])
+    .optional()
+    .describe(targetDescriptions.link),
+  end: z
+    .union([oneOrList, liveTargetSchema, pickedTargetSchema])
+    .optional()
+    .describe(targetDescriptions.end),
+  node: z
+    .union([oneOrList, liveTargetSchema, pickedTargetSchema])
+    .optional()
+    .describe(targetDescriptions.node),
+  toward: z
+    .union([z.string(), liveTargetSchema, pickedTargetSchema])
+    .optional()
+    .describe(targetDescriptions.toward),
+  direction: z.enum(['in', 'out']).optional().describe(targetDescriptions.direction),
+});
+
+export const targetKeys: readonly string[] = ['link', 'end', 'node', 'toward', 'direction'];
+
+/** What a target is read from. */
+interface TargetResolutionInput {
+  readonly context: PlanContext;
+  /** of the fault */
+  readonly path: YamlPath;
+  readonly kind: FaultKind<unknown>;
+  readonly params: unknown;
+  readonly text: TargetSpec;
+}
+
+/** The directions of wires (or the endpoints, for what acts in nodes) that a fault acts on. */
+export function resolveTarget(
+  context: PlanContext,
+  path: YamlPath,
+  kind: FaultKind<unknown>,
+  params: unknown,
+  data: Readonly<Record<string, unknown>>,
+): FaultTarget | undefined {
+  const { problems } = context;
+  const result = targetSchema.safeParse(data, PLAIN_MESSAGES);
+  if (!result.success) {
+    addIssues(problems, path, result.error, targetSchema);
+    return undefined;
+  }
+  const text = result.data;
+  const input = { context, path, kind, params, text };
+  if (kind.acts === 'node' && kind.on === 'nodes') return resolveNodesTarget(input, kind);
+  if (text.node !== undefined) {
+    const end = findNodeEnds(input);
+    return end && resolveEndsTarget({ ...input, text: { ...text, end } });
+  }
+  if (text.link === undefined && text.end === undefined) {
+    const expected = "a target such as link: dci, or end: 'leaf1:eth1'";
+    problems.add(path, `'${kind.name}' has no target`, { expected });
+    return undefined;
+  }
+  if (text.direction !== undefined && text.end === undefined) {
+    const hint = "use 'toward' to choose a direction of a link";
+    problems.addKey([...path, 'direction'], "'direction' can only be used with 'end'", { hint });
+    return undefined;
+  }
+  if (text.direction !== undefined && text.toward !== undefined) {
+    problems.addKey([...path, 'toward'], "'direction' and 'toward' cannot be used together");
+    return undefined;
+  }
+  return text.end === undefined ? resolveLinksTarget(input) : resolveEndsTarget(input);
+}
+
+/** What acts in nodes; their wires in both directions, where the kind wants something of them too. */
+function resolveNodesTarget(
+  { context: { topology, problems, groups }, path, text }: TargetResolutionInput,
+  kind: NodeFaultKind<unknown>,
+): FaultTarget | undefined {
+  for (const key of ['link', 'end', 'toward', 'direction'] as const) {
+    if (text[key] === undefined) continue;
+    problems.addKey([...path, key], `'${kind.name}' is a node fault and does not take '${key}'`, {
+      expected: 'node: r1',
+    });
+    return undefined;
+  }
+  if (text.node === undefined) {
+    const expected = 'a target such as node: r1, or a group of nodes';
+    problems.add(path, `'${kind.name}' has no target`, { expected });
+    return undefined;
+  }
+  const nodes = groups.findAll(text.node, problems, [...path, 'node']);
+  if (nodes === undefined) return undefined;
+  const links = topology.links.filter(({ a, b }) => nodes.has(a.node) || nodes.has(b.node));
+  const directions = kind.wants === undefined ? [] : links.flatMap(bothDirections);
+  return { directions, endpoints: [], nodes: [...nodes] };
+}
+
+/** Every end of some nodes: with a fault on all of them a node is cut off, or hears badly, whatever way it is spoken to. */
+function findNodeEnds({
+  context,
+  path,
+  kind,
+  text,
+}: TargetResolutionInput): readonly string[] | undefined {
+  const { topology, problems, groups } = context;
+  for (const key of ['link', 'end', 'toward'] as const) {
+    if (text[key] === undefined) continue;
+    const hint = `'node' already selects all link ends of the node; remove one of the two keys`;
+    problems.addKey([...path, key], `'${kind.name}' has both 'node' and '${key}'`, { hint });
+    return undefined;
+  }
+  const nodes = groups.findAll(text.node ?? [], problems, [...path, 'node']);
+  if (nodes === undefined) return undefined;
+  const ends = topology.links.flatMap(({ a, b }) => [a, b]).filter(({ node }) => nodes.has(node));
+  if (ends.length > 0) return ends.map(endpointName);
+  problems.addKey([...path, 'node'], `'${asList(text.node).join(', ')}' has no links`);
+  return undefined;
+}
+
+function resolveLinksTarget(input: TargetResolutionInput): FaultTarget | undefined {
+  const { context, path, kind, text } = input;
+  const links = resolveLinks(input);
+  if (links === undefined) return undefined;
+  if (text.toward === undefined) {
+    const ends = links.flatMap((link) => [endpointName(link.a), endpointName(link.b)]);
+    if (kind.acts === 'node') return { directions: [], endpoints: ends };
+    return { directions: links.flatMap(bothDirections), endpoints: [] };
+  }
+  if (rejectsDirection(input, 'toward')) return undefined;
+  const directions = links.map((link) =>
+    resolveDirectionToward(context, [...path, 'toward'], link, text.toward ?? ''),
+  );
+  const resolved = directions.filter((direction) => direction !== undefined);
+  return resolved.length === links.length ? { directions: resolved, endpoints: [] } : undefined;
+}
+
+function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefined {
+  const { context, path, kind, params, text } = input;
+  const { topology, problems } = context;
+  if (text.toward !== undefined) {
+    const hint = "with 'end', use 'direction: in' or 'direction: out'";
+    problems.addKey([...path, 'toward'], "'toward' can only be used with 'link'", { hint });
+    return undefined;
+  }
+  const candidateLinks = text.link === undefined ? topology.links : resolveLinks(input);
+  if (candidateLinks === undefined) return undefined;
+  const ends = asList(text.end).map((name, index) =>
+    findLinkEnd(name, candidateLinks, problems, [...path, 'end', index]),
+  );
+  const found = ends.filter((end) => end !== undefined);
+  if (found.length < ends.length) return undefined;
+  if (text.direction !== undefined && rejectsDirection(input, 'direction')) return undefined;
+  if (kind.acts === 'node') {
+    const endpoints = new Set(found.map(({ link, side }) => endpointName(link[side])));
+    return { directions: [], endpoints: [...endpoints] };
+  }
+  const directions = found.flatMap(({ link, side }): readonly WireDirection[] => {
+    const [forward, backward] = bothDirections(link);
+    const [out, into] = side === 'a' ? [forward, backward] : [backward, forward];
+    if (text.direction === 'out') return [out];
+    if (text.direction === 'in') return [into];
+    // carrier belongs to the end at which a direction enters: one end is one direction
+    return isCarrierFault(kind, params) ? [out] : [out, into];
+  });
+  // both ends of a link are the same two directions
+  const unique = new Map(
+    directions.map((direction) => [`${direction.link} ${direction.direction}`, direction]),
+  );
+  return { directions: [...unique.values()], endpoints: [] };
+}
+
+function resolveLinks({
+  context,
+  path,
+  text,
+}: TargetResolutionInput): readonly TopologyLink[] | undefined {
+  const { topology, problems } = context;
+  const problemCount = problems.count;
+  const links = asList(text.link).flatMap((name, index) => {
+    const problem = validateLinkNames(name, topology, ['link', index]);
+    if (problem !== undefined) problems.addRejection(path, problem);
+    return findLinksByName(name, topology);
+  });
+  return problems.count === problemCount ? [...new Set(links)] : undefined;
+}
+
+function rejectsDirection(
+  { context: { problems }, path, kind, params }: TargetResolutionInput,
+  key: 'toward' | 'direction',
+): boolean {
+  if (kind.acts === 'wire' && !isCarrierFault(kind, params)) return false;
+  const hint = "to affect only one side, name that end, for example end: 'leaf1:eth1'";
+  problems.addKey([...path, key], `'${kind.name}' affects link ends and has no direction`, {
+    hint,
+  });
+  return true;
+}
+
+function isCarrierFault(kind: FaultKind<unknown>, params: unknown): boolean {
+  if (kind.acts !== 'wire') return false;
+  const desiredStates = kind.wants(params, { link: '', direction: 'a>b' }, '');
+  return desiredStates.some((desired) => desired.kind === 'carrier');
+}
+
+function bothDirections({ id: link }: TopologyLink): readonly [WireDirection, WireDirection] {
+  return [
+    { link, direction: 'a>b' },
+    { link, direction: 'b>a' },
+  ];
+}
+
+function asList(text: string | readonly string[] | undefined): readonly string[] {
+  if (text === undefined) return [];
+  return typeof text === 'string' ? [text] : text;
+}

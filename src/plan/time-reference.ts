@@ -1,0 +1,57 @@
+import { ChaosError } from '../errors/chaos-error.ts';
+import { suggestName } from '../scenario/suggest-name.ts';
+import { parseQuantity } from '../scenario/units.ts';
+
+/** A time on the command line. */
+export interface TimeReference {
+  /** The time counts from an edge of this step. Undefined: from ready. */
+  readonly step: string | undefined;
+  readonly edge: 'start' | 'end';
+  readonly offsetNs: number;
+}
+
+/**
+ * Parses `41s`, `STEP`, `STEP+1s`, `STEP.end` or `STEP.end+1s`, for `--pause-at` and `chaos debug --at`.
+ * @returns undefined for any other text, and for an unknown step
+ */
+export function parseTimeReference(
+  text: string,
+  steps: readonly string[],
+): TimeReference | undefined {
+  const whole = parseBoundary(text, steps);
+  if (whole !== undefined) return { ...whole, offsetNs: 0 };
+  const plus = text.lastIndexOf('+');
+  const origin = text.slice(0, Math.max(plus, 0)).trim();
+  const from = origin === '' ? READY : parseBoundary(origin, steps);
+  const offsetNs = parseDuration(text.slice(plus + 1).trim());
+  return from === undefined || offsetNs === undefined ? undefined : { ...from, offsetNs };
+}
+
+/** The hint for a text that `parseTimeReference` rejects. Undefined if nothing similar is valid. */
+export function getTimeReferenceHint(text: string, steps: readonly string[]): string | undefined {
+  if (/^\d+(?:\.\d+)?$/u.test(text)) return `a time needs a unit, such as ${text}s`;
+  const near = suggestName(text, steps);
+  return near === undefined ? undefined : `did you mean ${near}?`;
+}
+
+const READY = { step: undefined, edge: 'start' } as const;
+
+function parseBoundary(
+  text: string,
+  steps: readonly string[],
+): Omit<TimeReference, 'offsetNs'> | undefined {
+  if (steps.includes(text)) return { step: text, edge: 'start' };
+  const step = text.replace(/\.(?:start|end)$/u, '');
+  return steps.includes(step) ? { step, edge: text.endsWith('.end') ? 'end' : 'start' } : undefined;
+}
+
+/** Accepts the form of scenarios (4m50s) and the form of reports (1.272 s). */
+function parseDuration(text: string): number | undefined {
+  try {
+    const { dimension, value } = parseQuantity(text.replace(/ (?=\D)/u, '').replace('µ', 'u'));
+    return dimension === 'duration' && value >= 0 ? value : undefined;
+  } catch (error) {
+    if (error instanceof ChaosError) return undefined;
+    throw error;
+  }
+}

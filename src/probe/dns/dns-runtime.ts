@@ -1,0 +1,112 @@
+import type { Socket } from 'node:dgram';
+import { on, once } from 'node:events';
+import { connectUdpFrom } from '../../linux/socket/datagram-socket.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
+import { buildAddressQuery, type DnsAddress } from '../../observe/decode/dns-message.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
+import { resolveSocketPath } from '../endpoints-runtime.ts';
+import type { StartProbe } from '../probe.ts';
+import { classifyRequestError } from '../requests/classify-error-runtime.ts';
+import { isUnknownProblem, type RequestFailure } from '../requests/failure.ts';
+import { startRequests, type SendRequest } from '../requests/requests-runtime.ts';
+import { ClientCaches } from './client-caches.ts';
+import { evaluateDnsResponse, type DnsResponse } from './dns-response.ts';
+import type { DnsProbeParams } from './dns.ts';
+
+export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
+  const { id, lab, linkNamespace, set } = context;
+  const from = lab.node(params.from);
+  const path = resolveSocketPath(lab, params, params.port);
+  const caches = new ClientCaches(params);
+  const sites = Object.entries(params.sites).map(([site, address]) => ({
+    signal: instancePath(`${id}.share`, site),
+    address: canonicalAddress(address),
+  }));
+  const intervalNs = Math.round(NS_PER_S / params.rate);
+  let firstNs: number | undefined;
+  let latestQueriedNs = -Infinity;
+  let isClosed = false;
+  let hadResult = false;
+
+  const store = (client: number, queriedNs: number, result: DnsAddress | RequestFailure): void => {
+    if (isClosed) return;
+    const answer = 'address' in result ? result : undefined;
+    const isUnknown = 'problem' in result && isUnknownProblem(result.problem);
+    hadResult ||= !isUnknown;
+    if (isUnknown) caches.storeUnknown(client, queriedNs);
+    else caches.store(client, queriedNs, answer);
+    const nowNs = linkNamespace.now();
+    latestQueriedNs = Math.max(latestQueriedNs, queriedNs);
+    if (queriedNs === latestQueriedNs)
+      set(`${id}.answer`, isUnknown ? null : (answer?.address ?? 'none'), nowNs);
+    const moved = caches.ratioWhere(
+      ({ address, firstAddress }) => address !== undefined && address !== firstAddress,
+    );
+    set(`${id}.moved`, moved, nowNs);
+    for (const site of sites) {
+      const share = caches.ratioWhere(({ address }) => address === site.address);
+      set(site.signal, share, nowNs);
+    }
+  };
+
+  const sendQueries: SendRequest = async (signal) => {
+    // caches go by when a request was due: a timer that is a little early would keep an answer for one request more
+    firstNs ??= linkNamespace.now();
+    const queriedNs = Math.round((linkNamespace.now() - firstNs) / intervalNs) * intervalNs;
+    const waiting = new Set(caches.findExpired(queriedNs));
+    if (waiting.size === 0) return null;
+    let failure: RequestFailure | null = null;
+    try {
+      const socket = connectUdpFrom(from, path);
+      for await (const { id: query, result } of lookUp(socket, [...waiting], params, signal)) {
+        // A message without a query ID could be the response to any open query.
+        for (const client of query === undefined ? [...waiting] : [query]) {
+          if (!waiting.delete(client)) continue;
+          store(client, queriedNs, result);
+          // One failed lookup fails the request, even if other lookups have no result.
+          if ('problem' in result && failure?.problem !== 'answer') failure = result;
+        }
+        if (waiting.size === 0) break;
+      }
+    } catch (error) {
+      const result: RequestFailure = signal.aborted
+        ? { problem: 'timeout' }
+        : classifyRequestError(error, hadResult);
+      for (const client of waiting) store(client, queriedNs, result);
+      throw error;
+    }
+    return failure;
+  };
+
+  return startRequests(params, ok, context, {
+    ask: sendQueries,
+    close() {
+      isClosed = true;
+    },
+  });
+};
+
+/** Sends a query for each client, with its number as the id, and gives answers as they come. Closes the socket. */
+async function* lookUp(
+  socket: Socket,
+  clients: readonly number[],
+  { name, type }: DnsProbeParams,
+  signal: AbortSignal,
+): AsyncGenerator<DnsResponse> {
+  // errors after the first have no other listener
+  socket.on('error', () => undefined);
+  try {
+    await once(socket, 'connect', { signal });
+    const messages = on(socket, 'message', { signal }) as AsyncIterable<[Buffer]>;
+    for (const client of clients) {
+      // an ICMP error about one query fails the sending of the next
+      socket.send(buildAddressQuery(client, name, type), (error) => {
+        if (error !== null) socket.emit('error', error);
+      });
+    }
+    for await (const [message] of messages) yield evaluateDnsResponse(message);
+  } finally {
+    socket.close();
+  }
+}

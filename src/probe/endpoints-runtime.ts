@@ -1,0 +1,120 @@
+import { ChaosError } from '../errors/chaos-error.ts';
+import { decodeAddress, dumpAddresses } from '../linux/rtnetlink/address.ts';
+import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
+import {
+  toSocketAddress,
+  type SocketAddress,
+  type SocketEndpoints,
+} from '../linux/socket/socket-address.ts';
+import { getIpFamily, type IpFamily } from '../net/ip-address.ts';
+import { toHostAddress, toNetworkPrefix } from '../net/ip-prefix.ts';
+import type { StartedLab } from '../lab/lab.ts';
+import { getNodeEndpoints } from '../observe/topology-queries.ts';
+import { withNodeNetlink } from '../undo/network.ts';
+import { getRequestedFamily, isAddress, type ProbeEndpoints } from './endpoints.ts';
+
+/** '10.0.0.1/24' */
+type CidrAddress = string;
+
+/**
+ * The address that a probe sends to. A node has it on its interfaces: the first one in a network that the sender is
+ * in too, else the first one; interfaces in the order of the lab file's links, then as the kernel has them. Of two
+ * families IPv4, unless one of both ends has none.
+ */
+export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints): SocketAddress {
+  const explicit = endpoints.address ?? (isAddress(endpoints.to) ? endpoints.to : undefined);
+  if (explicit !== undefined) return toNodeSocketAddress(lab, endpoints.from, explicit);
+  const [targetAddresses, senderAddresses] = [
+    listNodeAddresses(lab, endpoints.to),
+    listNodeAddresses(lab, endpoints.from),
+  ];
+  const requestedFamily = getRequestedFamily(endpoints);
+  const families: readonly IpFamily[] =
+    requestedFamily === undefined ? ['ipv4', 'ipv6'] : [requestedFamily];
+  const family =
+    families.find(
+      (candidate) => hasFamily(targetAddresses, candidate) && hasFamily(senderAddresses, candidate),
+    ) ?? families.find((candidate) => hasFamily(targetAddresses, candidate));
+  const usable = targetAddresses.filter((address) => getIpFamily(address) === family);
+  const networks = new Set(senderAddresses.map((address) => toNetworkPrefix(address)));
+  const chosen = usable.find((address) => networks.has(toNetworkPrefix(address))) ?? usable[0];
+  if (chosen !== undefined) return toNodeSocketAddress(lab, endpoints.from, toHostAddress(chosen));
+  const missing =
+    requestedFamily === undefined ? 'IP' : requestedFamily === 'ipv4' ? 'IPv4' : 'IPv6';
+  throw new ChaosError(
+    'lab-failed',
+    `node '${endpoints.to}' has no ${missing} address to send to`,
+    {
+      hint: `add an address to the node in the lab file, or set 'address' in the probe`,
+    },
+  );
+}
+
+export function resolveSocketPath(
+  lab: StartedLab,
+  endpoints: ProbeEndpoints,
+  port: number,
+): SocketEndpoints {
+  const source =
+    endpoints.source === undefined
+      ? undefined
+      : toNodeSocketAddress(lab, endpoints.from, endpoints.source);
+  return { target: resolveTargetAddress(lab, endpoints), source, port };
+}
+
+function toNodeSocketAddress(lab: StartedLab, node: string, text: string): SocketAddress {
+  const [address = '', zone] = text.split('%');
+  if (zone === undefined) return toSocketAddress(address);
+  const links = withNodeNetlink(lab.node(node), (socket) => socket.dump(dumpLinks(), decodeLink));
+  const found = links.find(({ name }) => name === zone);
+  if (found !== undefined) return toSocketAddress(address, found.index);
+  throw new ChaosError(
+    'lab-failed',
+    `node '${node}' has no interface '${zone}' (used in ${text})`,
+    {
+      hint: `its interfaces are ${links.map(({ name }) => name).join(', ')}`,
+    },
+  );
+}
+
+function hasFamily(addresses: readonly CidrAddress[], family: IpFamily): boolean {
+  return addresses.some((address) => getIpFamily(address) === family);
+}
+
+/** Asked of the kernel by netlink, inside: no process, and interfaces that are not up (yet) count as well. */
+function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[] {
+  const { links, addresses } = withNodeNetlink(lab.node(name), (socket) => ({
+    links: socket.dump(dumpLinks(), decodeLink),
+    addresses: socket.dump(dumpAddresses(), decodeAddress),
+  }));
+  const linkInterfaces = getNodeEndpoints(lab.topology, name).map((end) => end.interface);
+  const rank = new Map(links.map((link) => [link.index, linkInterfaces.indexOf(link.name)]));
+  const position = (index: number): number => {
+    const linkIndex = rank.get(index) ?? -1;
+    return linkIndex < 0 ? Infinity : linkIndex;
+  };
+  // containerlab's management interface is a way around every fault, and ours leads nowhere
+  const eth0 = linkInterfaces.includes('eth0')
+    ? undefined
+    : links.find((link) => link.name === 'eth0');
+  const withoutEth0 = addresses.filter(({ index }) => index !== eth0?.index);
+  const hasManagementInterface = lab.topology.nodes.some(
+    (node) => node.name === name && node.management,
+  );
+  return (hasManagementInterface || withoutEth0.some(isUsable) ? withoutEth0 : addresses)
+    .filter(isUsable)
+    .map(({ index, address }) => ({ place: position(index), address }))
+    .sort((a, b) => (a.place === b.place ? 0 : a.place - b.place))
+    .map(({ address }) => address);
+}
+
+function isUsable({ address }: { readonly address: CidrAddress }): boolean {
+  return !/^(127\.|::1\/|fe80:)/.test(address);
+}
+
+/** FNV-1a, 32 bits: the same name gives the same number, in every run. */
+export function fnv1a(text: string): number {
+  let value = 0x811c9dc5;
+  for (const byte of Buffer.from(text)) value = Math.imul(value ^ byte, 0x01000193) >>> 0;
+  return value;
+}

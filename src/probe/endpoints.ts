@@ -1,0 +1,114 @@
+import { z } from 'zod';
+import { getIpFamily, type IpFamily } from '../net/ip-address.ts';
+import type { Topology } from '../lab/topology.ts';
+import { validateNodeNames } from '../observe/topology-queries.ts';
+import type { DiagramSignal } from '../observe/diagram-signals.ts';
+import type { ParamRejection } from '../scenario/rejection.ts';
+
+/** Between what a probe measures. */
+export interface ProbeEndpoints {
+  /** the node that sends */
+  readonly from: string;
+  /** the node that answers or receives, or an address */
+  readonly to: string;
+  /** the address of `to` to send to, where it has several */
+  readonly address?: string | undefined;
+  readonly family?: IpFamily | undefined;
+  /** the address of `from` to send from; default: the one that its route gives */
+  readonly source?: string | undefined;
+}
+
+const ZONE = /%[^%\s]{1,15}$/;
+
+/** Of either family; of IPv6 also 'fe80::1%eth1', where eth1 is an interface of the node that sends. */
+export function isAddress(text: string): boolean {
+  return (
+    z.ipv4().safeParse(text).success ||
+    (text.includes(':') && z.ipv6().safeParse(text.replace(ZONE, '')).success)
+  );
+}
+
+export const probeAddressSchema: z.ZodType<string> = z
+  .string()
+  .refine(isAddress, 'expected an IP address such as 10.0.0.1, 2001:db8::1 or fe80::1%eth1');
+
+/** The keys of these, as written in YAML. */
+export const endpointsShape = {
+  from: z.string().describe('source node'),
+  to: z.string().describe('destination node or IP address'),
+  address: probeAddressSchema
+    .optional()
+    .describe('destination address, if the destination node has several'),
+  family: z
+    .enum(['ipv4', 'ipv6'])
+    .optional()
+    .describe('address family, if the destination node has both (default: IPv4 if available)'),
+  source: probeAddressSchema
+    .optional()
+    .describe('source address, such as a loopback address (default: selected by the route)'),
+};
+
+export function validateEndpoints(
+  endpoints: ProbeEndpoints,
+  topology: Topology,
+): ParamRejection | undefined {
+  const { from, to, address: explicitAddress, family, source } = endpoints;
+  const unknown =
+    validateNodeNames(from, topology, ['from']) ??
+    (isAddress(to) ? undefined : validateNodeNames(to, topology, ['to']));
+  if (unknown !== undefined) return unknown;
+  if (from === to) return { message: `'from' and 'to' are both '${from}'`, path: ['to'] };
+  if (isAddress(to) && explicitAddress !== undefined) {
+    return { message: `'to' is already an address; remove 'address'`, path: ['address'] };
+  }
+  const addresses = { ...(isAddress(to) ? { to } : { address: explicitAddress }), source };
+  const configured = Object.entries(addresses).flatMap(([key, text]) =>
+    text === undefined ? [] : [{ path: [key], text, family: getIpFamily(text) }],
+  );
+  const mismatch = configured.find((entry) => family !== undefined && entry.family !== family);
+  if (mismatch !== undefined) {
+    return {
+      message: `'${mismatch.text}' is not an ${String(family)} address`,
+      path: mismatch.path,
+    };
+  }
+  const [first, second] = configured;
+  if (first !== undefined && second !== undefined && first.family !== second.family) {
+    const message = `'${second.text}' is ${second.family} but ${first.text} is ${first.family}; use the same address family`;
+    return { message, path: second.path };
+  }
+  const withoutZone = configured.find(({ text }) => needsZone(text));
+  return (
+    withoutZone && {
+      message: `'${withoutZone.text}' is a link-local address; add an interface of ${from}, for example ${withoutZone.text}%eth1`,
+      path: withoutZone.path,
+    }
+  );
+}
+
+/** fe80::/10: the same on every link, so that it says nothing without one (RFC 4007). */
+function needsZone(text: string): boolean {
+  return /^fe[89ab][0-9a-f]:/i.test(text) && !text.includes('%');
+}
+
+/** The family that a probe's parameters leave it, undefined: either. */
+export function getRequestedFamily({
+  to,
+  address: explicitAddress,
+  family,
+  source,
+}: ProbeEndpoints): IpFamily | undefined {
+  const configured = isAddress(to) ? to : (explicitAddress ?? source);
+  return configured === undefined ? family : getIpFamily(configured);
+}
+
+/** In a picture of the lab: are its users served? */
+export function getFlowDisplay(id: string, { from, to }: ProbeEndpoints): readonly DiagramSignal[] {
+  return [
+    {
+      signal: `${id}.ok`,
+      at: { type: 'flow', from, to },
+      as: { true: { say: 'working', look: 'good' }, false: { say: 'failing', look: 'bad' } },
+    },
+  ];
+}

@@ -1,0 +1,110 @@
+import type { ClientRequest, IncomingMessage } from 'node:http';
+import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { hasErrorCode } from '../../linux/socket/tcp-socket.ts';
+import { ResponseText } from '../requests/response-text.ts';
+import { outputTail, type RequestFailure } from '../requests/failure.ts';
+import { matchResponse, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
+import type { HttpParams } from './http.ts';
+
+const FIRST_REDIRECT_STATUS = 300;
+const FIRST_ERROR_STATUS = 400;
+
+/** Synchronous, because the thread pool would make the order of events depend on the host. */
+const DECOMPRESSORS = new Map([
+  ['gzip', gunzipSync],
+  ['x-gzip', gunzipSync],
+  ['deflate', inflateSync],
+  ['br', brotliDecompressSync],
+]);
+
+const TOO_LARGE: RequestFailure = {
+  problem: 'truncated',
+  detail: `the compressed response contains more than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`,
+};
+
+interface DecodedBody {
+  readonly text: string;
+  readonly isTruncated: boolean;
+  readonly hasKnownCharset: boolean;
+}
+
+type ExpectedHttpResponse = Pick<HttpParams, 'status' | 'expect'>;
+
+/** Resolves to null if the request succeeded. Rejects with errors of the connection and of the HTTP parser. */
+export function sendRequest(
+  request: ClientRequest,
+  expected: ExpectedHttpResponse,
+): Promise<RequestFailure | null> {
+  return new Promise((resolve, reject) => {
+    request.on('error', reject);
+    request.once('response', (response) => {
+      evaluateResponse(response, expected).then(resolve, reject);
+    });
+    request.end();
+  });
+}
+
+async function evaluateResponse(
+  response: IncomingMessage,
+  { status, expect }: ExpectedHttpResponse,
+): Promise<RequestFailure | null> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    if (bytes <= MAX_RESPONSE_BYTES) chunks.push(chunk);
+    bytes += chunk.length;
+  }
+  const { statusCode = 0, headers } = response;
+  const isExpectedStatus =
+    status === undefined ? statusCode < FIRST_ERROR_STATUS : statusCode === status;
+  if (isExpectedStatus && expect === undefined) return null;
+  const body = decodeBody(Buffer.concat(chunks), response);
+  if (!isExpectedStatus) {
+    const detail = `status ${statusCode}, expected ${status ?? `below ${FIRST_ERROR_STATUS}`}`;
+    return {
+      problem: 'answer',
+      detail,
+      output: 'text' in body ? outputTail(body.text) : undefined,
+    };
+  }
+  if (!('text' in body)) return body;
+  const failure = body.isTruncated
+    ? matchTruncated(body.text, expect, MAX_RESPONSE_BYTES)
+    : matchResponse(body.text, expect);
+  if (failure === null) return null;
+  if (status === undefined && statusCode >= FIRST_REDIRECT_STATUS) {
+    const detail = `status ${statusCode} redirects to ${headers.location ?? 'another page'}, and the probe does not follow redirects`;
+    return { problem: 'not-understood', detail };
+  }
+  if (body.hasKnownCharset) return failure;
+  const detail = `the charset of '${headers['content-type'] ?? ''}' is not supported`;
+  return { problem: 'not-understood', detail, output: failure.output };
+}
+
+function decodeBody(received: Buffer, { headers }: IncomingMessage): DecodedBody | RequestFailure {
+  const isTruncated = received.length > MAX_RESPONSE_BYTES;
+  // Codings are listed in the order in which the server applied them. Node has removed `chunked`.
+  const codings = [headers['content-encoding'], headers['transfer-encoding']]
+    .flatMap((header) => header?.split(',') ?? [])
+    .map((coding) => coding.trim().toLowerCase())
+    .filter((coding) => !['', 'identity', 'chunked'].includes(coding));
+  let data = received.subarray(0, MAX_RESPONSE_BYTES);
+  for (const coding of received.length === 0 ? [] : codings.reverse()) {
+    const decompress = DECOMPRESSORS.get(coding);
+    if (decompress === undefined) {
+      return { problem: 'not-understood', detail: `the encoding '${coding}' is not supported` };
+    }
+    if (isTruncated) return TOO_LARGE;
+    try {
+      data = decompress(data, { maxOutputLength: MAX_RESPONSE_BYTES });
+    } catch (error) {
+      if (hasErrorCode(error) && error.code === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE;
+      const detail = `the response is not valid ${coding} data: ${errorMessage(error)}`;
+      return { problem: 'not-understood', detail };
+    }
+  }
+  const answer = new ResponseText(headers['content-type']);
+  answer.add(data);
+  return { text: answer.text, isTruncated, hasKnownCharset: answer.hasKnownCharset };
+}

@@ -1,0 +1,29 @@
+import { connectDatagramSocket, openPingSocket } from '../../linux/socket/datagram-socket.ts';
+import { resolveSocketPath } from '../endpoints-runtime.ts';
+import { getPayloadBytes, startPackets } from '../packets/packets-runtime.ts';
+import type { StartProbe } from '../probe.ts';
+import type { IcmpParams } from './icmp.ts';
+
+const ICMP_HEADER_BYTES = 8;
+const ECHO_REQUEST = { ipv4: 8, ipv6: 128 } as const;
+
+/** The sequence number of RFC 792 has 16 bits; ours has 32 and follows the header. A ping socket gives no IP header. */
+export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
+  const path = resolveSocketPath(context.lab, params, 0);
+  const { target } = path;
+  const from = context.lab.node(params.from);
+  const socket = openPingSocket(from, target.family);
+  const packet = new Uint8Array(getPayloadBytes(params, target.family));
+  packet[0] = ECHO_REQUEST[target.family];
+  return startPackets(params, ok, context, {
+    from,
+    sender: socket,
+    to: target.address,
+    connect: () => connectDatagramSocket(socket.fd, path),
+    receivers: [socket],
+    packet,
+    sendOffset: ICMP_HEADER_BYTES,
+    receiveOffset: ICMP_HEADER_BYTES,
+    delayName: 'rtt',
+  });
+};

@@ -1,0 +1,202 @@
+import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
+import { isPoweredOff, type StartedLab, type StartedNode } from '../../lab/lab.ts';
+import type { WatchContext } from '../../observe/watch.ts';
+import type { DatabaseOperation, DatabaseRequestOutcome } from '../../events/ledger-events.ts';
+import type { DatabaseAdapter, DatabaseSession } from '../../database/database.ts';
+import { resolveSocketPath } from '../endpoints-runtime.ts';
+import { scheduleAtRate } from '../requests/requests-runtime.ts';
+import { isReadOnlyClient, getClientTargets, type LedgerParams } from './ledger.ts';
+import { DatabaseConnection } from './database-connection-runtime.ts';
+import { getMemberAddresses } from './read-members-runtime.ts';
+
+export interface DatabaseClientOptions {
+  readonly name: string;
+  /** its place among the clients */
+  readonly index: number;
+  readonly port: number;
+  readonly params: LedgerParams;
+  readonly adapter: DatabaseAdapter;
+  /** what its records stand under in the store */
+  readonly ledger: string;
+  readonly context: WatchContext;
+  /** a request begins; what this gives is called with what came of it */
+  readonly onBegin: () => (done: CompletedRequest) => void;
+  /** it was time for a request, and the one before is not answered */
+  readonly onStalled: () => void;
+  /** it was time for one, and the client's node has no power */
+  readonly onPoweredOff: (client: string) => void;
+}
+
+export interface CompletedRequest extends ClientRequestOutcome {
+  readonly client: string;
+  readonly member: string;
+  readonly invokedNs: number;
+}
+
+interface ClientRequestOutcome {
+  readonly told: DatabaseRequestOutcome;
+  readonly problem?: string;
+  /** with what was read */
+  readonly operation: DatabaseOperation;
+}
+
+interface MemberTarget {
+  readonly member: string;
+  readonly paths: readonly SocketEndpoints[];
+}
+
+/**
+ * An application with one connection: it asks at a rate, one thing after the other, gives up after its timeout, and connects
+ * anew, to the next member if it has several, when something has failed.
+ */
+export class DatabaseClient {
+  readonly #options: DatabaseClientOptions;
+  readonly #node: StartedNode;
+  readonly #connection: DatabaseConnection;
+  readonly #targets: readonly MemberTarget[];
+  #isStopped = false;
+  #pending: Promise<void> | null = null;
+  /** which of its targets it asks */
+  #targetIndex = 0;
+  #turn = 0;
+  #record = 1;
+
+  constructor(options: DatabaseClientOptions) {
+    const { name, port, params, adapter, ledger, context } = options;
+    const { lab } = context;
+    this.#options = options;
+    this.#node = lab.node(name);
+    this.#connection = new DatabaseConnection(this.#node, adapter, ledger);
+    this.#targets = getClientTargets(params, name).map((member) => ({
+      member,
+      paths: resolveMemberPaths(lab, name, member, port),
+    }));
+    scheduleAtRate(params.rate, context, () => {
+      if (!this.#isStopped) this.#tick();
+    });
+  }
+
+  /** Begins nothing more; what is under way has its time. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#pending;
+    this.#connection.close();
+  }
+
+  #tick(): void {
+    if (isPoweredOff(this.#node)) {
+      this.#connection.close();
+      this.#options.onPoweredOff(this.#options.name);
+    } else if (this.#pending === null) {
+      this.#pending = this.#send(this.#nextOperation()).finally(() => {
+        this.#pending = null;
+      });
+    } else this.#options.onStalled();
+  }
+
+  /** A record; with registers, a write and a read of one of them after each. A read-only client reads the registers in turn. */
+  #nextOperation(): DatabaseOperation {
+    const { name, index, params } = this.#options;
+    const turn = this.#turn++;
+    if (isReadOnlyClient(params, name)) {
+      return {
+        does: 'read',
+        register: `r${String((turn + index) % params.registers)}`,
+        value: null,
+      };
+    }
+    const round = Math.floor(turn / 3);
+    if (params.registers === 0 || turn % 3 === 0) return { does: 'append', record: this.#record };
+    const register = `r${String((round + index) % params.registers)}`;
+    return turn % 3 === 1
+      ? { does: 'write', register, value: `${name}/${String(round)}` }
+      : { does: 'read', register, value: null };
+  }
+
+  async #send(operation: DatabaseOperation): Promise<void> {
+    const { name, params, context, onBegin } = this.#options;
+    const target = this.#targets[this.#targetIndex % this.#targets.length]!;
+    const done = onBegin();
+    const invokedNs = context.linkNamespace.now();
+    const outcome = await this.#execute(operation, target);
+    done({ client: name, member: target.member, invokedNs, ...outcome });
+    const isAcked = outcome.told === 'acked';
+    if (operation.does === 'append' && (isAcked || !params.retry)) this.#record += 1;
+    const shouldSwitchTarget = !isAcked && this.#targets.length > 1;
+    if (shouldSwitchTarget) this.#targetIndex += 1;
+    if (shouldSwitchTarget || params.reconnect) this.#connection.close();
+  }
+
+  /** What was never sent, because there was no connection, was surely not applied. */
+  #execute(operation: DatabaseOperation, { paths }: MemberTarget): Promise<ClientRequestOutcome> {
+    const { name, params } = this.#options;
+    let isSent = false;
+    let isFinished = false;
+    const attempt = async (): Promise<ClientRequestOutcome> => {
+      try {
+        const session = await this.#connection.session(paths);
+        if (isFinished) return { told: 'failed', operation };
+        isSent = true;
+        return { told: 'acked', operation: await perform(session, operation, name) };
+      } catch (error) {
+        const { isAnswer, told, problem } = this.#connection.classifyError(error);
+        if (!isAnswer && !isFinished) this.#connection.close();
+        return { told: isSent ? told : 'failed', problem, operation };
+      }
+    };
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        isFinished = true;
+        this.#connection.close();
+        resolve({ told: isSent ? 'unknown' : 'failed', problem: 'timeout', operation });
+      }, params.timeout / 1e6);
+      void attempt().then((outcome) => {
+        clearTimeout(timer);
+        isFinished = true;
+        resolve(outcome);
+      });
+    });
+  }
+}
+
+/** On its member's node a client tries the loopback addresses first, because no network fault affects them. */
+function resolveMemberPaths(
+  lab: StartedLab,
+  client: string,
+  member: string,
+  port: number,
+): readonly SocketEndpoints[] {
+  return client === member
+    ? getMemberAddresses(lab, member)
+        .toReversed()
+        .map((target) => ({ target, port }))
+    : [resolveSocketPath(lab, { from: client, to: member }, port)];
+}
+
+/** Gives what was asked, with what was read. */
+async function perform(
+  session: DatabaseSession,
+  operation: DatabaseOperation,
+  client: string,
+): Promise<DatabaseOperation> {
+  switch (operation.does) {
+    case 'append':
+      await session.append({ client, record: operation.record });
+      return operation;
+    case 'write':
+      await session.write(operation.register, operation.value);
+      return { ...operation, ...getRevision(session) };
+    case 'read':
+      return {
+        ...operation,
+        value: await session.read(operation.register),
+        ...getRevision(session),
+      };
+    default:
+      return operation satisfies never;
+  }
+}
+
+function getRevision(session: DatabaseSession): { readonly revision?: number } {
+  return session.lastRevision === undefined ? {} : { revision: session.lastRevision() };
+}

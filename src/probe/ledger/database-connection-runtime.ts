@@ -1,0 +1,70 @@
+import type { Socket } from 'node:net';
+import type { SocketEndpoints } from '../../linux/socket/socket-address.ts';
+import {
+  waitUntilConnected,
+  connectTcpFrom,
+  hasErrorCode,
+  classifyConnectionError,
+} from '../../linux/socket/tcp-socket.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import type {
+  DatabaseAdapter,
+  DatabaseErrorInfo,
+  DatabaseSession,
+} from '../../database/database.ts';
+
+/** The one connection that a client has to a store, made when it is needed and none is there. */
+export class DatabaseConnection {
+  readonly #node: StartedNode;
+  readonly #adapter: DatabaseAdapter;
+  readonly #ledger: string;
+  #socket: Socket | null = null;
+  #session: DatabaseSession | null = null;
+  #closeCount = 0;
+
+  constructor(node: StartedNode, adapter: DatabaseAdapter, ledger: string) {
+    this.#node = node;
+    this.#adapter = adapter;
+    this.#ledger = ledger;
+  }
+
+  /** A new connection uses the first of `paths` that accepts it. */
+  async session(paths: readonly SocketEndpoints[]): Promise<DatabaseSession> {
+    if (this.#session !== null && this.#socket?.destroyed === false) return this.#session;
+    this.close();
+    const socket = await this.#connect(paths);
+    const session = await this.#adapter.open(socket, this.#ledger);
+    if (this.#socket === socket) this.#session = session;
+    return session;
+  }
+
+  async #connect([path, ...others]: readonly SocketEndpoints[]): Promise<Socket> {
+    const closeCount = this.#closeCount;
+    try {
+      const socket = connectTcpFrom(this.#node, path!);
+      this.#socket = socket;
+      await waitUntilConnected(socket);
+      return socket;
+    } catch (error) {
+      const wasClosed = this.#closeCount !== closeCount;
+      if (wasClosed || others.length === 0) throw error;
+      this.#socket?.destroy();
+      return this.#connect(others);
+    }
+  }
+
+  close(): void {
+    this.#closeCount += 1;
+    this.#session?.close();
+    this.#socket?.destroy();
+    [this.#session, this.#socket] = [null, null];
+  }
+
+  /** What an error says; `isAnswer`: it is the store's own, and the connection is as good as before. */
+  classifyError(error: unknown): DatabaseErrorInfo & { readonly isAnswer: boolean } {
+    const answer = this.#adapter.classifyError(error);
+    if (answer !== undefined) return { ...answer, isAnswer: true };
+    const problem = hasErrorCode(error) ? classifyConnectionError(error) : (error as Error).message;
+    return { told: 'unknown', problem, isAnswer: false };
+  }
+}

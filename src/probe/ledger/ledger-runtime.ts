@@ -1,0 +1,232 @@
+import { randomUUID } from 'node:crypto';
+import type { StartedLab, StartedNode } from '../../lab/lab.ts';
+import { computeLedgerStats } from '../../ledger/ledger-stats.ts';
+import type { LedgerContentEvent, LedgerRequestEvent } from '../../ledger/ledger-log.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import type { WatchContext } from '../../observe/watch.ts';
+import type { DatabaseContentEvent, DatabaseRequestEvent } from '../../events/ledger-events.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
+import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
+import { toNodeRef } from '../../undo/refs.ts';
+import type { UndoActionOf } from '../../undo/undo-action.ts';
+import type { ProbeOk, StartProbe } from '../probe.ts';
+import { RequestTracker } from '../requests/request-tracker-runtime.ts';
+import { isReadOnlyClient, getLedgerMembers, type LedgerParams } from './ledger.ts';
+import { DatabaseClient, type CompletedRequest } from './database-client-runtime.ts';
+import { getMemberAddresses, readMembers } from './read-members-runtime.ts';
+
+export const startLedger: StartProbe<LedgerParams> = async (params, ok, context) => {
+  const database = databaseKinds[params.store];
+  const adapter = await database.load();
+  const recorder = new LedgerRecorder(params, ok, context);
+  const { port = database.port, 'member-port': memberPort = port, settle } = params;
+  const members = getLedgerMembers(params);
+  const ledger = createLedgerKey(
+    context.id,
+    members.map((member) => context.lab.node(member)),
+  );
+  const clients: DatabaseClient[] = [];
+  const stopClients = async (): Promise<void> => {
+    await Promise.all(clients.map((client) => client.stop()));
+  };
+  if (context.lab.topology.attached !== undefined && !params.keep) {
+    await context.journal({
+      about: `remove records of ${context.id} from ${members.join(', ')}`,
+      undo: createRemoveRecordsAction(
+        params.store,
+        { members, port: memberPort, ledger },
+        context.lab,
+      ),
+      apply: () => undefined,
+      release: stopClients,
+    });
+  }
+  for (const [index, name] of params.from.entries()) {
+    const { begin: onBegin, stalled: onStalled, off: onOff } = recorder;
+    clients.push(
+      new DatabaseClient({
+        ...{ name, index, port, params, adapter, ledger, context },
+        ...{ onBegin, onStalled, onPoweredOff: onOff },
+      }),
+    );
+  }
+  return {
+    known: (toNs) => recorder.known(toNs),
+    async stop() {
+      await stopClients();
+      recorder.close();
+      recorder.end(
+        await readMembers({ members, port: memberPort, settle, adapter, ledger, context }),
+      );
+    },
+  };
+};
+
+/**
+ * What the records of this run stand under in the store. A container can have the data of an earlier run, whose records have the
+ * same names and numbers: what was lost now would still be there from then.
+ */
+export function createLedgerKey(
+  id: string,
+  members: readonly Pick<StartedNode, 'container'>[],
+): string {
+  const hasNoContainers = members.every(({ container }) => container === undefined);
+  return hasNoContainers ? id : `${id}-${randomUUID()}`;
+}
+
+function createRemoveRecordsAction(
+  store: DatabaseName,
+  { members, port, ledger }: { members: readonly string[]; port: number; ledger: string },
+  lab: StartedLab,
+): UndoActionOf<'remove-records'> {
+  const memberLocations = members.map((member) => ({
+    node: toNodeRef(lab.node(member)),
+    addresses: getMemberAddresses(lab, member).map(({ address }) => address),
+  }));
+  return { do: 'remove-records', store, ledger, port, members: memberLocations };
+}
+
+/** Writes down what clients ask and are told, and tells in signals what follows from it. */
+class LedgerRecorder {
+  readonly #params: LedgerParams;
+  readonly #context: WatchContext;
+  readonly #tracker: RequestTracker;
+  readonly #requests: LedgerRequestEvent[] = [];
+  /** by client: when its last write (if it is read-only: read) was acknowledged, or its first request began */
+  readonly #lastSuccessNs = new Map<string, number>();
+  #closedNs: number | null = null;
+  /** acknowledged in this second */
+  #writes = 0;
+
+  constructor(params: LedgerParams, ok: ProbeOk, context: WatchContext) {
+    this.#params = params;
+    this.#context = context;
+    this.#tracker = new RequestTracker(params, ok, context);
+    context.every(NS_PER_S, () => {
+      if (this.#closedNs !== null) return;
+      const nowNs = context.linkNamespace.now();
+      context.set(`${context.id}.writes`, this.#writes, nowNs);
+      this.#writes = 0;
+      // how long it will have been is known when it is over; the time before it says nothing of it
+      for (const [client, sinceNs] of this.#lastSuccessNs) {
+        if (!this.#isOutage(nowNs - sinceNs)) continue;
+        context.set(instancePath(`${context.id}.outage`, client), null, nowNs, sinceNs);
+      }
+    });
+  }
+
+  readonly begin = (): ((done: CompletedRequest) => void) => {
+    const sequence = this.#tracker.begin();
+    return (done) => {
+      if (done.told === 'acked') this.#tracker.answered(sequence);
+      else if (done.problem !== 'timeout') this.#tracker.failed(sequence);
+      this.#record(done);
+    };
+  };
+
+  /** What could not even be asked was not served either: `ok` would not miss a client that waits. */
+  readonly stalled = (): void => {
+    this.#tracker.failed(this.#tracker.begin());
+  };
+
+  /** The same, and nobody was told anything. */
+  readonly off = (client: string): void => {
+    this.stalled();
+    const { id, linkNamespace, set } = this.#context;
+    set(instancePath(`${id}.told`, client), null, linkNamespace.now());
+  };
+
+  #record({ invokedNs, operation: asked, client, member, told, problem }: CompletedRequest): void {
+    const { id, linkNamespace, set } = this.#context;
+    const nowNs = linkNamespace.now();
+    const event: DatabaseRequestEvent = {
+      type: 'store-request',
+      ledger: id,
+      client,
+      member,
+      since: invokedNs,
+      told,
+      ...(problem !== undefined && { problem }),
+      ...asked,
+    };
+    this.#context.emit(nowNs, event);
+    this.#requests.push({ t: nowNs, ...event });
+    set(instancePath(`${id}.told`, client), told, nowNs, invokedNs);
+    if (!this.#lastSuccessNs.has(client)) this.#lastSuccessNs.set(client, invokedNs);
+    if (told !== 'acked') return;
+    if (asked.does !== 'read') this.#writes += 1;
+    else if (!isReadOnlyClient(this.#params, client)) return;
+    this.#publishOutage(client, nowNs);
+    set(instancePath(`${id}.outage`, client), 0, nowNs);
+    this.#lastSuccessNs.set(client, nowNs);
+  }
+
+  /** The time since the last acknowledged write was an outage, if it was long. */
+  #publishOutage(client: string, nowNs: number): void {
+    const { id, set } = this.#context;
+    const sinceNs = this.#lastSuccessNs.get(client) ?? nowNs;
+    if (!this.#isOutage(nowNs - sinceNs)) return;
+    set(instancePath(`${id}.outage`, client), nowNs - sinceNs, nowNs, sinceNs);
+  }
+
+  #isOutage(ns: number): boolean {
+    return ns >= Math.max(NS_PER_S, (2 * NS_PER_S) / this.#params.rate);
+  }
+
+  known(toNs: number): Promise<void> {
+    return this.#tracker.known(toNs);
+  }
+
+  /** No client asks any more. */
+  close(): void {
+    const { id, linkNamespace } = this.#context;
+    const nowNs = linkNamespace.now();
+    this.#closedNs = nowNs;
+    this.#tracker.finish();
+    for (const client of this.#lastSuccessNs.keys()) this.#publishOutage(client, nowNs);
+    this.#context.emit(nowNs, { type: 'store-closed', ledger: id });
+  }
+
+  /** What is known only now holds for the whole run. */
+  end(contents: readonly DatabaseContentEvent[]): void {
+    const { id, linkNamespace, set } = this.#context;
+    const nowNs = linkNamespace.now();
+    for (const content of contents) this.#context.emit(nowNs, content);
+    const fromNs = this.#requests.reduce((min, { since }) => Math.min(min, since), nowNs);
+    const log = {
+      ledger: id,
+      requests: this.#requests,
+      contents: contents.map((content): LedgerContentEvent => ({ t: nowNs, ...content })),
+      closedNs: this.#closedNs,
+    };
+    const stats = computeLedgerStats(log, { fromNs, toNs: nowNs });
+    const { classes, lost, reordered, registers, members, told } = stats;
+    const publish = (name: string, value: SignalValue, sinceNs = fromNs): void => {
+      if (value !== null) set(`${id}.${name}`, value, nowNs, sinceNs);
+    };
+    // Reads of registers that never had a value test nothing.
+    const hadValue = this.#requests.some(
+      (request) => request.told === 'acked' && request.does !== 'append' && request.value !== null,
+    );
+    if (registers !== null && hadValue) {
+      const { stale, linearizable } = registers;
+      // A read-only client without an answer has not tested its member, so only a violation is certain.
+      const isTested = (this.#params['read-only'] ?? []).every((reader) =>
+        this.#requests.some((request) => request.client === reader && request.told === 'acked'),
+      );
+      if (isTested || stale > 0) publish('stale', stale);
+      if (linearizable === 'no') publish('linearizable', false);
+      else if (isTested && linearizable === 'yes') publish('linearizable', true);
+    }
+    publish('acked', told.acked);
+    // of a store that could not be read, or never acknowledged anything, nothing is known
+    if (told.acked === 0 || members.some(({ isRead }) => !isRead)) return;
+    publish('lost', 0);
+    if (lost !== null) publish('lost', lost.count, lost.fromNs);
+    publish('lost-span', lost === null ? 0 : lost.toNs - lost.fromNs);
+    publish('recovered', classes.recovered);
+    publish('duplicated', classes.duplicated);
+    publish('reordered', reordered);
+  }
+}

@@ -1,0 +1,90 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { groupBy } from '../../collections/group-by.ts';
+import { toSocketAddress, type SocketAddress } from '../../linux/socket/socket-address.ts';
+import { isPoweredOff, type StartedLab } from '../../lab/lab.ts';
+import { formatNumberRanges } from '../../ledger/number-ranges.ts';
+import type { WatchContext } from '../../observe/watch.ts';
+import type { DatabaseContentEvent } from '../../events/ledger-events.ts';
+import type { DatabaseAdapter, StoredRecord } from '../../database/database.ts';
+import { resolveTargetAddress } from '../endpoints-runtime.ts';
+import { DatabaseConnection } from './database-connection-runtime.ts';
+
+export interface ReadMembersOptions {
+  readonly members: readonly string[];
+  readonly port: number;
+  /** ns; how long they may take to hold the same */
+  readonly settle: number;
+  readonly adapter: DatabaseAdapter;
+  /** what the records stand under in the store */
+  readonly ledger: string;
+  readonly context: WatchContext;
+}
+
+const POLL_INTERVAL_MS = 500;
+const READ_TIMEOUT_MS = 10_000;
+/** IPv4 last: the last problem is the one that is told, and a node may have no IPv6. */
+const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
+
+/** What each member holds, asked in its own node, until all hold the same or their time is over. */
+export async function readMembers(
+  options: ReadMembersOptions,
+): Promise<readonly DatabaseContentEvent[]> {
+  const { members, settle, context } = options;
+  const untilNs = context.linkNamespace.now() + settle;
+  for (;;) {
+    const contents = await Promise.all(members.map((member) => readMember(member, options)));
+    const isTimeUp = context.linkNamespace.now() >= untilNs || context.signal.aborted;
+    if (isTimeUp || isSettled(contents)) return contents;
+    await sleep(POLL_INTERVAL_MS);
+  }
+}
+
+/** Where a member may listen for those in its own node. */
+export function getMemberAddresses(lab: StartedLab, member: string): readonly SocketAddress[] {
+  return [resolveTargetAddress(lab, { from: member, to: member }), ...LOOPBACKS];
+}
+
+function isSettled(contents: readonly DatabaseContentEvent[]): boolean {
+  const serialized = new Set(contents.map(({ records }) => JSON.stringify(records)));
+  return serialized.size <= 1 && !serialized.has('null');
+}
+
+async function readMember(
+  member: string,
+  options: ReadMembersOptions,
+): Promise<DatabaseContentEvent> {
+  const { port, adapter, ledger, context } = options;
+  const { id, lab, linkNamespace } = context;
+  const node = lab.node(member);
+  const base = { type: 'store-content', ledger: id, member, since: linkNamespace.now() } as const;
+  if (isPoweredOff(node)) return { ...base, records: null, problem: 'the node is powered off' };
+  let problem = '';
+  for (const target of getMemberAddresses(lab, member)) {
+    const connection = new DatabaseConnection(node, adapter, ledger);
+    const timer = setTimeout(() => {
+      connection.close();
+    }, READ_TIMEOUT_MS);
+    try {
+      const session = await connection.session([{ target, port }]);
+      return { ...base, records: formatRecordsByClient(await session.records()) };
+    } catch (error) {
+      problem = connection.classifyError(error).problem;
+    } finally {
+      clearTimeout(timer);
+      connection.close();
+    }
+  }
+  return { ...base, records: null, problem };
+}
+
+function formatRecordsByClient(records: readonly StoredRecord[]): Readonly<Record<string, string>> {
+  const clients = [...groupBy(records, ({ client }) => client)].sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  );
+  return Object.fromEntries(
+    clients.map(([client, clientRecords]) => [
+      client,
+      formatNumberRanges(clientRecords.map(({ record }) => record)),
+    ]),
+  );
+}

@@ -1,0 +1,88 @@
+import type { Watch, WatchContext } from '../../observe/watch.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
+import { startPackets, type PacketStream } from '../packets/packets-runtime.ts';
+import type { ReachSignal, StartProbe } from '../probe.ts';
+import { openUdpStream } from '../udp/udp-runtime.ts';
+import { MatrixTracker } from './matrix-tracker.ts';
+import { toFlowParams, listMatrixPairs, type MatrixParams } from './matrix.ts';
+
+const EVALUATE_INTERVAL_NS = 500_000_000;
+const MAX_EXPLAINED = 5;
+
+export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
+  const { id, linkNamespace, set } = context;
+  const intervalNs = Math.round(NS_PER_S / params.rate);
+  const pairs = listMatrixPairs(id, params);
+  const tracker = new MatrixTracker(id, pairs, intervalNs, set);
+  const withoutRoute = new Set<PacketStream>();
+  /** by the ids of their streams */
+  const flows = new Map<string, { readonly watch: Watch; completeToNs: number }>();
+
+  for (const pair of pairs) {
+    const flow = toFlowParams(pair, params);
+    const flowContext = createPairContext(pair, tracker, context);
+    const stream = openUdpStream(flow, [pair.to], flowContext);
+    // no route is an answer here: the flow starts all the same, and its packets are lost until there is one
+    const connect = (): boolean => {
+      if (!stream.connect()) withoutRoute.add(stream);
+      return true;
+    };
+    flows.set(flowContext.id, {
+      watch: startPackets(flow, ok, flowContext, { ...stream, connect }),
+      completeToNs: -Infinity,
+    });
+  }
+  const allFlows = [...flows.values()];
+  let isStopped = false;
+  context.every(intervalNs, () => {
+    if (isStopped) return;
+    for (const stream of withoutRoute) if (stream.connect()) withoutRoute.delete(stream);
+  });
+  context.every(EVALUATE_INTERVAL_NS, () => {
+    const completeToNs = Math.min(...allFlows.map((flow) => flow.completeToNs));
+    tracker.advance(completeToNs - params.timeout, linkNamespace.now());
+  });
+
+  return {
+    onReport(report) {
+      if (report.type !== 'stream') return;
+      const flow = flows.get(report.id);
+      if (flow === undefined) return;
+      flow.watch.onReport?.(report);
+      flow.completeToNs = report.completeToNs;
+    },
+    async known(toNs) {
+      const decidedToNs = toNs + intervalNs;
+      for (const { watch } of allFlows) await watch.known?.(decidedToNs);
+      tracker.advance(decidedToNs, linkNamespace.now());
+    },
+    explain: () =>
+      [...withoutRoute]
+        .slice(0, MAX_EXPLAINED)
+        .map(({ from, to }) => `${from.name} has no route to ${to}`),
+    async stop() {
+      isStopped = true;
+      await Promise.all(allFlows.map(({ watch }) => watch.stop()));
+      tracker.advance(Infinity, linkNamespace.now());
+    },
+  };
+};
+
+/** Of all that a flow says only `ok` is kept: a thousand pairs would fill the log with their seconds. */
+function createPairContext(
+  pair: ReachSignal,
+  tracker: MatrixTracker,
+  context: WatchContext,
+): WatchContext {
+  const id = pair.signal;
+  return {
+    ...context,
+    id,
+    emit: () => undefined,
+    set(path, value, knownNs, sentNs = knownNs) {
+      if (path !== `${id}.ok`) return;
+      context.set(pair.signal, value, knownNs, sentNs);
+      tracker.add({ pair, reaches: value === true, sentNs });
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import type { SetSignal } from '../../observe/observations.ts';
+import type { ReachSignal } from '../probe.ts';
+import { formatCut } from './cut-format.ts';
+
+export interface PairChange {
+  readonly pair: ReachSignal;
+  readonly reaches: boolean;
+  readonly sentNs: number;
+}
+
+/** The signals of a whole matrix. A loss is known later than an arrival, so changes of its pairs wait to be put in order. */
+export class MatrixTracker {
+  readonly #id: string;
+  readonly #pairs: readonly ReachSignal[];
+  /** packets that are due at one moment leave one after the other, within this */
+  readonly #roundNs: number;
+  readonly #set: SetSignal;
+  readonly #reaches = new Map<ReachSignal, boolean>();
+  #waiting: PairChange[] = [];
+
+  constructor(id: string, pairs: readonly ReachSignal[], intervalNs: number, set: SetSignal) {
+    this.#id = id;
+    this.#pairs = pairs;
+    this.#roundNs = intervalNs / 2;
+    this.#set = set;
+  }
+
+  add(change: PairChange): void {
+    this.#waiting.push(change);
+  }
+
+  /** No change from before `decidedToNs` is still to come. */
+  advance(decidedToNs: number, nowNs: number): void {
+    const rounds = this.#groupIntoRounds();
+    this.#waiting = [];
+    for (const { sentNs, changes } of rounds) {
+      if (sentNs + this.#roundNs > decidedToNs) {
+        this.#waiting.push(...changes.values());
+        continue;
+      }
+      for (const { pair, reaches } of changes.values()) this.#reaches.set(pair, reaches);
+      if (this.#reaches.size === this.#pairs.length) this.#publish(nowNs, sentNs);
+    }
+  }
+
+  #groupIntoRounds(): readonly SendRound[] {
+    const rounds: SendRound[] = [];
+    for (const change of this.#waiting.sort((a, b) => a.sentNs - b.sentNs)) {
+      const { pair, sentNs } = change;
+      const last = rounds.at(-1);
+      const isSameRound =
+        last !== undefined && sentNs < last.sentNs + this.#roundNs && !last.changes.has(pair);
+      if (isSameRound) last.changes.set(pair, change);
+      else rounds.push({ sentNs, changes: new Map([[pair, change]]) });
+    }
+    return rounds;
+  }
+
+  #publish(nowNs: number, sinceNs: number): void {
+    const cut = this.#pairs.filter((pair) => this.#reaches.get(pair) === false);
+    this.#set(`${this.#id}.ok`, cut.length === 0, nowNs, sinceNs);
+    this.#set(`${this.#id}.unreachable`, cut.length, nowNs, sinceNs);
+    this.#set(`${this.#id}.cut`, formatCut(cut), nowNs, sinceNs);
+  }
+}
+
+interface SendRound {
+  readonly sentNs: number;
+  readonly changes: Map<ReachSignal, PairChange>;
+}

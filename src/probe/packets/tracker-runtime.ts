@@ -1,0 +1,44 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import type { WatchContext } from '../../observe/watch.ts';
+import type { PacketTrackerSink, PacketTracker } from './packet-tracker.ts';
+
+const POLL_INTERVAL_MS = 50;
+/** What is sent is reported by the half second. */
+const MAX_REPORT_DELAY_NS = 1_000_000_000;
+
+/** Until it is known what became of all that was sent before `toNs`: no later than a timeout after that. */
+export async function waitUntilDecided(
+  tracker: Pick<PacketTracker, 'isDecidedTo' | 'timeoutNs'>,
+  toNs: number,
+  { linkNamespace, signal }: Pick<WatchContext, 'linkNamespace' | 'signal'>,
+): Promise<void> {
+  const deadlineNs = toNs + tracker.timeoutNs + MAX_REPORT_DELAY_NS;
+  while (!tracker.isDecidedTo(toNs) && linkNamespace.now() < deadlineNs)
+    await wait(POLL_INTERVAL_MS, undefined, { signal });
+}
+
+/** Gives what an account finds out as signals and records of a probe; `delayName`: 'rtt', 'delay', 'latency'. */
+export function createTrackerSink(context: WatchContext, delayName: string): PacketTrackerSink {
+  const { id, set } = context;
+  return {
+    ok(value, sentNs, knownNs) {
+      set(`${id}.ok`, value, knownNs, sentNs);
+    },
+    answered(value, sentNs, knownNs) {
+      set(`${id}.answered`, value, knownNs, sentNs);
+    },
+    decided(second, knownNs) {
+      const { sent, received, unknown, delayMeanNs, delayMaxNs, endNs } = second;
+      const isKnown = sent > 0 && unknown === undefined;
+      set(`${id}.loss`, isKnown ? (sent - received) / sent : null, knownNs, endNs);
+      set(`${id}.${delayName}`, isKnown ? delayMeanNs : null, knownNs, endNs);
+      set(`${id}.${delayName}-max`, isKnown ? delayMaxNs : null, knownNs, endNs);
+    },
+    closed(second, knownNs, samples) {
+      const { startNs, sent, received, late, delayMinNs, delayMeanNs, delayMaxNs } = second;
+      const counts = { since: startNs, sent, received, late };
+      const delays = { delayMinNs, delayMeanNs, delayMaxNs };
+      context.emit(knownNs, { type: 'probe', probe: id, ...counts, ...delays, ...samples });
+    },
+  };
+}

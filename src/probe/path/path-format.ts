@@ -1,0 +1,128 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { findLinksByName, type Topology, type TopologyLink } from '../../lab/topology.ts';
+import type { TextFormat } from '../../scenario/expression/scope.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+
+const SEPARATOR = ' > ';
+const ABOUT = `link names joined by '${SEPARATOR}'`;
+
+/** The value of the signal `way` for these link ids. */
+export function formatLinkPath(ids: readonly string[]): string {
+  return ids.join(SEPARATOR);
+}
+
+/** A way is an unbroken sequence of links from the sender to a receiver. It may pass a link more than once. */
+export function createPathFormat(
+  sender: string,
+  receivers: readonly string[],
+  topology: Topology,
+): TextFormat {
+  return {
+    about: ABOUT,
+    problemOf(text) {
+      const reason = explainInvalidPath(text, sender, receivers, topology);
+      if (reason === undefined) return undefined;
+      return {
+        message: `'${text}' is not a possible path: ${reason}`,
+        expected: `${ABOUT}, from ${sender} to ${receivers.join(' or ')}`,
+        near: suggestPath(text, sender, receivers, topology),
+      };
+    },
+  };
+}
+
+function explainInvalidPath(
+  text: string,
+  sender: string,
+  receivers: readonly string[],
+  topology: Topology,
+): string | undefined {
+  const names = parseLinkNames(text);
+  let node = sender;
+  for (const name of names) {
+    const link = topology.links.find(({ id }) => id === name);
+    if (link === undefined) {
+      const [aliased, other] = findLinksByName(name, topology);
+      return aliased === undefined || other !== undefined
+        ? `there is no link '${name}' in the lab`
+        : `the signal uses the link name '${aliased.id}' instead of '${name}'`;
+    }
+    if (!touches(link, node)) return `the link '${name}' is not connected to ${node}`;
+    node = oppositeNode(link, node);
+  }
+  if (names.length === 0 || !receivers.includes(node)) return `it ends at ${node}`;
+  return formatLinkPath(names) === text ? undefined : `link names must be joined by '${SEPARATOR}'`;
+}
+
+function parseLinkNames(text: string): readonly string[] {
+  return text
+    .split('>')
+    .map((name) => name.trim())
+    .filter((name) => name !== '');
+}
+
+/** The shortest way over the links that the text most likely means, in its order or in reverse. */
+function suggestPath(
+  text: string,
+  sender: string,
+  receivers: readonly string[],
+  topology: Topology,
+): string | undefined {
+  const ids = topology.links.map(({ id }) => id);
+  const intendedLinks = parseLinkNames(text).flatMap((name) => {
+    const near = suggestName(name, ids);
+    return findLinksByName(name, topology)[0] ?? topology.links.find(({ id }) => id === near) ?? [];
+  });
+  const [shortest] = [intendedLinks, intendedLinks.toReversed()]
+    .map((links) => findPathVia(links, sender, receivers, topology))
+    .filter((path) => path !== undefined)
+    .sort((a, b) => a.length - b.length);
+  return shortest && formatLinkPath(shortest.map(({ id }) => id));
+}
+
+function findPathVia(
+  links: readonly TopologyLink[],
+  sender: string,
+  receivers: readonly string[],
+  topology: Topology,
+): readonly TopologyLink[] | undefined {
+  const path: TopologyLink[] = [];
+  let node = sender;
+  for (const link of links) {
+    const approach = findShortestPath(node, [link.a.node, link.b.node], topology);
+    if (approach === undefined) return undefined;
+    path.push(...approach.links, link);
+    node = oppositeNode(link, approach.end);
+  }
+  const rest = findShortestPath(node, receivers, topology);
+  return rest && [...path, ...rest.links];
+}
+
+/** Searches breadth first for the nearest of `targets`. */
+function findShortestPath(
+  from: string,
+  targets: readonly string[],
+  topology: Topology,
+): { readonly end: string; readonly links: readonly TopologyLink[] } | undefined {
+  const ends = topology.links.flatMap((link) =>
+    [link.a, link.b].map(({ node }) => ({ node, link })),
+  );
+  const linksAt = groupBy(ends, ({ node }) => node);
+  const paths = new Map<string, readonly TopologyLink[]>([[from, []]]);
+  for (const [node, links] of paths) {
+    if (targets.includes(node)) return { end: node, links };
+    for (const { link } of linksAt.get(node) ?? []) {
+      const neighbor = oppositeNode(link, node);
+      if (!paths.has(neighbor)) paths.set(neighbor, [...links, link]);
+    }
+  }
+  return undefined;
+}
+
+function touches({ a, b }: TopologyLink, node: string): boolean {
+  return a.node === node || b.node === node;
+}
+
+function oppositeNode({ a, b }: TopologyLink, node: string): string {
+  return a.node === node ? b.node : a.node;
+}

@@ -1,0 +1,32 @@
+import { TRAILER } from '../../wire/link-namespace.ts';
+import { startPackets } from '../packets/packets-runtime.ts';
+import type { StartProbe } from '../probe.ts';
+import { openUdpStream } from '../udp/udp-runtime.ts';
+import { PathTracker } from './path-tracker.ts';
+import { toUdpParams, getReceivers, type PathParams } from './path.ts';
+
+/** in the IP header */
+const TTL_OFFSET = { ipv4: 8, ipv6: 7 } as const;
+
+export const startPath: StartProbe<PathParams> = (params, ok, context) => {
+  const { id, lab, set } = context;
+  const receivers = getReceivers(params);
+  const flow = toUdpParams(receivers[0]!, params);
+  const stream = openUdpStream(flow, receivers, context);
+  const sequenceOffset = stream.packet.length - TRAILER.sequence;
+  const packets = startPackets(flow, ok, context, {
+    ...stream,
+    sendOffset: sequenceOffset,
+    receiveOffset: sequenceOffset,
+    trace: { ttlFromEnd: flow.size - TTL_OFFSET[stream.family] },
+  });
+  const tracker = new PathTracker(id, params, lab.topology, set);
+  return {
+    ...packets,
+    onReport(report) {
+      if (report.type === 'link') tracker.link(report);
+      else if (report.type === 'stream' && report.id === id) tracker.add(report);
+      packets.onReport?.(report);
+    },
+  };
+};

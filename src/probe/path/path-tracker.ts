@@ -1,0 +1,172 @@
+import { groupBy } from '../../collections/group-by.ts';
+import { endpointName, findLinksByName, type Topology } from '../../lab/topology.ts';
+import { createLinkEndsLookup } from '../../observe/topology-queries.ts';
+import type { LinkObservation, SetSignal } from '../../observe/observations.ts';
+import { instancePath } from '../../observe/signal-path.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
+import type { StreamReport } from '../../wire/link-namespace.ts';
+import { PacketJourney, type JourneyContext } from './packet-journey.ts';
+import { getReceivers, type PathParams } from './path.ts';
+import { formatLinkPath } from './path-format.ts';
+
+/** IFLA_BRPORT_STATE */
+const FORWARDING = 3;
+
+interface TracedPacket {
+  readonly sentNs: number;
+  /** it never left its node */
+  isUnsent?: true;
+  isPathPublished?: true;
+  received?: {
+    readonly node: string;
+    readonly atNs: number;
+    readonly way: readonly string[] | null;
+  };
+}
+
+/** Turns the reports of a traced stream into signals, packet by packet in the order of sending. */
+export class PathTracker {
+  readonly #id: string;
+  readonly #timeoutNs: number;
+  readonly #set: SetSignal;
+  readonly #receivers: readonly string[];
+  readonly #minHops: ReadonlyMap<string, number>;
+  /** ids of the links of `over`, by the names that they have there */
+  readonly #countedLinks: ReadonlyMap<string, string | undefined>;
+  readonly #journeyContext: JourneyContext;
+  /** by port: when it began and ceased to block */
+  readonly #blocking = new Map<string, { readonly tNs: number; readonly isBlocked: boolean }[]>();
+  /** Both by sequence number, from `#firstOpen` on. A packet may be seen before its sending is reported. */
+  readonly #packets = new Map<number, TracedPacket>();
+  readonly #journeys = new Map<number, PacketJourney>();
+  #firstOpen = 0;
+  #blindToNs = -Infinity;
+
+  constructor(id: string, params: PathParams, topology: Topology, set: SetSignal) {
+    this.#id = id;
+    this.#timeoutNs = params.timeout;
+    this.#set = set;
+    this.#receivers = getReceivers(params);
+    this.#minHops = computeMinHops(params.from, topology);
+    this.#countedLinks = new Map(
+      params.over?.map((name) => [name, findLinksByName(name, topology)[0]?.id]),
+    );
+    this.#journeyContext = {
+      sender: params.from,
+      getEnds: createLinkEndsLookup(topology),
+      wasBlocked: (port, atNs) =>
+        this.#blocking.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)?.isBlocked ??
+        false,
+    };
+  }
+
+  link(event: LinkObservation): void {
+    const port = endpointName(event);
+    const changes = this.#blocking.get(port) ?? [];
+    const isBlocked = event.portState !== null && event.portState !== FORWARDING;
+    if (isBlocked === (changes.at(-1)?.isBlocked ?? false)) return;
+    changes.push({ tNs: event.tNs, isBlocked });
+    this.#blocking.set(port, changes);
+  }
+
+  add(report: StreamReport): void {
+    const { firstSequence, trace } = report;
+    for (const [k, sentNs] of report.sentNs.entries())
+      this.#packets.set(firstSequence + k, { sentNs });
+    this.#blindToNs = trace?.blindToNs ?? Infinity;
+    for (const sighting of trace?.sightings ?? []) {
+      if (sighting.sequence >= this.#firstOpen) this.#getJourney(sighting.sequence).add(sighting);
+    }
+    for (const [k, sequence] of report.receivedSequence.entries()) {
+      this.#receive(sequence, this.#receivers[report.receivedBy[k]!]!, report.receivedNs[k]!);
+    }
+    const unsent = report.sendErrors.map(({ sequence }) => this.#packets.get(sequence));
+    for (const packet of unsent) if (packet !== undefined) packet.isUnsent = true;
+    this.#publishPaths(report);
+    this.#publishLooping(report);
+  }
+
+  #isExpired({ isUnsent, sentNs }: TracedPacket, nowNs: number): boolean {
+    return isUnsent ?? nowNs > sentNs + this.#timeoutNs;
+  }
+
+  #publishPaths({ completeToNs, isLast }: StreamReport): void {
+    for (const packet of this.#packets.values()) {
+      if (packet.isPathPublished) continue;
+      if (packet.received === undefined && !isLast && !this.#isExpired(packet, completeToNs))
+        return;
+      this.#publishPath(packet, completeToNs);
+      packet.isPathPublished = true;
+    }
+  }
+
+  /** Other copies of a flooded packet may loop after the first one has arrived, so they are followed until the timeout. */
+  #publishLooping({ completeToNs, isLast }: StreamReport): void {
+    for (const [sequence, packet] of this.#packets) {
+      const { sentNs, received } = packet;
+      const journey = this.#getJourney(sequence);
+      const { hasLooped } = journey;
+      const isDecided =
+        this.#isExpired(packet, completeToNs) ||
+        (received !== undefined && (hasLooped === true || journey.copies === received.way?.length));
+      if (!isDecided && !isLast) return;
+      if (isDecided || received !== undefined) {
+        const hasBlindSpot =
+          sentNs <= this.#blindToNs ||
+          (received !== undefined && !journey.hasReached(received.node, received.atNs)) ||
+          (!isDecided && journey.isInFlight);
+        const looping = hasLooped === false && hasBlindSpot ? null : hasLooped;
+        this.#set(`${this.#id}.looping`, looping, Math.max(completeToNs, sentNs), sentNs);
+      }
+      this.#packets.delete(sequence);
+      this.#journeys.delete(sequence);
+      this.#firstOpen = sequence + 1;
+    }
+  }
+
+  #getJourney(sequence: number): PacketJourney {
+    const journey = this.#journeys.get(sequence) ?? new PacketJourney(this.#journeyContext);
+    this.#journeys.set(sequence, journey);
+    return journey;
+  }
+
+  /** Of several copies the first one counts. */
+  #receive(sequence: number, node: string, atNs: number): void {
+    const packet = this.#packets.get(sequence);
+    if (packet === undefined || atNs > packet.sentNs + this.#timeoutNs) return;
+    if (packet.received !== undefined && packet.received.atNs <= atNs) return;
+    const path =
+      packet.sentNs <= this.#blindToNs ? null : this.#getJourney(sequence).findPathTo(node, atNs);
+    packet.received = { node, atNs, way: path };
+  }
+
+  #publishPath({ sentNs, received }: TracedPacket, knownNs: number): void {
+    const set = (name: string, value: SignalValue): void => {
+      this.#set(`${this.#id}.${name}`, value, Math.max(knownNs, sentNs), sentNs);
+    };
+    if (received === undefined) return;
+    const { node, way: path } = received;
+    if (this.#receivers.length > 1) set('receiver', node);
+    set('way', path && formatLinkPath(path));
+    set('hops', path && path.length);
+    set('detour', path && path.length - this.#minHops.get(node)!);
+    for (const [name, id] of this.#countedLinks) {
+      set(instancePath('over', name), path && path.filter((link) => link === id).length);
+    }
+  }
+}
+
+/** To each node that wires lead to, breadth first. */
+function computeMinHops(from: string, { links }: Topology): ReadonlyMap<string, number> {
+  const directedLinks = links.flatMap(({ a, b }) => [
+    { near: a.node, far: b.node },
+    { near: b.node, far: a.node },
+  ]);
+  const outgoing = groupBy(directedLinks, ({ near: source }) => source);
+  const hops = new Map([[from, 0]]);
+  for (const [node, count] of hops) {
+    for (const { far: destination } of outgoing.get(node) ?? [])
+      if (!hops.has(destination)) hops.set(destination, count + 1);
+  }
+  return hops;
+}

@@ -1,0 +1,25 @@
+import { errorMessage } from '../../errors/chaos-error.ts';
+import { SystemCallError } from '../../linux/syscall/libc.ts';
+import { hasErrorCode, classifyNetworkError } from '../../linux/socket/tcp-socket.ts';
+import type { RequestFailure } from './failure.ts';
+
+/**
+ * Classifies an error of a request. Only errors that the network or the peer can cause are failed requests.
+ * @param hadResult whether an earlier request of the probe succeeded or failed
+ */
+export function classifyRequestError(error: unknown, hadResult: boolean): RequestFailure {
+  // A fault can remove the source address. An address that never worked is a mistake in the scenario.
+  if (!hadResult && error instanceof SystemCallError && error.code === 'EADDRNOTAVAIL') {
+    return { problem: 'not-started', detail: "the node does not have the address in 'source'" };
+  }
+  const problem = classifyNetworkError(error);
+  if (problem !== undefined) return { problem };
+  // The codes of Node's HTTP parser start with HPE_.
+  if (hasErrorCode(error) && error.code.startsWith('HPE_')) {
+    return {
+      problem: 'not-understood',
+      detail: `the response is not valid HTTP/1.x (${error.code})`,
+    };
+  }
+  return { problem: 'local-error', detail: `local error: ${errorMessage(error)}` };
+}

@@ -1,0 +1,143 @@
+import type { Watch, WatchContext } from '../../observe/watch.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
+import type { ProbeOk } from '../probe.ts';
+import { classifyRequestError } from './classify-error-runtime.ts';
+import { FailureLog } from './failure-log.ts';
+import {
+  formatRequestFailure,
+  isUnknownProblem,
+  type RequestProblem,
+  type RequestFailure,
+} from './failure.ts';
+import { RequestTracker } from './request-tracker-runtime.ts';
+import type { RequestParams } from './requests.ts';
+
+/**
+ * Makes one request, and resolves to null if it succeeded. It may throw the errors of its connection.
+ * The signal is aborted at the timeout. After that, only the output of a failure is used.
+ */
+export type SendRequest = (signal: AbortSignal) => Promise<RequestFailure | RequestProblem | null>;
+
+/** Ask at a fixed rate on the lab clock, whatever becomes of the requests before; `close` ends what they stand on. */
+export function startRequests(
+  params: RequestParams,
+  ok: ProbeOk,
+  context: WatchContext,
+  { ask: sendOne, close }: { readonly ask: SendRequest; readonly close?: () => void },
+): Watch {
+  const { id, linkNamespace } = context;
+  const pending = new Set<AbortController>();
+  let isStopped = false;
+  const results = new RequestResults(context);
+  const tracker = new RequestTracker(params, ok, context);
+  const attempt = async (signal: AbortSignal): Promise<RequestFailure | null> => {
+    try {
+      const result = await sendOne(signal);
+      return typeof result === 'string' ? { problem: result } : result;
+    } catch (error) {
+      return classifyRequestError(error, results.hasResult);
+    }
+  };
+  const send = async (): Promise<void> => {
+    const sentNs = linkNamespace.now();
+    const sequence = tracker.begin();
+    const controller = new AbortController();
+    const { signal } = controller;
+    pending.add(controller);
+    const timer = setTimeout(() => {
+      if (!isStopped) results.add({ problem: 'timeout' }, sentNs);
+      controller.abort();
+    }, params.timeout / 1e6);
+    const failure = await attempt(signal);
+    clearTimeout(timer);
+    pending.delete(controller);
+    if (isStopped) return;
+    // The account detects timeouts itself, and counts a response that arrives late.
+    if (failure === null) tracker.answered(sequence);
+    if (signal.aborted) {
+      if (failure?.output !== undefined) results.addTimeoutOutput(failure.output, sentNs);
+      return;
+    }
+    if (isUnknownProblem(failure?.problem)) tracker.unknown(sequence);
+    else if (failure !== null) tracker.failed(sequence);
+    results.add(failure, sentNs);
+  };
+  scheduleAtRate(params.rate, context, () => {
+    if (!isStopped) void send();
+  });
+  return {
+    known: (toNs) => tracker.known(toNs),
+    explain: () =>
+      results.last === null
+        ? []
+        : [`the last request of ${id} ${formatRequestFailure(results.last)}`],
+    stop() {
+      isStopped = true;
+      for (const controller of pending) controller.abort();
+      tracker.finish();
+      close?.();
+      return Promise.resolve();
+    },
+  };
+}
+
+/** Publishes the results of requests: `<id>.problem`, `<id>.failed` and `request-failed` events. */
+class RequestResults {
+  readonly #context: WatchContext;
+  readonly #log = new FailureLog();
+  #last: RequestFailure | null = null;
+  #hasResult = false;
+  /** Counts from the first request with a result. It is null once a later request had no result. */
+  #failed: number | null = 0;
+
+  constructor(context: WatchContext) {
+    this.#context = context;
+  }
+
+  /** The failure of the last request, or null if that request succeeded. */
+  get last(): RequestFailure | null {
+    return this.#last;
+  }
+
+  /** Whether any request has succeeded or failed. */
+  get hasResult(): boolean {
+    return this.#hasResult;
+  }
+
+  add(failure: RequestFailure | null, sentNs: number): void {
+    const { id, linkNamespace, set } = this.#context;
+    if (!isUnknownProblem(failure?.problem)) {
+      this.#hasResult = true;
+      if (failure !== null && this.#failed !== null) this.#failed += 1;
+    } else if (this.#hasResult) this.#failed = null;
+    if (this.#hasResult) set(`${id}.failed`, this.#failed, linkNamespace.now());
+    set(`${id}.problem`, failure?.problem ?? 'none', linkNamespace.now());
+    this.#last = failure;
+    if (failure === null) this.#log.succeeded();
+    else this.#emit(failure, sentNs);
+  }
+
+  /** The output of a request that timed out is available only after the request was aborted. */
+  addTimeoutOutput(output: string, sentNs: number): void {
+    if (this.#last?.problem !== 'timeout') return;
+    this.#last = { problem: 'timeout', output };
+    this.#emit(this.#last, sentNs);
+  }
+
+  #emit(failure: RequestFailure, sentNs: number): void {
+    const { id, linkNamespace } = this.#context;
+    if (!this.#log.add(failure, linkNamespace.now())) return;
+    this.#context.emit(linkNamespace.now(), {
+      type: 'request-failed',
+      probe: id,
+      since: sentNs,
+      ...failure,
+    });
+  }
+}
+
+/** On the grid of whole seconds, as packets are. */
+export function scheduleAtRate(rate: number, context: WatchContext, callback: () => void): void {
+  const firstNs = Math.ceil(context.linkNamespace.now() / NS_PER_S) * NS_PER_S;
+  context.every(Math.round(NS_PER_S / rate), callback, firstNs);
+}

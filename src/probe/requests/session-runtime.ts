@@ -1,0 +1,96 @@
+import type { Socket } from 'node:net';
+import { classifyConnectionError } from '../../linux/socket/tcp-socket.ts';
+import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
+import type { WatchContext } from '../../observe/watch.ts';
+import type { RequestProblem } from './failure.ts';
+import type { SendRequest } from './requests-runtime.ts';
+
+/**
+ * One connection for all requests, one after the other; lost, it is opened anew with the next one. Tells whether it is open,
+ * and how it was lost: `<id>.session` and `<id>.lost`.
+ */
+export class ProbeSession {
+  readonly #context: WatchContext;
+  readonly #from: StartedNode;
+  readonly #connect: () => Socket;
+  #socket: Socket | null = null;
+  /** The connection that was open when the client's node last went down. */
+  #socketAtPowerOff: Socket | null = null;
+  #isWaiting = false;
+  #isClosed = false;
+  #lost = 0;
+
+  constructor(context: WatchContext, from: StartedNode, connect: () => Socket) {
+    this.#context = context;
+    this.#from = from;
+    this.#connect = connect;
+    context.onLabEvent((event) => {
+      if (event.type === 'node-down' && event.node === from.name)
+        this.#socketAtPowerOff = this.#socket;
+    });
+  }
+
+  /** The connection, which may be on its way. */
+  get socket(): Socket {
+    return this.#socket ?? this.open();
+  }
+
+  open(): Socket {
+    const socket = this.#connect();
+    this.#socket = socket;
+    let problem: RequestProblem = 'closed';
+    let isOpen = false;
+    this.#publish('session', 'connecting');
+    socket.once('connect', () => {
+      isOpen = true;
+      this.#publish('session', 'open');
+      // of a session that nobody could ever open it is not known whether it would have been lost
+      this.#publish('lost', this.#lost);
+    });
+    socket.once('error', (error) => {
+      problem = classifyConnectionError(error);
+    });
+    socket.once('close', () => {
+      if (this.#socket === socket) this.#socket = null;
+      if (this.#isClosed) return;
+      if (isOpen) this.#publish('lost', (this.#lost += 1));
+      this.#publish('session', problem);
+    });
+    return socket;
+  }
+
+  /** An answer is waited for as long as the connection lives: TCP sends again what was lost. */
+  serialize(send: SendRequest): SendRequest {
+    return async (signal) => {
+      // The node may have been off only between two requests.
+      if (
+        isPoweredOff(this.#from) ||
+        (this.#socket !== null && this.#socket === this.#socketAtPowerOff)
+      ) {
+        this.#socket?.destroy();
+        return 'closed';
+      }
+      if (this.#isWaiting) return 'stalled';
+      this.#isWaiting = true;
+      // nobody waits for ever for a connection that does not come to be
+      signal.addEventListener('abort', () => {
+        if (this.#socket?.connecting === true) this.#socket.destroy();
+      });
+      try {
+        return await send(signal);
+      } finally {
+        this.#isWaiting = false;
+      }
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#socket?.destroy();
+  }
+
+  #publish(name: string, value: string | number): void {
+    const { id, linkNamespace, set } = this.#context;
+    set(`${id}.${name}`, value, linkNamespace.now());
+  }
+}

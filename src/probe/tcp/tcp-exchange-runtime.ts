@@ -1,0 +1,78 @@
+import type { Socket } from 'node:net';
+import { ResponseText } from '../requests/response-text.ts';
+import { exactTail, type RequestFailure } from '../requests/failure.ts';
+import { matchesExpected, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
+import type { TcpParams } from './tcp.ts';
+
+/**
+ * Sends one request on a connection that is open or connecting. Without `expect`, a connection is enough.
+ * @param waitMs how long after this call a match may still wait for the server to close the connection
+ */
+export function runTcpExchange(
+  socket: Socket,
+  { send = '', expect }: Pick<TcpParams, 'send' | 'expect'>,
+  waitMs: number,
+): Promise<RequestFailure | null> {
+  return new Promise((resolve, reject) => {
+    const response = new ResponseText();
+    let bytes = 0;
+    /** The response matches so far, but more data could undo the match. */
+    let isPending = false;
+    let isWaitOver = false;
+    const timer = setTimeout(() => {
+      isWaitOver = true;
+      if (isPending) finish(undecidedFailure(response.text, expect));
+    }, waitMs);
+    const finish = (failure: RequestFailure | null): void => {
+      clearTimeout(timer);
+      socket.off('error', onError).off('close', onClose).off('data', onData);
+      resolve(failure);
+    };
+    const onError = (error: Error): void => {
+      clearTimeout(timer);
+      if (isPending) finish(undecidedFailure(response.text, expect));
+      else reject(error);
+    };
+    const onClose = (): void => {
+      finish(isPending ? null : { problem: 'closed', output: exactTail(response.text) });
+    };
+    const onData = (data: Buffer): void => {
+      response.add(data);
+      bytes += data.length;
+      const isMatch = matchesExpected(response.text, expect);
+      isPending = isMatch && dependsOnEnd(response.text, expect);
+      if (isMatch && !isPending) finish(null);
+      else if (bytes > MAX_RESPONSE_BYTES)
+        finish(matchTruncated(response.text, expect, MAX_RESPONSE_BYTES));
+      else if (isPending && isWaitOver) finish(undecidedFailure(response.text, expect));
+    };
+    const begin = (): void => {
+      if (send !== '') socket.write(send);
+      if (expect === undefined) finish(null);
+      else socket.on('data', onData);
+    };
+    socket.once('error', onError);
+    socket.once('close', onClose);
+    if (socket.connecting) socket.once('connect', begin);
+    else begin();
+  });
+}
+
+/** Could more data undo this match? A final newline counts as the end for `$`, because line protocols keep the connection open. */
+function dependsOnEnd(text: string, expect = ''): boolean {
+  // Escapes and character classes are single tokens, so `\$` and `[$]` are not anchors.
+  const tokens: readonly string[] = expect.match(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?[=!]|./gs) ?? [];
+  if (tokens.includes('(?!')) return true;
+  if (text.endsWith('\n') || !['$', '\\b', '\\B'].some((anchor) => tokens.includes(anchor)))
+    return false;
+  const match = new RegExp(expect, 'u').exec(text);
+  return tokens.includes('(?=') || match === null || match.index + match[0].length === text.length;
+}
+
+function undecidedFailure(text: string, expect = ''): RequestFailure {
+  return {
+    problem: 'truncated',
+    detail: `/${expect}/ matches only if the response is complete, but the server did not close the connection. Match the last characters of the response instead of using $, \\b or (?!`,
+    output: exactTail(text),
+  };
+}

@@ -1,0 +1,53 @@
+import type { Socket } from 'node:net';
+import { connectTcpFrom, serveEcho } from '../../linux/socket/tcp-socket.ts';
+import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
+import { bindFreePort, listCandidatePorts } from '../ports-runtime.ts';
+import type { StartProbe } from '../probe.ts';
+import { startRequests, type SendRequest } from '../requests/requests-runtime.ts';
+import { ProbeSession } from '../requests/session-runtime.ts';
+import { runTcpExchange } from './tcp-exchange-runtime.ts';
+import type { TcpParams } from './tcp.ts';
+
+const PORTS = { first: 30_000, count: 2_000 };
+/** what our own server is sent, and sends back */
+const ECHO_EXCHANGE = { send: 'chaos\n', expect: 'chaos\n' } as const;
+/** The wait for the end of a response stops before the timeout, which would count as a failure. */
+const WAIT_RATIO = 0.9;
+
+export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
+  const { lab, id } = context;
+  const path = resolveSocketPath(lab, params, 0);
+  const from = lab.node(params.from);
+  const { port, server } =
+    params.port === undefined
+      ? bindFreePort(params.to, listCandidatePorts(fnv1a(id), PORTS), (port) => ({
+          port,
+          server: serveEcho(lab.node(params.to), path.target.family, port),
+        }))
+      : { port: params.port, server: undefined };
+  // The server's sockets belong to chaos, so they would outlive a power-off that keeps the network namespace.
+  if (server !== undefined && lab.node(params.to).onNetnsReplaced === undefined) {
+    context.onLabEvent((event) => {
+      if (event.type === 'node-down' && event.node === params.to) server.resetConnections();
+    });
+  }
+  const exchange = server === undefined ? params : ECHO_EXCHANGE;
+  // The server does not close a session after a response, so there is nothing to wait for.
+  const waitMs = params.session ? 0 : (WAIT_RATIO * params.timeout) / 1e6;
+  const connect = (): Socket => connectTcpFrom(from, { ...path, port });
+  const sendOnNewConnection: SendRequest = async (signal) => {
+    const socket = connect();
+    signal.addEventListener('abort', () => socket.destroy());
+    return runTcpExchange(socket, exchange, waitMs).finally(() => socket.destroy());
+  };
+  const session = params.session ? new ProbeSession(context, from, connect) : undefined;
+  return startRequests(params, ok, context, {
+    ask:
+      session?.serialize(() => runTcpExchange(session.socket, exchange, waitMs)) ??
+      sendOnNewConnection,
+    close() {
+      session?.close();
+      server?.close();
+    },
+  });
+};

@@ -1,0 +1,81 @@
+import {
+  connectDatagramSocket,
+  openUdpReceiver,
+  openUdpSender,
+  type NodeSocket,
+} from '../../linux/socket/datagram-socket.ts';
+import type { IpFamily } from '../../net/ip-address.ts';
+import type { StartedNode } from '../../lab/lab.ts';
+import type { WatchContext } from '../../observe/watch.ts';
+import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
+import { getPayloadBytes, startPackets, type PacketStream } from '../packets/packets-runtime.ts';
+import { bindFreePort, listCandidatePorts } from '../ports-runtime.ts';
+import type { StartProbe } from '../probe.ts';
+import type { UdpParams } from './udp.ts';
+
+const UDP_HEADER_BYTES = 8;
+const PORTS = { first: 20_000, count: 10_000 };
+/** ip_local_port_range, from which those of users come */
+const SOURCE_PORTS = { first: 32_768, count: 28_232 };
+
+export const startUdp: StartProbe<UdpParams> = (params, ok, context) =>
+  startPackets(params, ok, context, openUdpStream(params, [params.to], context));
+
+/** The sockets of a flow, with a receiving one in each node of `receivers`. */
+export function openUdpStream(
+  params: UdpParams,
+  receivers: readonly string[],
+  { lab, id }: WatchContext,
+): PacketStream & { readonly family: IpFamily } {
+  const path = resolveSocketPath(lab, params, 0);
+  const { family, address } = path.target;
+  const ports = params.port === undefined ? listCandidatePorts(fnv1a(id), PORTS) : [params.port];
+  const nodes = receivers.map((name) => lab.node(name));
+  const { port, sockets } = bindFreePort(receivers.join(', '), ports, (port) => ({
+    port,
+    sockets: openReceivers(nodes, port, family),
+  }));
+  const from = lab.node(params.from);
+  const configuredPort = params['source-port'];
+  const sourcePorts = configuredPort === undefined ? listSourcePorts(id) : [configuredPort];
+  const sender = openUdpSender(from, family);
+  return {
+    family,
+    from,
+    sender,
+    to: address,
+    connect: () =>
+      bindFreePort(from.name, sourcePorts, (sourcePort) =>
+        connectDatagramSocket(sender.fd, { ...path, port, sourcePort }),
+      ),
+    receivers: sockets,
+    packet: new Uint8Array(getPayloadBytes(params, family) - UDP_HEADER_BYTES),
+    sendOffset: 0,
+    receiveOffset: 0,
+    delayName: 'delay',
+  };
+}
+
+/** The same in every run, so that a flow takes the same way again; those of probes that are called alike are far apart. */
+export function listSourcePorts(id: string): readonly number[] {
+  let mixed = fnv1a(id);
+  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
+  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
+  return listCandidatePorts((mixed ^ (mixed >>> 16)) >>> 0, SOURCE_PORTS);
+}
+
+/** In all of these nodes, or in none. */
+function openReceivers(
+  nodes: readonly StartedNode[],
+  port: number,
+  family: IpFamily,
+): readonly NodeSocket[] {
+  const sockets: NodeSocket[] = [];
+  try {
+    for (const node of nodes) sockets.push(openUdpReceiver(node, port, family));
+    return sockets;
+  } catch (error) {
+    for (const socket of sockets) socket.close();
+    throw error;
+  }
+}

@@ -1,0 +1,45 @@
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { relayWithHeartbeat } from '../heartbeat.ts';
+import { serializeError, type SerializedError } from '../serialized-error.ts';
+import { startRemoteServer, type ConnectOptions } from './start-server.ts';
+
+/** What the carrier tells the command, beside the messages that it carries. */
+export type RelayEvent =
+  | { readonly type: 'line'; readonly text: string }
+  | { readonly type: 'connected'; readonly about: string }
+  | { readonly type: 'ended'; readonly error: SerializedError };
+
+/** The program that holds the connection at home, between its standard streams and the lab host. Gives why that has ended. */
+async function relay(options: ConnectOptions): Promise<ChaosError> {
+  const { name, timeoutMs } = options;
+  const print = (text: string): void =>
+    void process.send?.({ type: 'line', text } satisfies RelayEvent);
+  const { command, about } = await startRemoteServer(options, print);
+  command.errors.on('data', (text: string) =>
+    print(`${name}: ${text.replaceAll('\r', '').trimEnd()}`),
+  );
+  process.send?.({ type: 'connected', about } satisfies RelayEvent);
+  process.stdin.on('end', () => command.output.end());
+  const end = await relayWithHeartbeat(
+    command,
+    { input: process.stdin, output: process.stdout },
+    timeoutMs,
+  );
+  const reason = end === 'silent' ? `no heartbeat for ${timeoutMs / 1000} s` : 'it was closed';
+  return new ChaosError('cannot-run-here', `lost the connection to ${name}: ${reason}`, {
+    hint: 'the work on the lab host stops automatically. To keep runs going without a connection, use chaos run --detach',
+  });
+}
+
+// what the terminal sends is for the command, which needs the connection to act on it
+for (const signal of ['SIGINT', 'SIGQUIT', 'SIGTSTP', 'SIGHUP', 'SIGTERM'])
+  process.on(signal, () => undefined);
+
+const error = await relay(JSON.parse(process.argv[2] ?? '') as ConnectOptions).catch(
+  (cause: unknown) => cause,
+);
+process.stdout.write('', () => {
+  process.send?.({ type: 'ended', error: serializeError(error) } satisfies RelayEvent, () =>
+    process.exit(),
+  );
+});

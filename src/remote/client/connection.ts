@@ -1,0 +1,144 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
+import { dieWithParent } from '../../linux/process/die-with-parent.ts';
+import { distDirectory } from '../../kernel/package-paths.ts';
+import { formatShellCommand } from '../../report/format-values.ts';
+import type { Interrupts } from '../../runner/interrupts.ts';
+import type { RemoteCalls, ControlCommand } from '../calls.ts';
+import { ChannelMultiplexer, type Channel } from '../channel.ts';
+import { deserializeError, type SerializedError } from '../serialized-error.ts';
+import type { RelayEvent } from './client-relay-main.ts';
+import type { ConnectOptions } from './start-server.ts';
+
+/** A second Ctrl-C means "at once": a host that has not got it is not waited for. */
+const KILL_TIMEOUT_MS = 5000;
+
+/** Calls to a lab host, as long as a command lasts. */
+export class LabHostConnection implements AsyncDisposable {
+  /** the options that lead there */
+  readonly argv: readonly string[];
+  readonly name: string;
+  /** by what, and which installation answers; known with the first answer */
+  about = '';
+  readonly #relay: ChildProcess;
+  readonly #channels: ChannelMultiplexer;
+  readonly #lost = new AbortController();
+  readonly #ended: Promise<void>;
+
+  /** What keeps it from being made is thrown by the first call. */
+  constructor(options: ConnectOptions, print: (line: string) => void) {
+    const { name, configFile } = options;
+    this.name = name;
+    this.argv = ['--on', name, ...(configFile === undefined ? [] : ['--ssh-config', configFile])];
+    const main = join(distDirectory(), 'remote/client/client-relay-main.js');
+    const [program, ...argv] = dieWithParent([process.execPath, main, JSON.stringify(options)]);
+    this.#relay = spawn(program, argv, { stdio: ['pipe', 'pipe', 'inherit', 'ipc'] });
+    this.#channels = new ChannelMultiplexer(this.#relay.stdin!);
+    this.#ended = this.#listen(print).then((error) => this.disconnect(error));
+  }
+
+  /** what a command that is shown ends with: ' --on lab' */
+  get commandSuffix(): string {
+    return ` ${formatShellCommand(this.argv)}`;
+  }
+
+  /** aborted with the reason, once there is no connection any more */
+  get lost(): AbortSignal {
+    return this.#lost.signal;
+  }
+
+  open<N extends keyof RemoteCalls>(
+    name: N,
+    request: RemoteCalls[N]['request'],
+  ): Channel<RemoteCalls[N]['more'], RemoteCalls[N]['answer']> {
+    return this.#channels.open(name, request);
+  }
+
+  /** A call that has one answer. */
+  async call<N extends keyof RemoteCalls>(
+    name: N,
+    request: RemoteCalls[N]['request'],
+  ): Promise<RemoteCalls[N]['answer']> {
+    using channel = this.open(name, request);
+    return await channel.next();
+  }
+
+  /** Interrupts reach what a channel stands for, until this is disposed of. */
+  forwardInterrupts(
+    interrupts: Interrupts,
+    channel: Pick<Channel<ControlCommand, unknown>, 'send'>,
+  ): Disposable {
+    let killTimer: NodeJS.Timeout | undefined;
+    const stopListening = interrupts.listen({
+      first: (signal) => channel.send(signal),
+      second: (signal) => {
+        channel.send(signal);
+        killTimer ??= setTimeout(
+          () => this.disconnect(new ChaosError('interrupted', 'interrupted')),
+          KILL_TIMEOUT_MS,
+        );
+      },
+    });
+    return {
+      [Symbol.dispose]: () => {
+        clearTimeout(killTimer);
+        stopListening();
+      },
+    };
+  }
+
+  disconnect(reason: Error): void {
+    this.#lost.abort(reason);
+    this.#channels.fail(reason);
+    this.#relay.kill('SIGKILL');
+  }
+
+  /** Waits until the lab host has cleared up. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#relay.stdin?.end();
+    await this.#ended;
+  }
+
+  /** Gives why it has ended. */
+  async #listen(print: (line: string) => void): Promise<ChaosError> {
+    const lostError = (detail: string): ChaosError =>
+      new ChaosError('cannot-run-here', `lost the connection to ${this.name}: ${detail}`);
+    let reason = lostError('the connection process was killed');
+    this.#relay.on('message', (event: RelayEvent) => {
+      if (event.type === 'line') print(event.text);
+      else if (event.type === 'connected') this.about = event.about;
+      else reason = deserializeError(event.error);
+    });
+    try {
+      const toError = (error: SerializedError): ChaosError => this.#toRemoteError(error);
+      await Promise.all([
+        this.#channels.listen(this.#relay.stdout!, { toError }),
+        once(this.#relay, 'close'),
+      ]);
+      return reason;
+    } catch (error) {
+      return lostError(errorMessage(error));
+    }
+  }
+
+  /** Its "here" is not where it is read. */
+  #toRemoteError(error: SerializedError): ChaosError {
+    const hint = error.hint === undefined ? undefined : this.#toRemoteHint(error.hint);
+    return deserializeError({ ...error, message: `${this.name}: ${error.message}`, hint });
+  }
+
+  #toRemoteHint(hint: string): string {
+    if (hint.startsWith('did you mean') || hint.includes('--remote-reports')) return hint;
+    if (hint === 'sudo chaos ...')
+      return `log in as root: --on root@${this.name.replace(/^.*[@/]/u, '')}`;
+    const remoteHint = hint.startsWith('chaos ')
+      ? `run with${this.commandSuffix}: ${hint}`
+      : `on the lab host: ${hint}`;
+    const isInstallable = /chaos (?:images (?:build|pull|import)|kernel build)/u.test(hint);
+    return isInstallable
+      ? `use --install to copy it from this machine, or ${remoteHint}`
+      : remoteHint;
+  }
+}

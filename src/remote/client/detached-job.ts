@@ -1,0 +1,61 @@
+import type { Caller, ProgressFactory } from '../../runner/caller.ts';
+import type { RunRequest, FinishedRun, Runner } from '../../runner/run.ts';
+import type { MachineCapacity } from '../../runner/scheduler.ts';
+import type { JobSpec, JobRunSpec } from '../calls.ts';
+import { followRemoteRun, requirePlainName } from './follow-run.ts';
+import type { LabHost } from './lab-host.ts';
+
+/** Runs that a lab host makes by itself. To ask for one is to follow it from its start, whenever that is or was. */
+export class DetachedJob implements Runner {
+  readonly isDetached = true;
+  readonly lost: AbortSignal;
+  readonly job: JobSpec;
+  readonly runs: readonly JobRunSpec[];
+  readonly #host: LabHost;
+  /** by the names of runs: which is followed next */
+  readonly #next: ReadonlyMap<string, { readonly run: number; attempt: number }>;
+
+  /** @param id undefined: the only one */
+  static async find(host: LabHost, id: string | undefined): Promise<DetachedJob> {
+    using channel = host.connection.open('attach', id ?? null);
+    const job = (await channel.next()) as JobSpec;
+    const runs: JobRunSpec[] = [];
+    for await (const run of channel) runs.push(run as JobRunSpec);
+    for (const name of [
+      job.id,
+      ...runs.flatMap(({ asked: request }) => [request.name, request.plan.name]),
+    ])
+      requirePlainName(name);
+    return new DetachedJob(host, job, runs);
+  }
+
+  private constructor(host: LabHost, job: JobSpec, runs: readonly JobRunSpec[]) {
+    this.#host = host;
+    this.lost = host.lost;
+    this.job = job;
+    this.runs = runs;
+    this.#next = new Map(
+      runs.map(({ asked: request }, run) => [request.name, { run, attempt: 0 }]),
+    );
+  }
+
+  machine(): MachineCapacity {
+    return this.#host.machine();
+  }
+
+  async run(
+    { name }: RunRequest,
+    caller: Caller,
+    out: string | undefined,
+    follow: ProgressFactory,
+  ): Promise<FinishedRun> {
+    const { connection } = this.#host;
+    const next = this.#next.get(name)!;
+    using updates = connection.open('follow', {
+      id: this.job.id,
+      run: next.run,
+      attempt: next.attempt++,
+    });
+    return await followRemoteRun(connection, updates, { caller, out, follow });
+  }
+}

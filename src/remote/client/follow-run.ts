@@ -1,0 +1,115 @@
+import { join } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { Caller, ProgressFactory } from '../../runner/caller.ts';
+import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
+import {
+  prepareRunDirectory,
+  RECORD_FILES,
+  acquireRunDirectory,
+  writeRunFile,
+} from '../../runner/run-directory.ts';
+import { finishWithReports, type FinishedRun } from '../../runner/run.ts';
+import { receiveArchive } from '../tar-stream.ts';
+import type { ControlCommand, RemoteRunEnd, RunUpdate } from '../calls.ts';
+import type { Channel } from '../channel.ts';
+import type { LabHostConnection } from './connection.ts';
+
+type RunChannel = Channel<ControlCommand, RunUpdate>;
+type PreparedUpdate = Extract<RunUpdate, { type: 'prepared' }>;
+
+/**
+ * What `run` is at home for a run on a lab host: it is shown as it goes on, its logs are fetched, and verdict and reports are made of
+ * them here. Where they do not come whole, nothing of the run is in its directory.
+ */
+export async function followRemoteRun(
+  connection: LabHostConnection,
+  updates: RunChannel,
+  {
+    caller,
+    out,
+    follow,
+  }: {
+    readonly caller: Caller;
+    readonly out: string | undefined;
+    readonly follow: ProgressFactory;
+  },
+): Promise<FinishedRun> {
+  let first = await updates.next();
+  for (; first.type !== 'prepared'; first = await updates.next()) {
+    if (first.type === 'line') caller.log(first.text);
+  }
+  // tables are called after it
+  requirePlainName(first.run.plan.name);
+  using reserved = acquireRunDirectory(out, requirePlainName(first.name), caller.environment);
+  const directory = prepareRunDirectory(reserved.path);
+  let end: RemoteRunEnd | undefined;
+  try {
+    writeRunFile(directory, first.run);
+    end = await showProgress(updates, first, follow, connection.commandSuffix);
+    return await fetchRun(connection, end, directory);
+  } catch (error) {
+    prepareRunDirectory(directory);
+    if (end?.stays === true)
+      caller.log(`the run was not downloaded; it is in ${connection.name}:${end.directory}`);
+    throw error;
+  }
+}
+
+/** A name that the lab host gives to something that is made here. */
+export function requirePlainName(name: string): string {
+  if (/^[^.//][^/]*$/u.test(name)) return name;
+  throw new ChaosError(
+    'cannot-run-here',
+    `the lab host sent a path where a file name was expected: ${name}`,
+  );
+}
+
+async function showProgress(
+  updates: RunChannel,
+  prepared: PreparedUpdate,
+  follow: ProgressFactory,
+  commandSuffix: string,
+): Promise<RemoteRunEnd> {
+  let behindMs = prepared.ageMs ?? 0;
+  using progress = await follow(prepared.run, () => performance.now() - behindMs);
+  using _offer = { [Symbol.dispose]: progress.offerResume(() => updates.send('resume')) };
+  updates.send('start');
+  for (;;) {
+    const next = await updates.next();
+    behindMs = next.ageMs ?? 0;
+    if (next.type === 'end') return next;
+    if (next.type === 'line') progress.print(next.text);
+    if (next.type === 'engine') {
+      progress.message(
+        next.message.type === 'lab-open' ? { ...next.message, on: commandSuffix } : next.message,
+      );
+    }
+  }
+}
+
+async function fetchRun(
+  connection: LabHostConnection,
+  end: RemoteRunEnd,
+  directory: string,
+): Promise<FinishedRun> {
+  using channel = connection.open('fetch', end.directory);
+  await receiveArchive(channel, directory, {
+    // a log that is a link would put a file of this machine into the report
+    isExpected: (name, isLink) =>
+      isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? ''),
+    // no program of the lab host gets the rights of this user
+    modeMask: 0o1777,
+  });
+  const evaluated = evaluateRunDirectory(directory, { isOver: true });
+  if (evaluated.report.digest !== end.digest) {
+    throw new ChaosError(
+      'cannot-run-here',
+      `the downloaded event log of ${connection.name}:${end.directory} does not match the run: its checksum is ${evaluated.report.digest}, expected ${end.digest}`,
+    );
+  }
+  channel.send('arrived');
+  return {
+    ...finishWithReports(directory, evaluated),
+    bug: end.isBug ? join(directory, 'engine-output.log') : null,
+  };
+}

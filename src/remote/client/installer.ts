@@ -1,0 +1,81 @@
+import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { listStoredImages, exportImages } from '../../image/manage-images.ts';
+import { formatImageName } from '../../image/store.ts';
+import type { ImageManifest } from '../../image/manifest.ts';
+import { listDefaultKernels } from '../../kernel/find-kernel.ts';
+import type { Topology } from '../../lab/topology.ts';
+import type { KernelName } from '../../events/run-file.ts';
+import type { Caller } from '../../runner/caller.ts';
+import { isImageUsedBy } from '../../runner/images/lab-images.ts';
+import { listMembers } from '../tar-stream.ts';
+import type { LabHostFacts } from '../calls.ts';
+import { ScratchDirectory } from '../scratch.ts';
+import type { LabHostConnection } from './connection.ts';
+import { uploadFiles } from './upload-files.ts';
+
+/** `--install`: kernels and images of this machine that the lab host lacks. It may have no compiler, and no way to an archive. */
+export class LabHostInstaller {
+  readonly #connection: LabHostConnection;
+  readonly #kernels: readonly string[];
+  readonly #trees: LabHostFacts['trees'];
+  readonly #installed: ImageManifest[] = [];
+  #queue: Promise<void> = Promise.resolve();
+
+  constructor(connection: LabHostConnection, { kernels, trees }: LabHostFacts) {
+    this.#connection = connection;
+    this.#kernels = kernels;
+    this.#trees = trees;
+  }
+
+  async installKernels(print: (line: string) => void): Promise<void> {
+    const connection = this.#connection;
+    for (const { path, digest, version } of listDefaultKernels()) {
+      if (this.#kernels.includes(digest)) continue;
+      print(`${connection.name}: installing the embedded kernel ${version} (${digest})`);
+      const members = ['linux', 'info.json'].flatMap((name) => [
+        ...listMembers(join(dirname(path), name), name),
+      ]);
+      const problem = await connection.call('kernel', await uploadFiles(connection, members));
+      if (problem !== null)
+        print(
+          `${connection.name}: the kernel does not boot on the lab host, so it was not installed: ${problem}`,
+        );
+    }
+  }
+
+  /** One lab after the other: runs that start at once mostly need the same. */
+  installImages(topology: Topology, kernel: KernelName, caller: Caller): Promise<void> {
+    const installation = this.#queue.then(() => this.#installImages(topology, kernel, caller));
+    // a failure is that of its own lab, and the next one tries anew
+    this.#queue = installation.catch(() => undefined);
+    return installation;
+  }
+
+  async #installImages(
+    topology: Topology,
+    kernel: KernelName,
+    { environment, interrupts, log: print }: Caller,
+  ): Promise<void> {
+    const present = [...this.#trees[kernel], ...this.#installed];
+    const missing = listStoredImages(environment)
+      .map(({ manifest: tree }) => tree)
+      .filter(
+        (tree) =>
+          isImageUsedBy(topology, tree) && !present.some((other) => isDeepStrictEqual(other, tree)),
+      );
+    if (missing.length === 0) return;
+    const connection = this.#connection;
+    const { signal } = interrupts;
+    const names = missing.map(formatImageName);
+    print(`${connection.name}: installing the images ${names.join(', ')}`);
+    using scratch = new ScratchDirectory();
+    const archive = join(scratch.path(), 'images.tar');
+    await exportImages(archive, names, { environment, signal, progress: () => undefined });
+    const directory = await uploadFiles(connection, listMembers(archive, 'images.tar'), signal);
+    using channel = connection.open('images', join(directory, 'images.tar'));
+    using _forwarded = connection.forwardInterrupts(interrupts, channel);
+    await channel.next();
+    this.#installed.push(...missing);
+  }
+}

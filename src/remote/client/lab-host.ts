@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readLabLock, addToLabLock, writeLabLock } from '../../image/lab-lock.ts';
+import { listUsableImages } from '../../image/store.ts';
+import type { ImageManifest } from '../../image/manifest.ts';
+import type { Topology } from '../../lab/topology.ts';
+import type { Caller, ProgressFactory } from '../../runner/caller.ts';
+import type { LabConnection } from '../../runner/held-lab/lab-client.ts';
+import type { TargetMachine, LoadedLab } from '../../runner/read/read-lab.ts';
+import { readRunFile } from '../../runner/run-directory.ts';
+import type { RunRequest, FinishedRun, Runner, RunSetup } from '../../runner/run.ts';
+import type { MachineCapacity } from '../../runner/scheduler.ts';
+import type { LabHostFacts, RemoteReportsDirectory } from '../calls.ts';
+import { LabHostConnection } from './connection.ts';
+import { followRemoteRun } from './follow-run.ts';
+import { LabHostInstaller } from './installer.ts';
+import { LabUploader } from './lab-uploader.ts';
+import type { ConnectOptions } from './start-server.ts';
+
+export interface LabHostOptions extends ConnectOptions {
+  readonly reports: RemoteReportsDirectory;
+}
+
+/** Another machine for the labs of a command. Files are read, runs judged and people spoken to here. */
+export class LabHost implements TargetMachine, Runner, AsyncDisposable {
+  readonly connection: LabHostConnection;
+  readonly lost: AbortSignal;
+  readonly reports: RemoteReportsDirectory;
+  readonly trees: readonly ImageManifest[];
+  readonly #facts: LabHostFacts;
+  readonly #labs: LabUploader;
+  readonly #installer: LabHostInstaller | undefined;
+
+  /** One that cannot be reached is `lost` from the start: runs that were asked of it are then told like all that have no result. */
+  static async connect(options: LabHostOptions, print: (line: string) => void): Promise<LabHost> {
+    const connection = new LabHostConnection(options, print);
+    try {
+      const host = new LabHost(connection, await connection.call('facts', null), options);
+      await host.#installer?.installKernels(print);
+      return host;
+    } catch (error) {
+      connection.disconnect(error as Error);
+      if (!(error instanceof ChaosError) || error.code !== 'cannot-run-here') throw error;
+      const trees = { host: [], embedded: listUsableImages(process.env) };
+      return new LabHost(
+        connection,
+        { machine: { cores: 1, freeMb: 0 }, trees, kernels: [] },
+        options,
+      );
+    }
+  }
+
+  private constructor(
+    connection: LabHostConnection,
+    facts: LabHostFacts,
+    { install, reports }: LabHostOptions,
+  ) {
+    this.connection = connection;
+    this.lost = connection.lost;
+    this.reports = reports;
+    this.trees = [...facts.trees.embedded, ...(install ? listUsableImages(process.env) : [])];
+    this.#facts = facts;
+    this.#labs = new LabUploader(connection);
+    this.#installer = install ? new LabHostInstaller(connection, facts) : undefined;
+  }
+
+  machine(): MachineCapacity {
+    return this.#facts.machine;
+  }
+
+  async readRunningLab(
+    name: string,
+    environment: Readonly<Record<string, string>>,
+  ): Promise<LoadedLab> {
+    const lab = await this.connection.call('runningLab', { name, environment });
+    // what any other lab binds is sent from here
+    assert(lab.topology.attached !== undefined);
+    return lab;
+  }
+
+  /** With `--install`, those that are here and not there. */
+  async installImages(
+    topology: Topology,
+    { driver, kernel }: Pick<RunSetup, 'driver' | 'kernel'>,
+    caller: Caller,
+  ): Promise<void> {
+    if (driver !== 'netns' || topology.attached !== undefined) return;
+    await this.#installer?.installImages(topology, kernel, caller);
+  }
+
+  /** Have there all that a run needs of this machine. Gives it as the lab host is to be asked for it. */
+  async sendRun(request: RunRequest, caller: Caller): Promise<RunRequest> {
+    const { topology, home } = await this.#labs.upload(
+      request.plan.topology,
+      caller.interrupts.signal,
+    );
+    const { driver, docker, kernel, clock } = request.place;
+    const remoteRequest = {
+      ...request,
+      plan: { ...request.plan, topology },
+      place: { driver, docker, kernel, clock },
+      command: [...request.command, ...this.connection.argv],
+      home,
+    };
+    if (this.#installer)
+      await this.installImages(
+        topology,
+        await this.connection.call('place', remoteRequest),
+        caller,
+      );
+    return remoteRequest;
+  }
+
+  async resolveSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
+    using channel = this.connection.open('parts', await this.sendRun(request, caller));
+    using _forwarded = this.connection.forwardInterrupts(caller.interrupts, channel);
+    for (;;) {
+      const response = await channel.next();
+      if (response.type === 'parts') return response.parts;
+      caller.log(response.text);
+    }
+  }
+
+  async run(
+    request: RunRequest,
+    caller: Caller,
+    out: string | undefined,
+    follow: ProgressFactory,
+  ): Promise<FinishedRun> {
+    const { connection } = this;
+    const reports = request.isTrial === true ? null : this.reports;
+    using updates = connection.open('run', { asked: await this.sendRun(request, caller), reports });
+    using _forwarded = connection.forwardInterrupts(caller.interrupts, updates);
+    const finished = await followRemoteRun(connection, updates, { caller, out, follow });
+    if (request.repeats === undefined) lockPackages(request.plan.topology, finished, caller);
+    return finished;
+  }
+
+  /** @param lab undefined: the only one that is up */
+  talkTo(lab: string | undefined): LabConnection {
+    const channel = this.connection.open('talk', lab ?? null);
+    return {
+      send: (request) => channel.send(request),
+      replies: channel,
+      close: () => channel.close(),
+    };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.connection[Symbol.asyncDispose]();
+  }
+}
+
+/** The lock of a lab is beside its file, which is here. */
+function lockPackages(
+  { file, nodes, attached }: Topology,
+  { directory }: FinishedRun,
+  { log: print }: Caller,
+): void {
+  if (attached !== undefined || nodes.every(({ packages }) => packages === undefined)) return;
+  const previous = readLabLock(file);
+  const lock = Object.values(readRunFile(directory).images?.trees ?? {}).reduce(
+    (current, tree) => addToLabLock(current, tree, Date.now()),
+    previous,
+  );
+  if (lock !== previous) writeLabLock(lock, (line) => print(`images: ${line}`));
+}

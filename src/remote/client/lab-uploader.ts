@@ -1,0 +1,87 @@
+import { readlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { readLabLock } from '../../image/lab-lock.ts';
+import { listDefaultKernels } from '../../kernel/find-kernel.ts';
+import { planCopies, mapBindSources } from '../../lab/clab/plan-copies.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { walkBoundEntries, withoutSpecialFiles } from '../../runner/bound/bound-entries.ts';
+import type { ClientContext } from '../../runner/caller.ts';
+import { readGitState } from '../../runner/provenance.ts';
+import type { LabHostConnection } from './connection.ts';
+import { uploadFiles } from './upload-files.ts';
+
+export interface UploadedLab {
+  /** it binds files of the lab host */
+  readonly topology: Topology;
+  readonly home: ClientContext;
+}
+
+interface UploadedSource {
+  /** on the lab host */
+  readonly path: string;
+  /** by names that begin with that of the source */
+  readonly links: ClientContext['links'];
+}
+
+/** Each has files open at both ends. */
+const MAX_CONCURRENT_UPLOADS = 8;
+
+/** Sends what labs bind, and nothing that lies beside it; once, however many runs there are. */
+export class LabUploader {
+  readonly #connection: LabHostConnection;
+  readonly #sources = new Map<string, Promise<UploadedSource>>();
+  #git: Promise<ClientContext['git']> | undefined;
+
+  constructor(connection: LabHostConnection) {
+    this.#connection = connection;
+  }
+
+  async upload(lab: Topology, signal: AbortSignal): Promise<UploadedLab> {
+    const clientInfo: ClientContext = {
+      git: await (this.#git ??= readGitState(process.cwd())),
+      kernels: listDefaultKernels().map(({ digest }) => digest),
+      packages: {},
+      links: [],
+    };
+    // the lab host has named its files, and has them
+    if (lab.attached !== undefined) return { topology: lab, home: clientInfo };
+    const topology = withoutSpecialFiles(lab);
+    const { copies } = planCopies(topology);
+    const uploaded = new Map<string, UploadedSource>();
+    const waiting = copies.values();
+    const worker = async (): Promise<void> => {
+      for (const { from } of waiting) {
+        const source = this.#sources.get(from) ?? this.#uploadSource(from, signal);
+        this.#sources.set(from, source);
+        uploaded.set(from, await source);
+      }
+    };
+    await Promise.all(Array.from({ length: MAX_CONCURRENT_UPLOADS }, worker));
+    const links = copies.flatMap(({ from, to }) =>
+      uploaded
+        .get(from)!
+        .links.map(({ name, target }) => ({ name: join(dirname(to), name), target })),
+    );
+    const hasPackages = topology.nodes.some(({ packages }) => packages !== undefined);
+    const { packages } = hasPackages ? readLabLock(topology.file) : clientInfo;
+    return {
+      topology: mapBindSources(topology, (source) => uploaded.get(source)!.path),
+      home: { ...clientInfo, packages, links },
+    };
+  }
+
+  async #uploadSource(source: string, signal: AbortSignal): Promise<UploadedSource> {
+    const entries = [...walkBoundEntries(source)].map((entry) => ({
+      ...entry,
+      name: join(basename(source), entry.relativePath),
+    }));
+    const members = entries.filter(({ type }) => type === 'file' || type === 'directory');
+    const links = entries
+      .filter(({ type }) => type === 'link')
+      .map(({ name, path }) => ({ name, target: readlinkSync(path) }));
+    return {
+      path: join(await uploadFiles(this.#connection, members, signal), basename(source)),
+      links,
+    };
+  }
+}

@@ -1,0 +1,198 @@
+import { readFileSync, realpathSync } from 'node:fs';
+import { machine, type } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { listMembers, packMembers, type ArchiveMember } from '../tar-stream.ts';
+import { splitStreamLines } from '../lines.ts';
+import { startWithOpenSsh } from '../ssh/openssh-transport.ts';
+import { startWithSsh2 } from '../ssh/ssh2-transport.ts';
+import { resolveHops, type SshDestination } from '../ssh/hops.ts';
+import { LoginOutput } from '../ssh/login-output.ts';
+import { diagnoseSshFailure } from '../ssh/ssh-errors.ts';
+import type { SshCommand } from '../ssh/ssh-command.ts';
+import { listBuildMembers, getLocalBuild } from './local-build.ts';
+
+export interface ConnectOptions extends SshDestination {
+  /** bring what is missing there */
+  readonly install: boolean;
+  /** after so long without a heartbeat either side takes the other for gone */
+  readonly timeoutMs: number;
+}
+
+export interface StartedServer {
+  readonly command: SshCommand;
+  /** for people: by what, and which installation answers */
+  readonly about: string;
+}
+
+/** What far/start.sh has said, by the first word of each line. */
+type StartupReport = Map<string, string>;
+
+const PLATFORM = `${type()} ${machine()}`;
+/** A login may take its time, however short heartbeats are. */
+const MIN_LOGIN_TIMEOUT_MS = 30_000;
+
+/**
+ * Log in, and start this very build there: all in one connection, so that nobody is asked for a password twice.
+ * @throws ChaosError 'cannot-run-here' | 'usage'
+ */
+export async function startRemoteServer(
+  options: ConnectOptions,
+  print: (line: string) => void,
+): Promise<StartedServer> {
+  const script = buildStartScript(options);
+  // the same to every login shell, csh and fish too
+  const line = `exec sh -c 'eval "$(timeout 60 head -c ${script.length})"'`;
+  const hops = resolveHops(options);
+  const loginOutput = new LoginOutput(print);
+  const ssh2Result = await startWithSsh2(hops, line, loginOutput.append);
+  const command = typeof ssh2Result === 'string' ? startWithOpenSsh(hops, line) : ssh2Result;
+  command.errors.setEncoding('utf8').on('data', loginOutput.append);
+  // an end that comes too early is explained below
+  command.output.on('error', () => undefined).write(script);
+  const startup = await followStartup(command, options, loginOutput, print);
+  const directory = startup.get('starts');
+  if (directory === undefined) {
+    await command.ended;
+    throw startup.size === 0
+      ? diagnoseSshFailure(hops, loginOutput.text)
+      : toStartupError(startup, loginOutput.text, options);
+  }
+  command.errors.off('data', loginOutput.append);
+  const transport = typeof ssh2Result === 'string' ? `the system's ssh (${ssh2Result})` : 'ssh2';
+  const route = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
+  return { command, about: `${route}, using ${transport}; chaos is installed in ${directory}` };
+}
+
+function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
+  const settings = `build=${getLocalBuild().id} platform='${PLATFORM}' install=${install ? 'yes' : 'no'} timeout_s=${timeoutMs / 1000}\n`;
+  return Buffer.concat([
+    Buffer.from(settings),
+    readFileSync(new URL('../server/start.sh', import.meta.url)),
+  ]);
+}
+
+/** Until the script starts the keeper, or ends. The keeper sends nothing but beats until it is asked. */
+async function followStartup(
+  command: SshCommand,
+  { name, timeoutMs }: ConnectOptions,
+  loginOutput: LoginOutput,
+  print: (line: string) => void,
+): Promise<StartupReport> {
+  const startup: StartupReport = new Map();
+  const input = command.input.pipe(new PassThrough());
+  const loginTimeoutMs = Math.max(timeoutMs, MIN_LOGIN_TIMEOUT_MS);
+  const timer = setTimeout(() => {
+    if (command.mayPrompt && startup.size === 0) return;
+    input.destroy(
+      new ChaosError(
+        'cannot-run-here',
+        `${name} did not respond within ${loginTimeoutMs / 1000} s`,
+      ),
+    );
+  }, loginTimeoutMs);
+  try {
+    for await (const line of splitStreamLines(input)) {
+      timer.refresh();
+      const [, word, rest = ''] = /^chaos-host: (\S+) ?(.*)$/u.exec(line) ?? [];
+      if (word !== undefined) startup.set(word, rest);
+      else if (line !== '') loginOutput.append(`${line}\n`);
+      if (word === 'base') loginOutput.loggedIn();
+      if (word === 'starts') break;
+      if (word !== 'send') continue;
+      print(
+        `${name}: installing ${listMissing(startup).join(' and ')} in ${startup.get('base') ?? ''}`,
+      );
+      uploadMissing(command, startup).catch((error: unknown) => input.destroy(error as Error));
+    }
+    return startup;
+  } finally {
+    clearTimeout(timer);
+    command.input.unpipe(input).resume();
+  }
+}
+
+function listMissing(startup: StartupReport): readonly string[] {
+  const { version, id } = getLocalBuild();
+  return [
+    ...(startup.has('lacks-chaos') ? [`chaos ${version} (build ${id})`] : []),
+    ...(startup.has('lacks-node') ? ['Node'] : []),
+  ];
+}
+
+async function uploadMissing({ output }: SshCommand, startup: StartupReport): Promise<void> {
+  const node = startup.has('lacks-node') ? await findPortableNode() : undefined;
+  function* members(): Generator<ArchiveMember, void> {
+    if (startup.has('lacks-chaos')) yield* listBuildMembers(getLocalBuild().id);
+    if (node !== undefined) yield* listMembers(node, 'node');
+  }
+  const send = (chunk: Buffer): Promise<unknown> =>
+    new Promise((resolve) =>
+      output.write(
+        Buffer.concat([Buffer.from(String(chunk.length).padStart(8, '0')), chunk]),
+        resolve,
+      ),
+    );
+  for await (const chunk of packMembers(members())) await send(chunk);
+  await send(Buffer.alloc(0));
+}
+
+/** That of the engine is nodejs.org's, and one file; a distribution's may need its libraries. */
+async function findPortableNode(): Promise<string> {
+  const { findEngineNodeDirectory: engineNode } = await import('../../runner/images/lab-images.ts');
+  const directory = engineNode(process.env);
+  return realpathSync(directory === undefined ? process.execPath : join(directory, 'node'));
+}
+
+function toStartupError(
+  startup: StartupReport,
+  output: string,
+  { name, install }: ConnectOptions,
+): ChaosError {
+  const base = startup.get('base') ?? '';
+  const platform = startup.get('platform');
+  if (install && platform === undefined) {
+    const isFull = /No space left|quota exceeded|Wrote only/u.test(output);
+    const reason = isFull
+      ? 'no space left'
+      : output.trim().split('\n').slice(-3).join('; ') || 'the connection was closed';
+    return new ChaosError(
+      'cannot-run-here',
+      `${name}: cannot install chaos in ${base}: ${reason}`,
+      {
+        hint: isFull
+          ? 'free some disk space on the lab host: 50 MB for chaos, and another 100 MB for Node'
+          : undefined,
+      },
+    );
+  }
+  const { version, id } = getLocalBuild();
+  const [chaos, node] = [startup.get('lacks-chaos'), startup.get('lacks-node')];
+  const findings = [
+    ...(chaos === undefined
+      ? []
+      : [
+          chaos === ''
+            ? 'chaos is not installed'
+            : `found chaos ${chaos}, but this machine has ${version} (build ${id})`,
+        ]),
+    ...(node === undefined
+      ? []
+      : [
+          node === ''
+            ? 'Node is not installed'
+            : `Node ${node} is installed, but chaos needs Node 20.19, 22.12 or later`,
+        ]),
+  ];
+  return new ChaosError(
+    'cannot-run-here',
+    `${name}: ${findings.join('; ') || 'the connection was closed'}`,
+    {
+      hint:
+        platform === undefined
+          ? `add --install to copy the missing parts to ${base} on the lab host`
+          : `the lab host is ${platform}, but this machine is ${PLATFORM}. Install the same version on the lab host, with chaoslab in its PATH`,
+    },
+  );
+}

@@ -1,0 +1,23 @@
+import { sendArchive, type ArchiveMember } from '../tar-stream.ts';
+import type { LabHostConnection } from './connection.ts';
+
+/** Gives the directory that they are in on the lab host, until the connection ends. */
+export async function uploadFiles(
+  connection: LabHostConnection,
+  members: Iterable<ArchiveMember>,
+  signal?: AbortSignal,
+): Promise<string> {
+  signal?.throwIfAborted();
+  using channel = connection.open('files', null);
+  const abort = (): void => channel.close();
+  // of its own: Node warns of a signal with more than ten listeners
+  const derivedSignal = signal && AbortSignal.any([signal]);
+  derivedSignal?.addEventListener('abort', abort);
+  try {
+    await sendArchive(channel, members);
+    signal?.throwIfAborted();
+    return await channel.next();
+  } finally {
+    derivedSignal?.removeEventListener('abort', abort);
+  }
+}

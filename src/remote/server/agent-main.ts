@@ -1,0 +1,39 @@
+// The program that answers calls on a lab host. When its input ends, so does all that it has begun and not detached.
+import { ChaosError } from '../../errors/chaos-error.ts';
+import type { RemoteCalls } from '../calls.ts';
+import { ChannelMultiplexer, type Channel } from '../channel.ts';
+import { ScratchDirectory } from '../scratch.ts';
+import { createCallHandlers } from './call-handlers.ts';
+import { HostedRuns } from './hosted-runs.ts';
+
+async function serve(): Promise<void> {
+  using scratch = new ScratchDirectory();
+  using runs = new HostedRuns(() => scratch.path());
+  const handlers = createCallHandlers(scratch, runs);
+  const channels = new ChannelMultiplexer(process.stdout);
+  const pending = new Set<Promise<unknown>>();
+  const handleCall = async (
+    name: string,
+    request: unknown,
+    channel: Channel<unknown, unknown>,
+  ): Promise<void> => {
+    try {
+      await handlers[name as keyof RemoteCalls](request as never, channel as never);
+      channel.close();
+    } catch (error) {
+      channel.close(error);
+    }
+  };
+  const onOpen = (...args: Parameters<typeof handleCall>): void => {
+    const work = handleCall(...args).finally(() => pending.delete(work));
+    pending.add(work);
+  };
+  for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => process.stdin.destroy());
+  // however the input ends
+  await channels.listen(process.stdin, { onOpen }).catch(() => undefined);
+  channels.fail(new ChaosError('interrupted', 'the connection was closed'));
+  await Promise.all(pending);
+}
+
+await serve();
+process.exit();

@@ -1,0 +1,150 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import { listUsableImages } from '../../image/store.ts';
+import { listBuiltKernels } from '../../kernel/find-kernel.ts';
+import { checkFaultNeeds } from '../../runner/check-faults.ts';
+import { compressEvents } from '../../runner/compress-log.ts';
+import { connectToLab } from '../../runner/held-lab/lab-client.ts';
+import { findHeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { choosePlacement } from '../../runner/placement.ts';
+import { RECORD_FILES } from '../../runner/run-directory.ts';
+import { resolveRunSetup } from '../../runner/run.ts';
+import { readMachineCapacity } from '../../runner/scheduler.ts';
+import { listMembers, receiveArchive, sendArchive } from '../tar-stream.ts';
+import type { RemoteCalls, RunUpdate } from '../calls.ts';
+import type { Channel } from '../channel.ts';
+import { hasUndoJournal, type ScratchDirectory } from '../scratch.ts';
+import { spawnRemoteCommand } from './spawn-remote-command.ts';
+import { toRunEnd, type HostedRuns } from './hosted-runs.ts';
+import { findJob, startJob } from './job.ts';
+import { installUploadedKernel } from './install-kernel.ts';
+import { ControlCommands } from './control-commands.ts';
+
+type CallHandlers = {
+  readonly [N in keyof RemoteCalls]: (
+    request: RemoteCalls[N]['request'],
+    channel: Channel<RemoteCalls[N]['answer'], RemoteCalls[N]['more']>,
+  ) => void | Promise<void>;
+};
+
+/** What the lab host does for each call of one connection. */
+export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns): CallHandlers {
+  const environment = process.env;
+  const fetched = new Set<string>();
+  return {
+    facts(_, channel) {
+      const kernels = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(
+        ({ digest }) => digest,
+      );
+      const trees = {
+        host: listUsableImages(environment, 'host'),
+        embedded: listUsableImages(environment, 'embedded'),
+      };
+      channel.send({ machine: readMachineCapacity(), trees, kernels });
+    },
+
+    async runningLab(lab, channel) {
+      const { readRunningLab } = await import('../../runner/read/read-running-lab.ts');
+      channel.send(await readRunningLab(lab.name, lab.environment));
+    },
+
+    async files(_, channel) {
+      const directory = mkdtempSync(join(scratch.path(), 'sent-'));
+      await receiveArchive(channel, directory);
+      channel.send(directory);
+    },
+
+    kernel: async (directory, channel) =>
+      channel.send((await installUploadedKernel(directory)) ?? null),
+
+    async images(archive, channel) {
+      const { signal } = new ControlCommands(channel).interrupts;
+      const { importImages } = await import('../../image/manage-images.ts');
+      await importImages(archive, undefined, { environment, signal, progress: () => undefined });
+      rmSync(archive);
+      channel.send(null);
+    },
+
+    async place({ plan, place: request, noFaults }, channel) {
+      const place = await choosePlacement(plan, request, noFaults, environment);
+      checkFaultNeeds(plan, place);
+      channel.send(place);
+    },
+
+    async parts(request, channel) {
+      const { interrupts } = new ControlCommands(channel);
+      const print = (text: string): void => channel.send({ type: 'line', text });
+      channel.send({
+        type: 'parts',
+        parts: await resolveRunSetup(request, { environment, interrupts, log: print }),
+      });
+    },
+
+    async run({ asked: request, reports }, channel) {
+      const commands = new ControlCommands(channel);
+      const emit = (update: RunUpdate): void => channel.send(update);
+      const finished = await runs.run(request, reports, {
+        emit,
+        commands,
+        interrupts: commands.interrupts,
+      });
+      emit(toRunEnd(finished, reports !== null));
+    },
+
+    async fetch(directory, channel) {
+      if (!exists(directory))
+        throw new ChaosError('cannot-run-here', `${directory} has been removed`);
+      const members = RECORD_FILES.flatMap((name) => [...listMembers(join(directory, name), name)]);
+      await sendArchive(channel, members);
+      await channel.next();
+      fetched.add(directory);
+      if (!scratch.contains(directory)) await compressEvents(directory);
+      else if (!hasUndoJournal(directory)) removeTree(directory);
+    },
+
+    detach: async (job, channel) =>
+      channel.send(await startJob(job, () => channel.next(), scratch)),
+
+    async attach(id, channel) {
+      const found = findJob(id);
+      channel.send(found.job);
+      for (const index of found.job.order.keys()) {
+        channel.send(found.readRun(index));
+        await channel.drained();
+      }
+    },
+
+    async follow({ id, run, attempt }, channel) {
+      for await (const update of findJob(id).followUpdates(run, attempt, () => channel.isOpen)) {
+        channel.send(update);
+        await channel.drained();
+      }
+    },
+
+    stop(id, channel) {
+      findJob(id).interrupt();
+      channel.send(null);
+    },
+
+    forget: async (id, channel) => channel.send(await findJob(id).removeIfDone(fetched)),
+
+    async talk(lab, channel) {
+      const conversation = await connectToLab(findHeldLab(environment, lab ?? undefined));
+      const forwardRequests = async (): Promise<void> => {
+        for await (const labRequest of channel) conversation.send(labRequest);
+      };
+      const forwardReplies = async (): Promise<void> => {
+        for await (const reply of conversation.replies) {
+          channel.send(reply);
+          await channel.drained();
+        }
+      };
+      await Promise.race([forwardRequests(), forwardReplies()]).finally(() => conversation.close());
+    },
+
+    errand: spawnRemoteCommand,
+  };
+}

@@ -1,0 +1,103 @@
+import { once } from 'node:events';
+import { homedir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists } from '../../linux/fs/read-or-default.ts';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import type { RunFile } from '../../events/run-file.ts';
+import { silentProgress, type RunProgress } from '../../runner/caller.ts';
+import type { Interrupts } from '../../runner/interrupts.ts';
+import { createUniqueDirectory, formatDirectoryTimestamp } from '../../runner/run-directory.ts';
+import { executeRun, type RunRequest, type FinishedRun } from '../../runner/run.ts';
+import { writeDashboard } from '../../runner/write-dashboard.ts';
+import type { RemoteReportsDirectory, RemoteRunEnd, RunUpdate } from '../calls.ts';
+import { serializeError } from '../serialized-error.ts';
+import type { ControlCommands } from './control-commands.ts';
+
+export interface RunSubscriber {
+  readonly emit: (update: RunUpdate) => void;
+  readonly interrupts: Interrupts;
+  /** undefined: nobody is there to give any */
+  readonly commands?: ControlCommands;
+}
+
+/** Runs that are made for another machine. In the end the page of all runs here has those that are kept. */
+export class HostedRuns implements Disposable {
+  readonly #scratch: () => string;
+  readonly #kept = new Set<string>();
+
+  /** @param scratch gives the directory for runs that are not kept */
+  constructor(scratch: () => string) {
+    this.#scratch = scratch;
+  }
+
+  /** Tells all but its end. */
+  async run(
+    request: RunRequest,
+    reports: RemoteReportsDirectory,
+    { emit, interrupts, commands }: RunSubscriber,
+  ): Promise<FinishedRun> {
+    const parent =
+      reports === null ? this.#scratch() : resolve(homedir(), reports.replace(/^~(?=\/|$)/u, '.'));
+    const directory = createRunDirectory(parent, request.name);
+    const print = (text: string): void => emit({ type: 'line', text });
+    const follow = async (prepared: RunFile): Promise<RunProgress> => {
+      emit({ type: 'prepared', run: prepared, name: basename(directory) });
+      // an interrupt is thrown by the run
+      if (commands)
+        await once(commands, 'start', { signal: interrupts.signal }).catch(() => undefined);
+      return {
+        ...silentProgress,
+        print,
+        message: (message) => emit({ type: 'engine', message }),
+        offerResume(resume) {
+          commands?.on('resume', resume);
+          return () => commands?.off('resume', resume);
+        },
+      };
+    };
+    try {
+      const finished = await executeRun(
+        request,
+        { environment: process.env, interrupts, log: print },
+        directory,
+        follow,
+      );
+      if (finished.writeError !== undefined)
+        print(
+          `the reports could not be written on the lab host: ${serializeError(finished.writeError).message}`,
+        );
+      if (reports !== null) this.#kept.add(parent);
+      return finished;
+    } catch (error) {
+      if (!exists(join(directory, 'host.ndjson'))) removeTree(directory);
+      throw error;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const parent of this.#kept) {
+      try {
+        writeDashboard(parent);
+      } catch (error) {
+        process.stderr.write(`the dashboard was not updated: ${serializeError(error).message}\n`);
+      }
+    }
+  }
+}
+
+function createRunDirectory(parent: string, name: string): string {
+  try {
+    return createUniqueDirectory(parent, `${formatDirectoryTimestamp(new Date())}-${name}`);
+  } catch (cause) {
+    const { code, message } = serializeError(cause);
+    throw new ChaosError(code, message, {
+      hint: 'choose another directory with --remote-reports DIR',
+      cause,
+    });
+  }
+}
+
+export function toRunEnd({ directory, report, bug }: FinishedRun, isKept: boolean): RemoteRunEnd {
+  return { type: 'end', directory, digest: report.digest, isBug: bug !== null, stays: isKept };
+}

@@ -1,0 +1,220 @@
+import { spawn } from 'node:child_process';
+import {
+  appendFileSync,
+  createReadStream,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { exists, readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { isLocked } from '../../linux/fs/file-lock.ts';
+import { isDiskFull, writeFileWithPathInError } from '../../linux/fs/full-disk.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
+import { isAlive, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
+import type { JobSpec, JobRunSpec, RemoteRunEnd, RunUpdate } from '../calls.ts';
+import { splitStreamLines } from '../lines.ts';
+import {
+  JOB_FILE,
+  scratchLockPath,
+  listScratchDirectories,
+  type ScratchDirectory,
+} from '../scratch.ts';
+import { deserializeError, type SerializedError } from '../serialized-error.ts';
+
+const POLL_INTERVAL_MS = 100;
+/** After its last run a job writes the page of all runs. */
+const EXIT_TIMEOUT_MS = 10_000;
+
+type AttemptOutcome = RemoteRunEnd | { readonly type: 'error'; readonly error: SerializedError };
+
+interface JobFile {
+  readonly job: JobSpec;
+  /** the process that does its runs */
+  readonly worker: Pick<ProcessInfo, 'pid' | 'startTicks'>;
+}
+
+/** A detached job as its directory has it: job.json, N.json for each run, and of each attempt its news and its outcome. */
+export class JobDirectory {
+  readonly path: string;
+  readonly job: JobSpec;
+  readonly #worker: JobFile['worker'];
+
+  constructor(path: string) {
+    this.path = path;
+    const { job, worker } = this.#read<JobFile>(JOB_FILE);
+    this.job = job;
+    this.#worker = worker;
+  }
+
+  get isRunning(): boolean {
+    // the lock knows of a restart of the machine, after which the numbers may be those of another process
+    return isAlive(this.#worker) && isLocked(scratchLockPath(this.path));
+  }
+
+  readRun(index: number): JobRunSpec {
+    return this.#read(`${index}.json`);
+  }
+
+  /** Gives what writes news down. A full disk ends them, and not the run, which has its own words for that. */
+  createUpdateWriter(index: number, attempt: number): (update: RunUpdate) => void {
+    let hasSpace = true;
+    return (update) => {
+      try {
+        if (hasSpace)
+          appendFileSync(
+            join(this.path, `${index}-${attempt}.news`),
+            `${JSON.stringify([Date.now(), update])}\n`,
+          );
+      } catch (error) {
+        if (!isDiskFull(error) || update.type === 'prepared') throw error;
+        hasSpace = false;
+      }
+    };
+  }
+
+  /** Gives what writes it down, into space that is taken now: that the disk was full must not be lost for that reason. */
+  createOutcomeWriter(index: number, attempt: number): (outcome: AttemptOutcome) => void {
+    const path = join(this.path, `${index}-${attempt}.outcome`);
+    writeFileWithPathInError(`${path}.new`, ' '.repeat(8192));
+    return (outcome) => {
+      writeFileWithPathInError(`${path}.new`, JSON.stringify(outcome), { flag: 'r+' });
+      renameSync(`${path}.new`, path);
+    };
+  }
+
+  /** From the start of a run to its end, which is waited for. */
+  async *followUpdates(
+    index: number,
+    attempt: number,
+    isWanted: () => boolean,
+  ): AsyncGenerator<RunUpdate, void> {
+    const name = `${index}-${attempt}`;
+    const hasOutcome = (): boolean => exists(join(this.path, `${name}.outcome`));
+    const isGrowing = (): boolean => isWanted() && !hasOutcome() && this.isRunning;
+    for await (const line of splitStreamLines(tail(join(this.path, `${name}.news`), isGrowing))) {
+      const [atMs, update] = JSON.parse(line) as [number, RunUpdate];
+      yield { ...update, ageMs: Date.now() - atMs };
+    }
+    if (!hasOutcome()) {
+      throw new ChaosError(
+        'cannot-run-here',
+        `the job ${this.job.id} ended before this run finished: it was interrupted or killed, the disk was full, or the machine restarted`,
+        {
+          hint: 'if the job was killed at logout, set KillUserProcesses=no in logind.conf',
+        },
+      );
+    }
+    const outcome = this.#read<AttemptOutcome>(`${name}.outcome`);
+    if (outcome.type === 'error') throw deserializeError(outcome.error);
+    yield outcome;
+  }
+
+  interrupt(): void {
+    if (this.isRunning) process.kill(this.#worker.pid, 'SIGINT');
+  }
+
+  /** Unless it goes on, or a run of it is not among those that were fetched. */
+  async removeIfDone(fetched: ReadonlySet<string>): Promise<boolean> {
+    const deadlineMs = performance.now() + EXIT_TIMEOUT_MS;
+    while (fetched.size > 0 && this.isRunning && performance.now() < deadlineMs)
+      await sleep(POLL_INTERVAL_MS);
+    if (this.isRunning) return false;
+    const hasUnfetchedRun = listDirectory(this.path)
+      .filter((name) => name.endsWith('.outcome'))
+      .map((name) => this.#read<AttemptOutcome>(name))
+      .some(
+        (outcome) =>
+          outcome.type === 'end' && !fetched.has(outcome.directory) && exists(outcome.directory),
+      );
+    // what is left is scratch
+    if (!hasUnfetchedRun) rmSync(join(this.path, JOB_FILE), { force: true });
+    return !hasUnfetchedRun;
+  }
+
+  #read<T>(name: string): T {
+    return JSON.parse(readFileSync(join(this.path, name), 'utf8')) as T;
+  }
+}
+
+async function* tail(path: string, isGrowing: () => boolean): AsyncGenerator<Buffer, void> {
+  for (let start = 0; ; await sleep(POLL_INTERVAL_MS)) {
+    const isLast = !isGrowing();
+    const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    if (size > start) yield* createReadStream(path, { start, end: size - 1 });
+    start = size;
+    if (isLast) return;
+  }
+}
+
+function listJobs(): readonly JobDirectory[] {
+  return listScratchDirectories()
+    .flatMap((path) => readOrDefault([], () => new JobDirectory(path)))
+    .sort((a, b) => a.job.id.localeCompare(b.job.id));
+}
+
+/** @param id null: the only one */
+export function findJob(id: string | null): JobDirectory {
+  const jobs = listJobs();
+  const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
+  if (found !== undefined) return found;
+  if (jobs.length === 0) {
+    throw new ChaosError('not-found', 'there are no detached jobs', {
+      hint: 'chaos run --detach FILE',
+    });
+  }
+  const list = jobs
+    .map(({ job, isRunning }) => `${job.id} (${isRunning ? 'running' : 'ended'})`)
+    .join(', ');
+  if (id === null)
+    throw new ChaosError('usage', `there are several detached jobs: ${list}`, {
+      hint: 'chaos attach ID',
+    });
+  const near = suggestName(
+    id,
+    jobs.map(({ job }) => job.id),
+  );
+  throw new ChaosError('not-found', `there is no detached job ${id}; available jobs: ${list}`, {
+    hint: near === undefined ? undefined : `did you mean ${near}?`,
+  });
+}
+
+/** Hand the scratch directory, with the files that were sent, to a process that outlives the connection. Gives the job's id. */
+export async function startJob(
+  spec: JobSpec,
+  nextRun: () => Promise<JobRunSpec>,
+  scratch: ScratchDirectory,
+): Promise<string> {
+  const path = scratch.path();
+  for (const index of spec.order.keys()) {
+    writeFileWithPathInError(join(path, `${index}.json`), JSON.stringify(await nextRun()));
+  }
+  const program = fileURLToPath(new URL('./job-main.js', import.meta.url));
+  const child = spawn(process.execPath, [program, path], {
+    detached: true,
+    stdio: ['pipe', 'pipe', 'ignore', scratch.lock()],
+  });
+  try {
+    // it listens to signals by then
+    await new Promise((resolve, reject) => {
+      child.stdout?.once('data', resolve);
+      child.once('error', reject).once('exit', () => reject(new Error('the job did not start')));
+    });
+    const { pid, startTicks } = readProcess(child.pid!)!;
+    // two commands of one second differ in it
+    const job = { ...spec, id: `${spec.id}-${path.slice(-4)}` };
+    writeFileWithPathInError(
+      join(path, 'job.new'),
+      JSON.stringify({ job, worker: { pid, startTicks } } satisfies JobFile),
+    );
+    renameSync(join(path, 'job.new'), join(path, JOB_FILE));
+    return job.id;
+  } finally {
+    child.stdin?.end();
+  }
+}

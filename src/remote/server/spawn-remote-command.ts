@@ -1,0 +1,49 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { join } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { dieWithParent } from '../../linux/process/die-with-parent.ts';
+import { distDirectory } from '../../kernel/package-paths.ts';
+import type { RemoteCommandUpdate, ControlCommand } from '../calls.ts';
+import type { Channel } from '../channel.ts';
+import { splitStreamLines } from '../lines.ts';
+import { deserializeError } from '../serialized-error.ts';
+import { ControlCommands } from './control-commands.ts';
+
+/** Have a command do its part here: in a process group of its own, which gets signals as from a terminal. */
+export async function spawnRemoteCommand(
+  request: unknown,
+  channel: Channel<RemoteCommandUpdate, ControlCommand>,
+): Promise<void> {
+  const main = join(distDirectory(), 'cli/remote-command-main.js');
+  const [program, ...argv] = dieWithParent([process.execPath, main], 'TERM');
+  const child = spawn(program, argv, { detached: true });
+  await once(child, 'spawn');
+  const closed = once(child, 'close');
+  child.stdin.on('error', () => undefined).end(JSON.stringify(request));
+  child.stderr
+    .setEncoding('utf8')
+    .on('data', (text: string) => channel.send({ type: 'err', text: text.replaceAll('\r', '') }));
+  const { interrupts } = new ControlCommands(channel);
+  const kill = (signal: NodeJS.Signals): void => {
+    if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, signal);
+  };
+  interrupts.listen({ first: kill, second: kill });
+  let end: RemoteCommandUpdate | undefined;
+  for await (const line of splitStreamLines(child.stdout)) {
+    const update = JSON.parse(line) as RemoteCommandUpdate;
+    if (update.type === 'exit' || update.type === 'error') end = update;
+    else channel.send(update);
+  }
+  await closed;
+  if (end?.type === 'error') throw deserializeError(end.error);
+  if (end !== undefined) channel.send(end);
+  else if (interrupts.received !== undefined)
+    channel.send({ type: 'exit', code: 128 + constants.signals[interrupts.received] });
+  else
+    throw new ChaosError(
+      'cannot-run-here',
+      `the command ended unexpectedly (${String(child.signalCode ?? child.exitCode)})`,
+    );
+}

@@ -1,0 +1,304 @@
+import type { CheckContext } from '../check/check-context.ts';
+import { formatVerificationValue } from '../check/format-verification.ts';
+import { describeManualChange } from '../check/manual-changes.ts';
+import type { BudgetUse, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
+import type { SignalHistories } from '../check/signal-history.ts';
+import type { Span } from '../check/value-intervals.ts';
+import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
+import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
+import type { LedgerStats } from '../ledger/ledger-stats.ts';
+import type { HostEvent, RunEvent } from '../events/events.ts';
+import type { RunFile, RunSources } from '../events/run-file.ts';
+import { selectAnswer } from './answer.ts';
+import { buildChain, findRelevantSpan } from './chain/build-chain.ts';
+import { buildExcerpt } from './excerpt.ts';
+import { buildConvergenceReport } from './convergence.ts';
+import { toMs } from './format-values.ts';
+import type { FrameTransit } from './frame-transits.ts';
+import { toReportLedger } from './ledgers.ts';
+import type { PageLine } from './html/page-data.ts';
+import {
+  REPORT_SCHEMA,
+  type Report,
+  type ReportCheck,
+  type ReportFault,
+  type ReportRun,
+  type ReportSpan,
+} from './report.ts';
+import { describeSignals } from './signal-summary.ts';
+
+/** Everything that a report is made from; all of it is in the run directory. */
+export interface ReportSource {
+  readonly run: RunFile;
+  readonly events: readonly RunEvent[];
+  readonly host: readonly HostEvent[];
+  readonly result: RunResult;
+  /** SHA-256 of events.ndjson */
+  readonly digest: string;
+  /** the step functions and the frame of the run, made once for all */
+  readonly context: CheckContext;
+  readonly frames: readonly FrameTransit[];
+  readonly ledgers: readonly LedgerStats[];
+  /** what daemons have said, for the page: read from their logs when it is made. Absent: there are none at hand */
+  readonly daemonLines?: (report: Report) => readonly PageLine[];
+  /** it is looked at while it goes on: nothing is decided */
+  readonly isInProgress?: true;
+}
+
+/** The content of report.json, of which every other format is a rendering. */
+export function buildReport(source: ReportSource): Report {
+  const { run, events, result, digest, context } = source;
+  const { verdict, dose, host, clean } = result;
+  const answer = selectAnswer(run.plan, result);
+  const convergence = buildConvergenceReport(run.plan, events, context);
+  return {
+    schema: REPORT_SCHEMA,
+    run: toReportRun(run, source.host, result),
+    verdict: {
+      outcome: result.outcome,
+      reason: prependAnswer(answer, result.reason),
+      ...(answer !== undefined && { answer }),
+      judgement: result.reason,
+      details: [...result.details],
+      checks: verdict.outcome,
+    },
+    dose: { outcome: dose.outcome, problems: [...dose.problems] },
+    host: {
+      outcome: host.outcome,
+      problems: [...host.problems],
+      stalledMs: host.stalledMs,
+      lateMaxMs: host.lateMaxMs,
+      lateCount: host.lateCount,
+    },
+    clean: { outcome: clean.outcome, left: [...clean.left] },
+    checks: toReportChecks(source, context.histories),
+    measures: result.measures.map(({ window, windowText, notes, unknownNs: _, ...rest }) => ({
+      ...rest,
+      window: windowText,
+      span: toOptionalSpan(window),
+      notes: [...notes],
+    })),
+    faults: dose.faults.map((fault) => toReportFault(fault, run)),
+    signals: describeSignals(context.histories, result.endNs),
+    ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
+    ...(convergence !== undefined && { convergence }),
+    notes: [
+      ...manualChangeNotes(source),
+      ...unknownNotes(result),
+      ...collectNotes(run, events, context.times.skipped),
+    ],
+    digest,
+  };
+}
+
+/** The answer comes first, and what the checks made of it after it. */
+function prependAnswer(answer: string | undefined, reason: string): string {
+  if (answer === undefined) return reason;
+  return `${answer.replace(/[.]$/u, '')}. ${capitalizeMessage(reason)}`;
+}
+
+function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult): ReportRun {
+  const { plan } = run;
+  const { topology } = plan;
+  return {
+    id: run.id,
+    scenario: plan.name,
+    about: plan.about,
+    file: plan.file,
+    variant: getRunVariant(run),
+    seed: plan.seed,
+    kernel: run.kernel,
+    clock: run.clock,
+    driver: run.driver,
+    why: run.why,
+    startedAt: run.startedAt,
+    ...(run.invokedAt !== undefined && { invokedAt: run.invokedAt }),
+    durationMs: toMs(result.endNs),
+    wallMs: wallMs(host),
+    endReason: result.endReason,
+    noFaults: run.noFaults,
+    command: [...run.command],
+    lab: {
+      name: topology.name,
+      file: topology.file,
+      nodes: topology.nodes.length,
+      links: topology.links.length,
+    },
+    build: { ...run.build },
+    ...(run.sources !== undefined && { sources: toReportSources(run.sources) }),
+    versions: { ...run.versions },
+    git: run.git === null ? null : { ...run.git },
+  };
+}
+
+/** Only runs of the same variant are compared. A run with a pause is a variant of its own. */
+export function getRunVariant({ command, pauseAt }: RunFile): string[] {
+  const parameters = getOptionValues(command, '--set');
+  return typeof pauseAt === 'string' ? [...parameters, `--pause-at ${pauseAt}`] : parameters;
+}
+
+/** What a command gives to an option: those of `--set` tell the cells of a sweep apart. */
+export function getOptionValues(command: readonly string[], option: string): string[] {
+  return command.flatMap((argument, i) => {
+    if (argument.startsWith(`${option}=`)) return [argument.slice(option.length + 1)];
+    const value = command[i + 1];
+    return argument === option && value !== undefined ? [value] : [];
+  });
+}
+
+function wallMs(host: readonly HostEvent[]): number | null {
+  const ended = host.findLast((event) => event.type === 'ended');
+  if (ended?.type === 'ended') return ended.wallMs;
+  const [first, last] = [host[0], host.at(-1)];
+  return first === undefined || last === undefined ? null : last.wall - first.wall;
+}
+
+function toReportChecks(source: ReportSource, histories: SignalHistories): ReportCheck[] {
+  const first = source.result.checks.find((check) => check.outcome === 'fail');
+  return source.result.checks.map((check) => ({
+    name: check.name,
+    ...(check.formerly !== undefined && { formerly: [...check.formerly] }),
+    form: check.form,
+    outcome: check.outcome,
+    expected: check.expected,
+    observed: check.observed,
+    margin: toReportMargin(check.margin),
+    notes: [...check.notes],
+    known: check.known,
+    window: toOptionalSpan(check.window),
+    violations: check.violations.map((violation) => toReportSpan(violation)),
+    unknownMs: toMs(check.unknownNs),
+    budget: check.budget.map(toReportBudget),
+    signals: [...check.signals],
+    excerpt: check === first ? buildCheckExcerpt(check, source, histories) : [],
+    ...toChainField(check, source),
+  }));
+}
+
+function toChainField(check: CheckResult, source: ReportSource): Pick<ReportCheck, 'chain'> {
+  const chain = buildChain(check, source);
+  return chain === undefined ? {} : { chain };
+}
+
+function buildCheckExcerpt(
+  check: CheckResult,
+  source: ReportSource,
+  histories: SignalHistories,
+): string[] {
+  const first = check.violations[0];
+  if (first === undefined) return [];
+  const violation = findRelevantSpan(first, check, source);
+  const {
+    run,
+    events,
+    frames,
+    context: { times },
+  } = source;
+  const { signals } = check;
+  return buildExcerpt({ violation, signals, events, frames, histories, plan: run.plan, times });
+}
+
+function toReportBudget(use: BudgetUse): ReportCheck['budget'][number] {
+  const { of, unit, observed, allowed, resolution } = use;
+  const scale = getUnitScale(unit);
+  return {
+    of,
+    unit: scale.unit,
+    observed: observed === null ? null : observed * scale.factor,
+    allowed: allowed * scale.factor,
+    resolution: resolution * scale.factor,
+  };
+}
+
+function toReportMargin(margin: Margin | null): ReportCheck['margin'] {
+  if (margin === null) return null;
+  const scale = getUnitScale(margin.unit);
+  return { of: margin.of, unit: scale.unit, value: margin.value * scale.factor };
+}
+
+function getUnitScale(unit: BudgetUse['unit']): { factor: number; unit: 'ms' | 'episodes' } {
+  return unit === 'ns' ? { factor: 1e-6, unit: 'ms' } : { factor: 1, unit };
+}
+
+function toReportFault(fault: FaultResult, run: RunFile): ReportFault {
+  const faultCount = run.plan.steps.find(({ id }) => id === fault.step)?.faults.length ?? 1;
+  const measured = fault.doses.map(
+    (dose) =>
+      `${dose.quantity} ${formatVerificationValue(dose.quantity, dose.measured)} on ${dose.way} (n = ${String(dose.seen)})`,
+  );
+  return {
+    id: faultCount > 1 ? `${fault.step}#${String(fault.index)}` : fault.step,
+    step: fault.step,
+    kind: fault.kind,
+    target: fault.target,
+    startMs: fault.window === null ? null : toMs(fault.window.fromNs),
+    endMs: fault.window === null ? null : toMs(fault.window.toNs),
+    asked: fault.describe,
+    measured:
+      fault.window === null
+        ? 'not injected'
+        : [...fault.acted, ...fault.failures, ...measured].join('; ') || 'not measured',
+    doses: fault.doses.map((dose) => ({ ...dose })),
+  };
+}
+
+const EARLY_PAUSE_NOTE =
+  'the run was paused before its first step, so the daemons ran longer than usual before the faults';
+
+function manualChangeNotes({ run, host, result }: ReportSource): string[] {
+  const wasPaused = host.some(({ type }) => type === 'paused');
+  const text = describeManualChange(run, host) ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
+  if (text === undefined || result.reason.includes(text)) return [];
+  return [toSentence(text)];
+}
+
+/** What nobody knows, where the verdict does not say it already. */
+function unknownNotes({ unknown, reason }: RunResult): string[] {
+  if (unknown === '' || reason.includes(unknown)) return [];
+  return [toSentence(unknown)];
+}
+
+function collectNotes(
+  run: RunFile,
+  events: readonly RunEvent[],
+  skipped: ReadonlyMap<string, string>,
+): string[] {
+  const notes: string[] = [];
+  if (run.clock === 'warp') {
+    notes.push(
+      'Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.',
+    );
+  }
+  const about = describeAttachedLab(run.plan.topology);
+  notes.push(...about.map(toSentence));
+  for (const [step, reason] of skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
+  if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
+  for (const event of events) {
+    if (event.type === 'notice') {
+      const where = [event.node, event.key].filter((part) => part !== undefined).join(' ');
+      // a note is one line
+      const message = event.message.trim().split(/\r?\n/u).join('; ');
+      notes.push(where === '' ? message : `${where}: ${message}`);
+    }
+  }
+  const lost = events.filter((event) => event.type === 'gap');
+  for (const gap of lost) {
+    const when = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
+    notes.push(
+      `Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${when}.`,
+    );
+  }
+  return [...new Set(notes)];
+}
+
+function toOptionalSpan(span: Span | null): ReportSpan | null {
+  return span === null ? null : toReportSpan(span);
+}
+
+function toReportSpan({ fromNs, toNs }: Span): ReportSpan {
+  return { fromMs: toMs(fromNs), toMs: toMs(toNs) };
+}
+
+function toReportSources({ scenario, lab, files, plan }: RunSources): Report['run']['sources'] {
+  return { scenario, lab, ...(files !== undefined && { files }), plan };
+}

@@ -1,0 +1,285 @@
+import { findBlamedSignals } from '../../check/blame.ts';
+import type { CheckResult } from '../../check/result.ts';
+import {
+  lastStepAt,
+  getSignalOwner,
+  valueAt,
+  type SignalHistory,
+} from '../../check/signal-history.ts';
+import { spansWhere, getExpressionIntervals, type Span } from '../../check/value-intervals.ts';
+import { resolveBoundary } from '../../check/windows.ts';
+import { formatNs } from '../../check/format.ts';
+import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
+import type { WatchKind } from '../../observe/observer.ts';
+import { observerKind } from '../../observe/registry.ts';
+import { findProbeKind } from '../../probe/registry.ts';
+import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
+import type { ReportChain, ReportChainEvent } from '../report.ts';
+import { formatHistoryValue } from '../signal-summary.ts';
+import { createChainLog } from './chain-log.ts';
+import type { ChainSource } from './chain-source.ts';
+import { activeStepSpans, collectLabEvents, collectStepEvents } from './run-events.ts';
+
+/** What a person reads under a check; the page and events.ndjson have the rest. */
+const MAX_STEP_EVENTS = 3;
+const MAX_OBSERVED_EVENTS = 7;
+const MAX_VALUES = 3;
+
+type TypedChainEvent = ChainEvent & Pick<ReportChainEvent, 'type' | 'by'>;
+
+/** What the log holds from the faults before a check's decisive violation to its end. undefined: the check did not fail. */
+export function buildChain(check: CheckResult, source: ChainSource): ReportChain | undefined {
+  if (check.outcome !== 'fail' && check.outcome !== 'known') return undefined;
+  const violation = findDecisiveViolation(check);
+  if (violation === undefined) return undefined;
+  const blamed = findBlamedHistories(violation, check, source);
+  const origin = findFirstOrigin(blamed, source);
+  const outage = origin ?? { fromNs: onsetNs(violation, blamed), toNs: violation.toNs };
+  const tooShort = findShortHold(violation, check, source);
+  const span = {
+    fromNs: findLeadInStartNs(outage.fromNs, source),
+    toNs:
+      origin === undefined
+        ? Math.max(violation.toNs, tooShort?.toNs ?? 0)
+        : Math.min(origin.causesUntilNs, source.context.times.endNs),
+  };
+  const steps = collectStepEvents(span, source).map((event): TypedChainEvent => ({
+    ...event,
+    type: 'step',
+  }));
+  // what came before the previous violation ended is the story of that one
+  const previous = check.violations.findLast(({ toNs }) => toNs < outage.fromNs);
+  const since = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
+  // An observer that polls reports a cause up to one interval late, which may be after its effect.
+  const lateNs = (id: string): number =>
+    origin === undefined || id === origin.by ? 0 : coarsestResolutionNs(id, source);
+  const observed = collectObservedEvents(
+    since,
+    lateNs,
+    outage,
+    new Set(blamed.map(({ name }) => getSignalOwner(name))),
+    source,
+  );
+  const kept = [
+    ...sortByDistance(steps, outage).slice(0, MAX_STEP_EVENTS),
+    ...observed.slice(0, MAX_OBSERVED_EVENTS),
+  ];
+  const originEvents = origin?.events.map((event): TypedChainEvent => ({
+    ...event,
+    type: 'seen',
+    by: origin.by,
+  }));
+  return {
+    events: [
+      ...kept,
+      ...(originEvents ?? []),
+      ...collectCheckEvents(check, violation, blamed, tooShort),
+    ]
+      .sort((a, b) => a.atNs - b.atNs)
+      .map(({ atNs, type, by, text }) => ({
+        atMs: Math.round(atNs) / 1e6,
+        type,
+        ...(by !== undefined && { by }),
+        text,
+      })),
+    omitted: steps.length + observed.length - kept.length,
+  };
+}
+
+/** The first period in which the condition of an `eventually` check was met in time, but for less than its `hold`. */
+function findShortHold(
+  { fromNs }: Span,
+  { name }: CheckResult,
+  { run, context: { histories, times } }: ChainSource,
+): Span | undefined {
+  const planned = run.plan.checks.find((check) => check.name === name);
+  if (planned?.form !== 'eventually') return undefined;
+  const { endNs } = times;
+  const edge = resolveBoundary(planned.of, times);
+  if (!edge.found) return undefined;
+  const stretches = getExpressionIntervals(planned.expression, histories, {
+    fromNs,
+    toNs: endNs,
+    endNs,
+  });
+  return spansWhere(stretches, (value) => value === true).find(
+    (span) =>
+      span.fromNs <= edge.atNs + planned.withinNs &&
+      span.toNs - span.fromNs < planned.holdNs &&
+      span.toNs < endNs,
+  );
+}
+
+/** The time to look at for a violation: the violation itself, or the origin of a signal that is only known at the end. */
+export function findRelevantSpan(violation: Span, check: CheckResult, source: ChainSource): Span {
+  const { fromNs, toNs } =
+    findFirstOrigin(findBlamedHistories(violation, check, source), source) ?? violation;
+  return { fromNs, toNs };
+}
+
+function findBlamedHistories(
+  violation: Span,
+  check: CheckResult,
+  { run, context: { histories } }: ChainSource,
+): readonly SignalHistory[] {
+  return findBlamedSignals({ ...check, violations: [violation] }, run.plan, histories).flatMap(
+    (path) => histories.get(path) ?? [],
+  );
+}
+
+function findFirstOrigin(
+  blamed: readonly SignalHistory[],
+  { run: { plan }, events }: ChainSource,
+): (SignalOrigin & { readonly by: string }) | undefined {
+  const kinds = new Map<string, WatchKind<unknown> | undefined>([
+    ...plan.observers.map(({ id, kind }) => [id, observerKind(kind)] as const),
+    ...plan.probes.map(({ id, kind }) => [id, findProbeKind(kind)] as const),
+  ]);
+  const origins = blamed.flatMap(({ name }) => {
+    const by = getSignalOwner(name);
+    const origin = tolerateOldParams(() =>
+      kinds.get(by)?.origin?.(by, name.slice(by.length + 1), events),
+    );
+    return origin === undefined ? [] : [{ ...origin, by }];
+  });
+  return origins.sort((a, b) => a.fromNs - b.fromNs)[0];
+}
+
+/** The coarsest resolution among the signals of an observer or probe, in ns. */
+function coarsestResolutionNs(id: string, { context: { histories } }: ChainSource): number {
+  return [...histories.values()]
+    .filter(({ name }) => getSignalOwner(name) === id)
+    .reduce((max, { declared }) => Math.max(max, declared?.resolutionNs ?? 0), 0);
+}
+
+function findDecisiveViolation({
+  form,
+  violations,
+  budget,
+  window,
+}: CheckResult): Span | undefined {
+  if (form === 'settled') return window ?? undefined;
+  if (form === 'back') return violations.at(-1);
+  if (budget.every(({ allowed }) => allowed === 0)) return violations[0];
+  return violations.toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))[0];
+}
+
+/** A check's window cuts a violation short: its signals may have gone wrong long before. */
+function onsetNs(violation: Span, blamed: readonly SignalHistory[]): number {
+  const changedNs = Math.max(
+    0,
+    ...blamed.map(({ fromNs }) => fromNs[lastStepAt(fromNs, violation.fromNs)] ?? 0),
+  );
+  return changedNs > 0 ? changedNs : violation.fromNs;
+}
+
+/** Since when the steps have acted that do at a moment, or the last one before it. */
+function findLeadInStartNs(atNs: number, source: ChainSource): number {
+  const before = activeStepSpans(source)
+    .filter(({ fromNs }) => fromNs <= atNs)
+    .sort((a, b) => a.fromNs - b.fromNs);
+  return (before.find(({ toNs }) => toNs > atNs) ?? before.at(-1))?.fromNs ?? 0;
+}
+
+/**
+ * What the rules tell, the most telling first. They take turns, so that one busy protocol does not crowd out the others, and those
+ * whose signals made the violation have two turns for one. Other probes only suffered too, and are not asked.
+ */
+function collectObservedEvents(
+  span: Span,
+  lateNs: (id: string) => number,
+  outage: Span,
+  blamed: ReadonlySet<string>,
+  source: ChainSource,
+): readonly TypedChainEvent[] {
+  const { observers, probes } = source.run.plan;
+  const byRule = [
+    ...observers.map((each) => ({ ...each, found: observerKind(each.kind) })),
+    ...probes
+      .filter(({ id }) => blamed.has(id))
+      .map((each) => ({ ...each, found: findProbeKind(each.kind) })),
+  ].map(({ id, params, found }) => {
+    const extendedSpan = { ...span, toNs: span.toNs + lateNs(id) };
+    const events =
+      tolerateOldParams(() => found?.chain?.(createChainLog(id, extendedSpan, source), params)) ??
+      [];
+    return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
+  });
+  const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({
+    ...event,
+    type: 'seen',
+  }));
+  const interleaved = [labWideEvents, ...byRule]
+    .flatMap((events) =>
+      sortByDistance(events, outage).map((event, i) => ({
+        event,
+        turn: (i + 1) * (blamed.has(event.by ?? '') ? 1 : 2),
+      })),
+    )
+    .sort((a, b) => a.turn - b.turn);
+  // two observers may have seen the same
+  return [
+    ...new Map(interleaved.map(({ event }) => [`${event.atNs} ${event.text}`, event])).values(),
+  ];
+}
+
+/** By the distance to the beginning or the end of an outage. */
+function sortByDistance(
+  events: readonly TypedChainEvent[],
+  { fromNs, toNs }: Span,
+): readonly TypedChainEvent[] {
+  const distance = ({ atNs, untilNs = atNs }: TypedChainEvent): number =>
+    Math.min(...[fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
+  return events.toSorted((a, b) => distance(a) - distance(b));
+}
+
+function collectCheckEvents(
+  { form, budget, window, violations }: CheckResult,
+  { fromNs, toNs }: Span,
+  blamed: readonly SignalHistory[],
+  tooShort: Span | undefined,
+): readonly TypedChainEvent[] {
+  const createEvent = (atNs: number, label: string): TypedChainEvent => {
+    const values = blamed
+      .slice(0, MAX_VALUES)
+      .map((history) => `${history.name} = ${formatHistoryValue(valueAt(history, atNs), history)}`);
+    return {
+      atNs,
+      type: 'check',
+      text: values.length === 0 ? label : `${label}: ${values.join(', ')}`,
+    };
+  };
+  if (fromNs === toNs) return [createEvent(fromNs, 'the check fails')];
+  const isLastOfSeveral = form === 'back' && violations.length > 1;
+  const subject = isLastOfSeveral
+    ? `the last of ${String(violations.length)} violations`
+    : 'the violation';
+  // Nothing has gone wrong yet when an `eventually` check starts.
+  const [begins, ends] =
+    form === 'eventually'
+      ? ['the check starts waiting', 'the condition is met']
+      : [`${subject} begins`, 'the violation ends'];
+  const events = [createEvent(fromNs, begins)];
+  if (tooShort !== undefined) {
+    const lasted = formatNs(tooShort.toNs - tooShort.fromNs);
+    events.push(
+      createEvent(tooShort.fromNs, ends),
+      createEvent(tooShort.toNs, `the condition ends too early, after ${lasted}`),
+    );
+  }
+  const allowedNs = budget.find(({ of }) => of === 'within')?.allowed ?? Infinity;
+  const dueNs = (window?.fromNs ?? 0) + allowedNs;
+  if (dueNs > fromNs && dueNs <= toNs) {
+    events.push({
+      atNs: dueNs,
+      type: 'check',
+      text: `the time limit (${formatNs(allowedNs)}) expires`,
+    });
+  }
+  // else it was only the window that ended, or what is known
+  const hasEnded = blamed.some(
+    (history) => history.fromNs.includes(toNs) && valueAt(history, toNs) !== null,
+  );
+  const isAlreadyReported = tooShort !== undefined && tooShort.toNs >= toNs;
+  return hasEnded && !isAlreadyReported ? [...events, createEvent(toNs, ends)] : events;
+}

@@ -1,0 +1,125 @@
+import type { LogTime } from '../events/log-times.ts';
+import type { PageLine } from './html/page-data.ts';
+import type { Report } from './report.ts';
+
+/** Of all logs together: what is nearer to what happened comes first. */
+const MAX_BYTES = 4 * 2 ** 20;
+const MAX_LINE_LENGTH = 400;
+/** of a check that is violated all the time */
+const MAX_VIOLATIONS = 300;
+
+/** So much of a log was written at one moment. */
+export interface DaemonLogChunk {
+  /** 'fw-a/keepalived.log' */
+  readonly log: string;
+  /** ms since ready */
+  readonly tMs: number;
+  readonly fromByte: number;
+  readonly toByte: number;
+}
+
+/**
+ * The pieces that logs grew by.
+ * @param startedNs of the event `run-started`, since ready
+ */
+export function toLogChunks(
+  times: Iterable<LogTime>,
+  startedNs: number,
+): readonly DaemonLogChunk[] {
+  const chunks: DaemonLogChunk[] = [];
+  const bytes = new Map<string, number>();
+  let originNs = 0;
+  for (const time of times) {
+    if ('startedNs' in time) {
+      originNs = time.startedNs - startedNs;
+      continue;
+    }
+    const { log, atNs } = time;
+    const fromByte = bytes.get(log) ?? 0;
+    bytes.set(log, time.bytes);
+    // one that was emptied is written from its beginning
+    const from = time.bytes < fromByte ? 0 : fromByte;
+    const tMs = Math.round((atNs - originNs) / 1e3) / 1e3;
+    chunks.push({ log, tMs, fromByte: from, toByte: time.bytes });
+  }
+  return chunks;
+}
+
+/** Where there is too much, what is nearest to a fault's edge or to a violation. */
+export function selectLogChunks(
+  chunks: readonly DaemonLogChunk[],
+  { faults, checks }: Pick<Report, 'faults' | 'checks'>,
+  maxBytes: number = MAX_BYTES,
+): readonly DaemonLogChunk[] {
+  const totalBytes = chunks.reduce((sum, { fromByte, toByte }) => sum + toByte - fromByte, 0);
+  if (totalBytes <= maxBytes) return chunks;
+  const violations = checks.flatMap((check) =>
+    check.outcome === 'pass' ? [] : check.violations.slice(0, MAX_VIOLATIONS),
+  );
+  const moments = [
+    ...faults.flatMap(({ startMs, endMs }) => [startMs, endMs]),
+    ...violations.flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
+  ].filter((ms) => ms !== null);
+  const distanceMs = (ms: number): number =>
+    moments.reduce((min, moment) => Math.min(min, Math.abs(moment - ms)), Infinity);
+  const ranked = chunks.map((chunk, index) => ({
+    piece: chunk,
+    index,
+    awayMs: distanceMs(chunk.tMs),
+  }));
+  ranked.sort((a, b) => a.awayMs - b.awayMs || a.index - b.index);
+  const chosen: { readonly piece: DaemonLogChunk; readonly index: number }[] = [];
+  let remainingBytes = maxBytes;
+  for (const { piece: chunk, index } of ranked) {
+    const { fromByte } = chunk;
+    const toByte = Math.min(chunk.toByte, fromByte + remainingBytes);
+    if (toByte > fromByte) chosen.push({ piece: { ...chunk, toByte }, index });
+    remainingBytes -= toByte - fromByte;
+    if (remainingBytes === 0) break;
+  }
+  chosen.sort((a, b) => a.index - b.index);
+  return chosen.map(({ piece: chunk }) => chunk);
+}
+
+/** What daemons put before a line: its moment by their own clock, which is of whole seconds mostly. */
+const TIMESTAMP_PREFIX =
+  /^(?:\[?(?:[A-Z][a-z]{2} )?[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?(?: \d{4})?\]?:? |\[?\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[A-Z]{3,4}| ?[+-]\d\d:?\d\d)?\]?:? )/u;
+
+/**
+ * The lines of these pieces, as the page has them. One that is written in parts belongs to the moment at which it ends.
+ * @param read gives bytes of a log, each as a character (latin1)
+ */
+export function toDaemonPageLines(
+  chunks: readonly DaemonLogChunk[],
+  read: (chunk: DaemonLogChunk) => string,
+  mask: (line: string) => string,
+): readonly PageLine[] {
+  /** by log: where reading has come to, and what there has no line feed yet */
+  const partialLines = new Map<
+    string,
+    { readonly at: number; readonly tMs: number; readonly text: string }
+  >();
+  const lines: PageLine[] = [];
+  const add = ({ log, tMs }: Pick<DaemonLogChunk, 'log' | 'tMs'>, line: string): void => {
+    const text = Buffer.from(line, 'latin1').toString('utf8');
+    const message = mask(text.replace(TIMESTAMP_PREFIX, '').trimEnd());
+    if (message === '') return;
+    const [node = '', ...file] = log.split('/');
+    const service = file.join('/').replace(/\.log$/u, '');
+    const short =
+      message.length <= MAX_LINE_LENGTH ? message : `${message.slice(0, MAX_LINE_LENGTH)} ...`;
+    lines.push({ t: tMs, kind: 'daemon', node, text: `${node} ${service}: ${short}` });
+  };
+  for (const chunk of chunks) {
+    const { log, tMs, fromByte, toByte } = chunk;
+    const before = partialLines.get(log);
+    const isNext = before?.at === fromByte;
+    if (before !== undefined && !isNext) add({ log, tMs: before.tMs }, before.text);
+    const completeLines = `${isNext ? before.text : ''}${read(chunk)}`.split('\n');
+    const text = completeLines.pop() ?? '';
+    for (const line of completeLines) add(chunk, line);
+    partialLines.set(log, { at: toByte, tMs, text });
+  }
+  for (const [log, { tMs, text }] of partialLines) add({ log, tMs }, text);
+  return lines;
+}

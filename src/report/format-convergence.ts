@@ -1,0 +1,161 @@
+import { formatCount, formatList } from '../check/format.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { formatMs } from './format-values.ts';
+import type {
+  Report,
+  ReportConvergence,
+  ReportConvergenceEvent,
+  ReportFlow,
+  ReportPhase,
+  ReportTables,
+} from './report.ts';
+
+/** Convergence as text, the same in every format. */
+
+export const STAGE_LABELS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
+  detected: 'detected',
+  flooded: 'flooded',
+  computed: 'computed',
+  'in-zebra': 'in zebra',
+  'in-fib': 'in the forwarding table',
+  packet: 'traffic restored',
+};
+
+/** 'cut starts at 5 s' */
+export function formatConvergenceEvent({ causes, span }: ReportConvergenceEvent): string {
+  const verbs = { failing: 'starts', healing: 'is cleared', action: 'runs' };
+  return `${formatList(causes.map(({ step, kind }) => `${step} ${verbs[kind]}`))} at ${formatMs(span.fromMs)}`;
+}
+
+export function formatFlowLoss({ loss }: ReportFlow): string {
+  if (loss === null) return 'unknown';
+  if (loss.count <= 1) return loss.count === 0 ? 'none' : formatMs(loss.totalMs);
+  return `${formatMs(loss.totalMs)} in ${loss.count} outages, longest ${formatMs(loss.longestMs)}`;
+}
+
+export function formatRoutingImpact({ unreachableMs, loopsMs }: ReportTables): string {
+  if (unreachableMs === null || loopsMs === null) return 'unknown';
+  const parts = [
+    ...(unreachableMs > 0 ? [formatMs(unreachableMs)] : []),
+    ...(loopsMs > 0 ? [`loops ${formatMs(loopsMs)}`] : []),
+  ];
+  return parts.join(', ') || 'none';
+}
+
+export function formatFirstRouteTime({ firstMs }: { readonly firstMs: number | null }): string {
+  return firstMs === null ? '-' : formatMs(firstMs);
+}
+
+export function formatFullConvergence(
+  { outcome, fullMs, resolutionMs }: ReportFlow | ReportTables,
+  { isLast }: ReportConvergenceEvent,
+): string {
+  return {
+    converged: `${formatMs(fullMs ?? 0)} ± ${formatMs(resolutionMs)}`,
+    restored: `at least ${formatMs(fullMs ?? 0)}`,
+    unaffected: 'no change seen',
+    'no-reroute': 'no reroute',
+    'too-early': isLast === true ? 'the run ended too early' : 'the next event came too early',
+    unsettled: 'not converged',
+    unknown: 'unknown',
+  }[outcome];
+}
+
+/** The milestones up to the end of a convergence, each with how long it took since the one before. */
+export function phaseDurations(
+  phases: readonly ReportPhase[],
+  endMs: number,
+): readonly { readonly stage: keyof typeof STAGE_LABELS; readonly lengthMs: number }[] {
+  const lengths = phases.map(({ stage, afterMs }, i) => {
+    return { stage, lengthMs: afterMs - (phases[i - 1]?.afterMs ?? 0) };
+  });
+  const restMs = endMs - (phases.at(-1)?.afterMs ?? 0);
+  return restMs > 0 ? [...lengths, { stage: 'packet', lengthMs: restMs }] : lengths;
+}
+
+/** 'detected 3.5 s, flooded +1 ms, ...' */
+export function formatPhases(phases: readonly ReportPhase[], endMs: number | null): string {
+  if (phases.length === 0) return '';
+  return phaseDurations(phases, endMs ?? 0)
+    .map(
+      ({ stage, lengthMs }, i) => `${STAGE_LABELS[stage]} ${i > 0 ? '+' : ''}${formatMs(lengthMs)}`,
+    )
+    .join(', ');
+}
+
+/** Says how to get the times that are missing because an observation was too short. */
+function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly string[] {
+  const cutShort = events.filter(({ flows, tables }) =>
+    [...flows, ...tables].some(({ outcome }) => outcome === 'too-early'),
+  );
+  const need = 'A convergence time needs 5 s without loss or route changes.';
+  return [
+    ...(cutShort.some(({ isLast }) => isLast !== true)
+      ? [
+          `The next event came too early. ${need} Make the step longer, or start the next step later.`,
+        ]
+      : []),
+    ...(cutShort.some(({ isLast }) => isLast === true)
+      ? [
+          `The run ended too early. ${need} Extend "recovery" in the scenario, for example to a fixed 30s.`,
+        ]
+      : []),
+  ];
+}
+
+/** Remedies, the timers of each protocol, and the number of omitted events. */
+export function convergenceNotes({
+  events,
+  timers,
+  leftOut,
+}: ReportConvergence): readonly string[] {
+  const lines = [...groupBy(timers, ({ protocol }) => protocol)].map(
+    ([protocol, protocolTimers]) => {
+      const nodeCount = new Set(protocolTimers.flatMap(({ nodes }) => nodes)).size;
+      const texts = protocolTimers.map(({ name, valueMs, nodes }) => {
+        const nodeList = nodes.length > 3 ? formatCount(nodes.length, 'node') : formatList(nodes);
+        return `${name} ${formatMs(valueMs)}${nodes.length < nodeCount ? ` (${nodeList})` : ''}`;
+      });
+      return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
+    },
+  );
+  const rest = `Not shown: ${formatCount(leftOut, 'event')} with the shortest time until the next event`;
+  return [...suggestRemedies(events), ...lines, ...(leftOut === 0 ? [] : [rest])];
+}
+
+const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
+  bfd: 'BFD',
+  bgp: 'BGP',
+  isis: 'IS-IS',
+  ospf: 'OSPF',
+  ospf6: 'OSPFv3',
+};
+
+export const CONVERGENCE_HEADER: readonly string[] = [
+  ...['event', 'measured by', 'loss of connectivity'],
+  ...['first route', 'full convergence', 'phases'],
+];
+
+/** A row for each event and flow or observer of routes. */
+export function convergenceRows({ convergence }: Report): readonly (readonly string[])[] {
+  return (convergence?.events ?? []).flatMap((event) => {
+    const row = (
+      source: ReportFlow | ReportTables,
+      loss: string,
+      phases: readonly ReportPhase[],
+    ): string[] => [
+      ...[formatConvergenceEvent(event), source.name, loss],
+      ...[
+        formatFirstRouteTime(source),
+        formatFullConvergence(source, event),
+        formatPhases(phases, 'loss' in source ? source.fullMs : null),
+      ],
+    ];
+    return [
+      ...event.flows.map((flow) => row(flow, formatFlowLoss(flow), flow.phases)),
+      ...event.tables.map((tables) =>
+        row(tables, formatRoutingImpact(tables), tables.nodes[0]?.phases ?? []),
+      ),
+    ];
+  });
+}

@@ -1,0 +1,138 @@
+import { formatList, formatDecimal } from '../check/format.ts';
+import type { LedgerStats, LostRecords } from '../ledger/ledger-stats.ts';
+import { formatRegisterOperation, type RegisterOperation } from '../ledger/register-operation.ts';
+import type { AcknowledgedRecords } from '../ledger/serving-periods.ts';
+import type { Report } from './report.ts';
+
+/** Shorter times without a write are how databases are, not an outage. */
+const MIN_OUTAGE_NS = 1e9;
+
+/** Those of all ledgers of a run. */
+export function allLedgerSentences({ ledgers = [] }: Report): string[] {
+  return ledgers.flatMap(({ sentences }) => sentences);
+}
+
+/** What the users of a store lost, in sentences for people who do not run it. */
+export function describeLedger(tally: LedgerStats): string[] {
+  return [...describeLoss(tally), ...describeOutages(tally), ...describeRegisters(tally)];
+}
+
+function describeLoss(tally: LedgerStats): string[] {
+  const { told: responses, classes, members, lost } = tally;
+  const records = recordNoun(tally);
+  if (responses.acked === 0) return [`None of the ${records} was ever acknowledged.`];
+  const total = formatThousands(responses.acked);
+  const unread = members.filter(({ isRead }) => !isRead);
+  if (lost === null) {
+    if (classes.unknown === 0) return [`None of the ${total} acknowledged ${records} was lost.`];
+    const reason =
+      unread.length === 0
+        ? 'no member was read at the end'
+        : `${formatList(unread.map(({ member }) => member))} could not be read at the end`;
+    return [`It is unknown whether acknowledged ${records} were lost: ${reason}.`];
+  }
+  const prefix = unread.length === 0 ? '' : 'At least ';
+  const verb = lost.count === 1 ? 'was' : 'were';
+  const sentences = [
+    `${prefix}${formatThousands(lost.count)} of ${total} acknowledged ${records} ${verb} lost${formatAcceptingMembers(lost)}.`,
+  ];
+  if (lost.elsewhere > 0) {
+    const holders = members.filter((member) => member.isRead && member.missing < lost.count);
+    sentences.push(
+      `${formatThousands(lost.elsewhere)} of them ${lost.elsewhere === 1 ? 'is' : 'are'} still on ${formatList(holders.map(({ member }) => member))}.`,
+    );
+  }
+  return sentences;
+}
+
+/** More of them are summed up by member. */
+const MAX_ACCEPTED_PERIODS = 5;
+
+/** ': db-2 accepted 135 of them (8 s to 35 s), db-1 accepted 302 (45 s to 105 s)' */
+function formatAcceptingMembers({ takers, divided }: LostRecords): string {
+  const shown = takers.length > MAX_ACCEPTED_PERIODS ? sumByMember(takers) : takers;
+  const [first, ...others] = shown;
+  if (first === undefined) return '';
+  const counts = shown.map(({ count }) => formatThousands(count));
+  const clauses = shown.map((taken, i) => {
+    const amount = i > 0 ? counts[i] : others.length === 0 ? 'them' : `${counts[i]} of them`;
+    return `${taken.member} accepted ${amount} (${formatPeriods(taken)})`;
+  });
+  const rival =
+    divided === null
+      ? ''
+      : `, while ${divided.other} accepted other writes starting at ${formatSeconds(divided.fromNs)}`;
+  return `: ${clauses.join(', ')}${rival}`;
+}
+
+interface AcceptedWritesSummary extends AcknowledgedRecords {
+  readonly times?: number;
+}
+
+function sumByMember(takers: readonly AcknowledgedRecords[]): readonly AcceptedWritesSummary[] {
+  return [...new Set(takers.map(({ member }) => member))].map((member) => {
+    const periods = takers.filter((taken) => taken.member === member);
+    return {
+      member,
+      count: periods.reduce((sum, { count }) => sum + count, 0),
+      fromNs: Math.min(...periods.map(({ fromNs }) => fromNs)),
+      toNs: Math.max(...periods.map(({ toNs }) => toNs)),
+      times: periods.length,
+    };
+  });
+}
+
+function formatPeriods({ fromNs, toNs, times = 1 }: AcceptedWritesSummary): string {
+  const [from, to] = [formatSeconds(fromNs), formatSeconds(toNs)];
+  if (times > 1) return `in ${String(times)} periods between ${from} and ${to}`;
+  return from === to ? `at ${from}` : `${from} to ${to}`;
+}
+
+function formatSeconds(ns: number): string {
+  return `${formatDecimal(ns / 1e9, 1)} s`;
+}
+
+/** 'orders' where that is what the probe is called, else 'db records' */
+function recordNoun({ ledger }: LedgerStats): string {
+  return /^[a-z]+s$/.test(ledger) ? ledger : `${ledger} records`;
+}
+
+function describeOutages({ clients, readers }: LedgerStats): string[] {
+  return [
+    ...clients.map((each) => ({ ...each, verb: 'write' })),
+    ...readers.map((each) => ({ ...each, verb: 'read' })),
+  ]
+    .filter(({ outage }) => outage.toNs - outage.fromNs >= MIN_OUTAGE_NS)
+    .map(({ client, outage, verb }) => {
+      const span = formatSeconds(outage.toNs - outage.fromNs);
+      return `${client} could not ${verb} for ${outage.isOpen ? 'the last ' : ''}${span}.`;
+    });
+}
+
+function describeRegisters({ registers, readers }: LedgerStats): string[] {
+  if (registers === null) return [];
+  const { reads, stale, linearizable, proof } = registers;
+  const sentences = readers
+    .filter(({ isAnswered }) => !isAnswered)
+    .map(({ client }) => `No read by ${client} was answered, so stale reads cannot be ruled out.`);
+  if (stale > 0) {
+    sentences.push(
+      `${formatThousands(stale)} of ${formatThousands(reads)} reads returned a stale value.`,
+    );
+  }
+  if (linearizable === 'no') {
+    sentences.push(`The history is not linearizable: ${formatProof(proof)}.`);
+  } else if (linearizable === 'not-decided') {
+    sentences.push('chaos could not decide whether the history is linearizable.');
+  }
+  return sentences;
+}
+
+function formatProof(proof: readonly RegisterOperation[]): string {
+  return proof.map(formatRegisterOperation).join('; ');
+}
+
+/** 1617 is '1,617'. */
+export function formatThousands(count: number): string {
+  return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
+}

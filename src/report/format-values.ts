@@ -1,0 +1,114 @@
+import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
+import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
+
+/** Figures of a report as text, the same in every format. */
+
+/** ns to ms, exact to the ns */
+export function toMs(ns: number): number {
+  return Math.round(ns) / 1e6;
+}
+
+export function formatMs(ms: number): string {
+  return formatNs(ms * 1e6);
+}
+
+/** '+4.2 s in total', '-1 episode' */
+export function formatMargin(margin: ReportCheck['margin']): string {
+  if (margin === null) return '';
+  const sign = margin.value > 0 ? '+' : '';
+  const suffix = {
+    longest: ' for the longest episode',
+    total: ' in total',
+    within: '',
+    episodes: '',
+  }[margin.of];
+  if (margin.unit === 'episodes') {
+    const plural = Math.abs(margin.value) === 1 ? 'episode' : 'episodes';
+    return `${sign}${String(margin.value)} ${plural}`;
+  }
+  return `${sign}${formatMs(margin.value)}${suffix}`;
+}
+
+/** '61.2 s to 69.3 s' */
+export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
+  const at = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
+  return at(fromMs) === at(toMs) ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
+}
+
+/** The first few violations, and how many more. */
+export function formatViolationTimes(violations: readonly ReportSpan[], maxShown = 3): string {
+  const shown = violations.slice(0, maxShown).map(formatSpanMs);
+  const more = violations.length - shown.length;
+  return shown.join(', ') + (more > 0 ? `, and ${String(more)} more` : '');
+}
+
+/** 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)' */
+export function formatBudget(budget: ReportCheck['budget']): string {
+  return budget
+    .map(
+      (use) =>
+        `${use.of === 'longest' || use.of === 'total' ? `${use.of} ` : ''}${formatValueWithLimit(use)}`,
+    )
+    .join(', ');
+}
+
+/**
+ * An observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'.
+ * @param missing shown when the awaited state was not observed, for example 'pending' while the run is in progress
+ */
+export function formatValueWithLimit(
+  { unit, observed, allowed }: ReportCheck['budget'][number],
+  missing = 'not reached',
+): string {
+  if (unit === 'episodes')
+    return `${formatCount(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
+  return `${observed === null ? missing : formatMs(observed)} (limit ${formatMs(allowed)})`;
+}
+
+/** '31.25 s', '6', 'true', '-' */
+export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'unit'>): string {
+  if (value === null) return '-';
+  if (typeof value !== 'number') return String(value);
+  if (unit === 's') return formatNs(value * 1e9);
+  const text = formatDecimal(value, Math.abs(value) >= 100 ? 1 : 3);
+  return unit === '' ? text : `${text} ${unit}`;
+}
+
+/** '± 10 ms', or nothing where it is exact or not known */
+export function formatResolution({ resolution, unit }: ReportMeasure): string {
+  if (resolution === null || resolution === 0) return '';
+  return unit === 's'
+    ? `± ${formatNs(resolution * 1e9)}`
+    : `± ${formatDecimal(resolution, 3)} ${unit}`;
+}
+
+/** 'host kernel, real time', 'embedded kernel, warp clock' */
+export function formatKernelAndClock({ kernel, clock }: ReportRun): string {
+  return `${kernel} kernel, ${clock === 'real' ? 'real time' : 'warp clock'}`;
+}
+
+/** '10 min of lab time in 9.1 s (66x)' */
+export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
+  const lab = `${formatMs(durationMs)} of lab time`;
+  if (wallMs === null || wallMs <= 0) return lab;
+  const ratio = durationMs / wallMs;
+  const pace = ratio >= 2 ? ` (${formatDecimal(ratio, ratio >= 10 ? 0 : 1)}x)` : '';
+  return `${lab} in ${formatMs(wallMs)}${pace}`;
+}
+
+/** A command that a shell reads back as the same words. */
+export function formatShellCommand(command: readonly string[]): string {
+  return command
+    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
+    .join(' ');
+}
+
+export const OUTCOME_LABELS: Readonly<
+  Record<'pass' | 'fail' | 'inconclusive' | 'not-clean' | 'known', string>
+> = {
+  pass: 'Pass',
+  fail: 'Fail',
+  inconclusive: 'Inconclusive',
+  'not-clean': 'Cleanup failed',
+  known: 'Expected failure',
+};

@@ -1,0 +1,232 @@
+import { formatLinkDirection } from '../../check/format-verification.ts';
+import type { SignalHistories } from '../../check/signal-history.ts';
+import { formatCount } from '../../check/format.ts';
+import type { Topology } from '../../lab/topology.ts';
+import { formatRequestFailure } from '../../probe/requests/failure.ts';
+import type { RunPhase, RunEndReason, RunEvent } from '../../events/events.ts';
+import type { StepBoundaryEvent } from '../../events/step-events.ts';
+import type { ReportSource } from '../build-report.ts';
+import { formatFrameOutcome, formatFrame } from '../frame-transits.ts';
+import type { Report } from '../report.ts';
+import { formatHistoryValue } from '../signal-summary.ts';
+import type { PageLane, PageLine } from './page-data.ts';
+import { findLastingChanges } from './probe-noise.ts';
+
+const MAX_LINES = 20_000;
+/** this close to a fault's edge or a violation, ms, every line is worth more than far from them */
+const NEAR_MS = 3000;
+/** of a check that is violated all the time */
+const MAX_VIOLATIONS = 300;
+
+/** what counts frames, before what acts on them: every fault has it */
+const COUNTERS = /counter name "[^"]*"; /gu;
+
+const PHASE_MESSAGES: Readonly<Record<RunPhase, string>> = {
+  'set-up': 'lab is starting',
+  ready: 'lab is ready',
+  timeline: 'timeline started',
+  recovery: 'recovery started',
+  settled: 'final checks started',
+  'tear-down': 'cleanup started',
+};
+
+const END_MESSAGES: Readonly<Record<RunEndReason, string>> = {
+  completed: 'run completed',
+  'never-ready': 'run ended: the lab never became ready',
+  interrupted: 'run ended: interrupted',
+  'lab-failed': 'run ended: the lab failed',
+  stalled: 'run ended: stalled',
+  bug: 'run ended: internal error',
+};
+
+interface EventListSource {
+  readonly source: ReportSource;
+  readonly histories: SignalHistories;
+  readonly report: Report;
+  readonly lanes: readonly PageLane[];
+}
+
+/** What happened, line by line: changes of the signals that are shown, faults, phases, and control frames. */
+export function buildEventList({ source, histories, report, lanes }: EventListSource): {
+  readonly lines: readonly PageLine[];
+  readonly leftOut: number;
+} {
+  const shown = new Set(lanes.map(({ name }) => name));
+  const { plan } = source.run;
+  const { topology } = plan;
+  const context: EventLineContext = {
+    ...{ shown, histories, topology },
+    lasting: findLastingChanges(histories, plan),
+    descriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
+    stepBounds: new Set(
+      source.events.flatMap((event) =>
+        event.type === 'edge' && (event.edge === 'start' || event.edge === 'end')
+          ? boundaryKey(event)
+          : [],
+      ),
+    ),
+  };
+  const lines: PageLine[] = [];
+  for (const event of source.events) {
+    const line = toEventLine(event, context);
+    if (line !== undefined) lines.push(line);
+  }
+  for (const frame of source.frames) {
+    const outcome = formatFrameOutcome(frame);
+    const end = outcome === '' ? '' : `, ${outcome}`;
+    const t = Math.round(frame.t / 1e3) / 1e3;
+    lines.push({ t, kind: 'frame', text: `${formatFrame(frame, topology)}${end}` });
+  }
+  for (const line of source.daemonLines?.(report) ?? []) lines.push(line);
+  lines.sort((a, b) => a.t - b.t);
+  return limitLines(lines, report);
+}
+
+interface EventLineContext {
+  readonly shown: ReadonlySet<string>;
+  readonly histories: SignalHistories;
+  readonly topology: Topology;
+  /** See `lastingChanges`. */
+  readonly lasting: ReadonlyMap<string, ReadonlySet<number>>;
+  /** The description of each step, by id. */
+  readonly descriptions: ReadonlyMap<string, string>;
+  /** The `boundKey` of the start and the end of each step. */
+  readonly stepBounds: ReadonlySet<string>;
+}
+
+function boundaryKey({ step, scheduled }: StepBoundaryEvent): string {
+  return `${step} ${String(scheduled)}`;
+}
+
+function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<PageLine, 't'> {
+  const { step, edge, row } = event;
+  const description = context.descriptions.get(step) ?? '';
+  const text = {
+    start: `step "${step}" started${description === '' ? '' : `: ${description}`}`,
+    end: `step "${step}" ended`,
+    on: `step "${step}": fault active`,
+    off: `step "${step}": fault cleared`,
+    row: `step "${step}": trace row ${String(row)} applied`,
+  }[edge];
+  // A fault that starts or ends together with its step needs no second line.
+  const isImplied = (edge === 'on' || edge === 'off') && context.stepBounds.has(boundaryKey(event));
+  return { kind: isImplied || edge === 'row' ? 'detail' : 'fault', text };
+}
+
+function toEventLine(event: RunEvent, context: EventLineContext): PageLine | undefined {
+  const { shown, histories, topology } = context;
+  const t = Math.round(event.t / 1e3) / 1e3;
+  switch (event.type) {
+    case 'signal': {
+      if (!shown.has(event.signal)) return undefined;
+      const at = Math.round((event.since ?? event.t) / 1e3) / 1e3;
+      const value = formatHistoryValue(event.value, histories.get(event.signal));
+      const isNoise = context.lasting.get(event.signal)?.has(event.since ?? event.t) === false;
+      return { t: at, kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
+    }
+    case 'edge':
+      return { t, ...toStepLine(event, context) };
+    case 'triggered':
+      return {
+        t,
+        kind: 'fault',
+        text: `step "${event.step}": ${event.edge} triggered by ${event.text}`,
+      };
+    case 'target':
+      return {
+        t,
+        kind: 'fault',
+        text: `step "${event.step}" selected ${event.names.join(', ')} (${event.by})`,
+      };
+    case 'guard':
+      return { t, kind: 'fault', text: `guard "${event.guard}" tripped: ${event.text}` };
+    case 'act': {
+      const status = event.problem ?? `exit code ${String(event.rc)}`;
+      return {
+        t,
+        kind: 'run',
+        text: `step "${event.step}" ran a command on ${event.node}: ${event.argv.join(' ')} (${status})`,
+      };
+    }
+    case 'request-failed':
+      // Without details, the change of the signal `problem` says the same.
+      if (event.detail === undefined && event.output === undefined) return undefined;
+      return { t, kind: 'signal', text: `${event.probe}: request ${formatRequestFailure(event)}` };
+    case 'skipped':
+      return { t, kind: 'fault', text: `step "${event.step}" was skipped: ${event.reason}` };
+    case 'in-force': {
+      const direction = formatLinkDirection(event.link, event.direction, topology);
+      const readBack = event.readBack.replaceAll(COUNTERS, '');
+      return {
+        t,
+        kind: 'detail',
+        text: `step "${event.step}": kernel configuration on ${direction}: ${readBack}`,
+      };
+    }
+    case 'phase':
+      return { t, kind: 'run', text: PHASE_MESSAGES[event.phase] };
+    case 'service-exited': {
+      const status = event.signal ?? `exit code ${String(event.code)}`;
+      return { t, kind: 'run', text: `${event.service} on ${event.node} exited (${status})` };
+    }
+    case 'not-back':
+      return { t, kind: 'run', text: event.what.join('; ') };
+    case 'gap':
+      return {
+        t,
+        kind: 'run',
+        text: `lost ${formatCount(event.lost, 'record')} from ${event.source}`,
+      };
+    case 'recovered':
+      return { t, kind: 'run', text: 'lab recovered' };
+    case 'not-recovered':
+      return { t, kind: 'run', text: 'lab did not recover in time' };
+    case 'run-ended':
+      return { t, kind: 'run', text: END_MESSAGES[event.reason] };
+    default:
+      return undefined;
+  }
+}
+
+/** Where there are too many, those that are nearest to what went wrong, and to what was done. */
+function limitLines(
+  lines: readonly PageLine[],
+  report: Report,
+): { readonly lines: readonly PageLine[]; readonly leftOut: number } {
+  if (lines.length <= MAX_LINES) return { lines, leftOut: 0 };
+  const toNearest = createDistanceLookup(keyTimesMs(report));
+  const ranks = Float64Array.from(lines, (line) => {
+    const distanceMs = toNearest(line.t);
+    if (line.kind === 'fault' || line.kind === 'run') return distanceMs;
+    const isBulk = line.kind === 'frame' || line.kind === 'probe';
+    return distanceMs + (distanceMs <= NEAR_MS ? 1 : isBulk ? 3 : 2) * RANK_OFFSET_MS;
+  });
+  const limit = Float64Array.from(ranks).sort()[MAX_LINES] ?? Infinity;
+  const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);
+  return { lines: chosen, leftOut: lines.length - chosen.length };
+}
+
+/** longer than any run, ms: what is of another rank is further away than anything of this one */
+const RANK_OFFSET_MS = 1e12;
+
+/** When faults began and ended, and when violations did, in order, ms. */
+function keyTimesMs({ faults, checks }: Report): Float64Array {
+  const boundaries = faults.flatMap(({ startMs, endMs }) => [startMs, endMs]);
+  const violations = checks
+    .filter(({ outcome }) => outcome !== 'pass')
+    .flatMap((check) => check.violations.slice(0, MAX_VIOLATIONS))
+    .flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
+  return Float64Array.from([...boundaries, ...violations].filter((ms) => ms !== null)).sort();
+}
+
+/** How far a moment is from the nearest of these; for moments that are asked for in order. */
+function createDistanceLookup(times: Float64Array): (ms: number) => number {
+  let next = 0;
+  return (ms) => {
+    while (next < times.length && (times[next] ?? 0) < ms) next += 1;
+    return Math.min(
+      (times[next] ?? RANK_OFFSET_MS) - ms,
+      ms - (times[next - 1] ?? -RANK_OFFSET_MS),
+    );
+  };
+}

@@ -1,0 +1,70 @@
+import { findBlamedSignals } from '../../check/blame.ts';
+import type { RunTimes } from '../../check/run-times.ts';
+import type { ReportSource } from '../build-report.ts';
+import type { Report, ReportSpan } from '../report.ts';
+import { limitViolations } from './limit-violations.ts';
+import { buildLanes } from './lanes.ts';
+import { buildLedgerLanes } from './ledger-lanes.ts';
+import { buildEventList } from './build-event-list.ts';
+import { buildMatrices } from './matrices.ts';
+import { buildPageNetwork } from './network/build-network.ts';
+import type { PageData, PageStep } from './page-data.ts';
+import { buildPlots } from './plots.ts';
+import { buildFrameTracks } from './tracks.ts';
+
+/** Everything that the page shows, as a function of the run. */
+export function buildPageData(source: ReportSource, report: Report): PageData {
+  const { run, events, result } = source;
+  const { histories, times } = source.context;
+  // a lab that never became ready has nothing but its set-up to show, which lies before 0
+  const span = { fromNs: times.ready ? 0 : Math.min(0, events[0]?.t ?? 0), toNs: result.endNs };
+  const activeSpans = [...times.steps.values()].flatMap(({ active }) => active);
+  const lanes = buildLanes({ histories, plan: run.plan, report, span });
+  const { lines, leftOut } = buildEventList({ source, histories, report, lanes });
+  const fromMs = span.fromNs / 1e6;
+  const spanMs = { fromMs, toMs: Math.max(fromMs + 1, span.toNs / 1e6) };
+  const limited = report.checks.map((check) => limitViolations(check, spanMs));
+  const matrices = buildMatrices(run.plan, histories, span);
+  return {
+    report: { ...report, checks: limited.map(({ check }) => check) },
+    span: spanMs,
+    further: limited.map(({ further }) => further),
+    ...(source.isInProgress === true && { isGoingOn: true }),
+    blamed: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
+    recoveryFromMs: times.recoveryFromNs === null ? null : times.recoveryFromNs / 1e6,
+    steps: run.plan.steps.flatMap((step) => toPageStep(step.id, source, times, report)),
+    tracks: buildFrameTracks(source.frames, run.plan, span.fromNs),
+    lanes: [...lanes, ...buildLedgerLanes(source.ledgers, span)],
+    plots: buildPlots({ events, histories, plan: run.plan, span, activeSpans }),
+    ...(matrices.length > 0 && { matrices }),
+    log: lines,
+    logLeftOut: leftOut,
+    network: buildPageNetwork({ plan: run.plan, events, histories, times, span, lanes }),
+  };
+}
+
+function toPageStep(
+  id: string,
+  { run, result }: ReportSource,
+  times: RunTimes,
+  report: Report,
+): PageStep[] {
+  const executed = times.steps.get(id);
+  const planned = run.plan.steps.find((step) => step.id === id);
+  if (executed === undefined || planned === undefined) return [];
+  const faults = report.faults.filter((fault) => fault.step === id);
+  return [
+    {
+      id,
+      describe: planned.describe,
+      kinds: [...new Set(faults.map((fault) => fault.kind))],
+      target: [...new Set(faults.map((fault) => fault.target))].join(', '),
+      span: toSpanMs(executed.startNs, executed.endNs ?? result.endNs),
+      active: executed.active.map(({ fromNs, toNs }) => toSpanMs(fromNs, toNs)),
+    },
+  ];
+}
+
+function toSpanMs(fromNs: number, toNs: number): ReportSpan {
+  return { fromMs: fromNs / 1e6, toMs: toNs / 1e6 };
+}

@@ -1,0 +1,118 @@
+import { adjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
+import { layoutConnectedGraph } from './force-layout.ts';
+
+/** The page is so wide; a picture that is higher than a screen shows no whole. */
+const FRAME = { width: 1180, height: 760, margin: 24 };
+
+/** Between parts that no link connects, in lengths of a link. */
+const GAP = 1;
+
+/** Places of a large lab's nodes, by work that grows little faster than the lab. */
+export function layoutLargeGraph(graph: Graph): GraphLayout {
+  const parts = findComponents(graph).map((part) => ({
+    part,
+    box: rotateToHorizontal(layoutConnectedGraph(part.graph)),
+  }));
+  const area = parts.reduce((sum, { box }) => sum + (box.width + GAP) * (box.height + GAP), 0);
+  const widest = parts.reduce((max, { box }) => Math.max(max, box.width), 0);
+  const rowWidth = Math.max(widest, Math.sqrt((area * FRAME.width) / FRAME.height));
+  const places = Array.from({ length: graph.size }, (): NodePosition => ({ x: 0, y: 0 }));
+  // in rows, the highest first
+  let [left, top, rowHeight, width] = [0, 0, 0, 0];
+  for (const { part, box } of parts.sort((a, b) => b.box.height - a.box.height)) {
+    if (left > 0 && left + box.width > rowWidth)
+      [left, top, rowHeight] = [0, top + rowHeight + GAP, 0];
+    for (const [i, node] of part.nodes.entries()) {
+      const { x = 0, y = 0 } = box.places[i] ?? {};
+      places[node] = { x: left + x, y: top + y };
+    }
+    width = Math.max(width, left + box.width);
+    rowHeight = Math.max(rowHeight, box.height);
+    left += box.width + GAP;
+  }
+  return scaleToFrame({ width, height: top + rowHeight, places });
+}
+
+interface GraphComponent {
+  /** numbers in the whole graph */
+  readonly nodes: readonly number[];
+  readonly graph: Graph;
+}
+
+/** What links connect, each by itself. */
+function findComponents(graph: Graph): readonly GraphComponent[] {
+  const neighbors = adjacencyLists(graph);
+  const at = new Map<number, { readonly part: number; readonly number: number }>();
+  const parts: { nodes: number[]; edges: (readonly [number, number])[] }[] = [];
+  for (const first of neighbors.keys()) {
+    if (at.has(first)) continue;
+    const nodes = [first];
+    at.set(first, { part: parts.length, number: 0 });
+    for (const node of nodes) {
+      for (const next of neighbors[node] ?? []) {
+        if (at.has(next)) continue;
+        at.set(next, { part: parts.length, number: nodes.length });
+        nodes.push(next);
+      }
+    }
+    parts.push({ nodes, edges: [] });
+  }
+  for (const [a, b] of graph.edges) {
+    const [from, to] = [at.get(a), at.get(b)];
+    if (from !== undefined && to !== undefined)
+      parts[from.part]?.edges.push([from.number, to.number]);
+  }
+  return parts.map(({ nodes, edges }) => ({ nodes, graph: { size: nodes.length, edges } }));
+}
+
+/** Turned so that it is widest from left to right, with its corner at 0. */
+function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
+  const mean = { x: 0, y: 0 };
+  for (const { x, y } of places) {
+    mean.x += x / places.length;
+    mean.y += y / places.length;
+  }
+  let [xx, yy, xy] = [0, 0, 0];
+  for (const position of places) {
+    const [x, y] = [position.x - mean.x, position.y - mean.y];
+    xx += x * x;
+    yy += y * y;
+    xy += x * y;
+  }
+  const angle = -Math.atan2(2 * xy, xx - yy) / 2;
+  const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
+  const rotated = places.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
+  const min = { x: Infinity, y: Infinity };
+  const max = { x: -Infinity, y: -Infinity };
+  for (const { x, y } of rotated) {
+    [min.x, min.y] = [Math.min(min.x, x), Math.min(min.y, y)];
+    [max.x, max.y] = [Math.max(max.x, x), Math.max(max.y, y)];
+  }
+  return {
+    width: max.x - min.x,
+    height: max.y - min.y,
+    places: rotated.map(({ x, y }) => ({ x: x - min.x, y: y - min.y })),
+  };
+}
+
+/** Into the frame, as large as it fits. */
+function scaleToFrame({ width, height, places }: GraphLayout): GraphLayout {
+  const available = {
+    width: FRAME.width - 2 * FRAME.margin,
+    height: FRAME.height - 2 * FRAME.margin,
+  };
+  const scale = Math.min(
+    available.width / Math.max(width, 1),
+    available.height / Math.max(height, 1),
+  );
+  const offsetX = (FRAME.width - width * scale) / 2;
+  const roundToTenths = (value: number): number => Math.round(value * 10) / 10;
+  return {
+    width: FRAME.width,
+    height: Math.ceil(height * scale) + 2 * FRAME.margin,
+    places: places.map(({ x, y }) => ({
+      x: roundToTenths(offsetX + x * scale),
+      y: roundToTenths(FRAME.margin + y * scale),
+    })),
+  };
+}

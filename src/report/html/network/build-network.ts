@@ -1,0 +1,81 @@
+import type { RunTimes } from '../../../check/run-times.ts';
+import type { SignalHistories } from '../../../check/signal-history.ts';
+import type { Span } from '../../../check/value-intervals.ts';
+import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
+import type { Plan } from '../../../plan/plan.ts';
+import type { RunEvent } from '../../../events/events.ts';
+import { layoutLab } from '../layout/layout-lab.ts';
+import type { PageLane } from '../page-data.ts';
+import type { PageNetwork } from './network-data.ts';
+import { buildFaultOverlays } from './fault-overlays.ts';
+import { buildLifecycleOverlays } from './lifecycle-overlays.ts';
+import { collectOverlayDefinitions, buildSignalOverlays } from './signal-overlays.ts';
+
+interface NetworkSource {
+  readonly plan: Plan;
+  readonly events: readonly RunEvent[];
+  readonly histories: SignalHistories;
+  readonly times: RunTimes;
+  readonly span: Span;
+  /** those of the page, whose steps need not be there twice */
+  readonly lanes: readonly PageLane[];
+}
+
+/** The picture of the lab, with all that can be said of its parts at any moment of the run. */
+export function buildPageNetwork(source: NetworkSource): PageNetwork {
+  const { plan, events, times, span } = source;
+  const { topology } = plan;
+  const indexByKey = new Map<string, number>();
+  const states: Readonly<Record<string, DiagramSignalState>>[] = [];
+  const internStates = (as: Readonly<Record<string, DiagramSignalState>>): number => {
+    const key = JSON.stringify(as);
+    const index = indexByKey.get(key);
+    if (index !== undefined) return index;
+    indexByKey.set(key, states.length);
+    return states.push(as) - 1;
+  };
+  const definitions = collectOverlayDefinitions(plan);
+  const faults = buildFaultOverlays(plan, events, times, internStates);
+  const hasNodeFault = (node: string, atNs: number): boolean =>
+    faults.some(
+      ({ at, by }) =>
+        at.type === 'node' &&
+        at.node === node &&
+        times.steps.get(by)?.active.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs),
+    );
+  const shown = [
+    ...faults,
+    ...buildLifecycleOverlays(events, span, hasNodeFault, internStates),
+    ...buildSignalOverlays(definitions, source, internStates),
+  ];
+  // what can hold at once: leader, and has the address
+  const longest = new Map<string, number>();
+  for (const { at, as } of shown) {
+    if (at.type !== 'node') continue;
+    const labelLengths = Object.values(states[as] ?? {}).map(({ say }) => say.length + 2);
+    longest.set(at.node, (longest.get(at.node) ?? -2) + Math.max(0, ...labelLengths));
+  }
+  const { places, boxes, bends, ...frame } = layoutLab(topology, {
+    users: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
+    textBelow: (node) => longest.get(node) ?? 0,
+  });
+  return {
+    ...frame,
+    nodes: topology.nodes.map((node, i) => ({
+      name: node.name,
+      image: node.mappedImage === '' ? node.image : node.mappedImage,
+      x: places[i]?.x ?? 0,
+      y: places[i]?.y ?? 0,
+      width: boxes[i]?.width ?? 0,
+    })),
+    links: topology.links.map(({ id, a, b }, i) => ({
+      id,
+      a: { node: a.node, interface: a.interface },
+      b: { node: b.node, interface: b.interface },
+      ...(bends[i] !== 0 && { bend: bends[i] ?? 0 }),
+    })),
+    shown,
+    states,
+    ...(topology.drawing?.problem !== undefined && { problem: topology.drawing.problem }),
+  };
+}

@@ -1,0 +1,50 @@
+import type { Span } from '../../../check/value-intervals.ts';
+import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
+import type { RunEvent } from '../../../events/events.ts';
+import type { PageOverlay } from './network-data.ts';
+
+const FENCED = 'fenced';
+
+/**
+ * Nodes that are off, and daemons that have ended, until they are there again. A node that was turned off while no fault
+ * did it was fenced by another one.
+ *
+ * @param isTaken whether a fault that acts on a node is in force there
+ */
+export function buildLifecycleOverlays(
+  events: readonly RunEvent[],
+  span: Span,
+  hasNodeFault: (node: string, atNs: number) => boolean,
+  internStates: (as: Readonly<Record<string, DiagramSignalState>>) => number,
+): readonly PageOverlay[] {
+  const histories = new Map<
+    string,
+    { readonly node: string; readonly steps: (number | string | null)[] }
+  >();
+  const set = (node: string, service: string, t: number, value: string | null): void => {
+    const key = JSON.stringify([node, service]);
+    const history = histories.get(key) ?? { node, steps: [] };
+    if (history.steps.length === 0 && value === null) return;
+    histories.set(key, history);
+    history.steps.push(Math.max(t, span.fromNs) / 1e6, value);
+  };
+  for (const event of events) {
+    // what ends with the lab says nothing
+    if (event.t > span.toNs) break;
+    if (event.type === 'node-down') {
+      const reason =
+        event.end !== undefined ? 'exited' : hasNodeFault(event.node, event.t) ? 'off' : FENCED;
+      set(event.node, '', event.t, reason);
+    } else if (event.type === 'node-up') set(event.node, '', event.t, null);
+    else if (event.type === 'service-exited') {
+      set(event.node, event.service, event.t, `${event.service} exited`);
+    } else if (event.type === 'service-started') set(event.node, event.service, event.t, null);
+  }
+  return [...histories.values()].map(({ node, steps }) => {
+    const labels = [...new Set(steps.filter((value) => typeof value === 'string'))];
+    const as = Object.fromEntries(
+      labels.map((say): [string, DiagramSignalState] => [say, { say, look: 'bad' }]),
+    );
+    return { at: { type: 'node', node }, by: '', as: internStates(as), steps };
+  });
+}

@@ -1,0 +1,268 @@
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { formatCount } from '../../../check/format.ts';
+import { formatMs } from '../../format-values.ts';
+import type { PageLine } from '../page-data.ts';
+import { isShownByDefault, findLineIndex, filterEventLines } from './event-filter.ts';
+import { formatAxisTime } from './scale.ts';
+import {
+  cursorMs,
+  data,
+  visibleSpan,
+  hoverMs,
+  isEventPanelOpen,
+  pickTime,
+  pickedItem,
+} from './state.ts';
+import { withNonBreakingUnits } from './labels.ts';
+
+/** rows on the page at a time, on each side of the moment that is looked at */
+const MAX_ROWS = 80;
+
+const KINDS: readonly (readonly [PageLine['kind'], string])[] = [
+  ['fault', 'steps'],
+  ['signal', 'signals'],
+  ['run', 'run'],
+  ['daemon', 'daemon logs'],
+  ['frame', 'control packets'],
+  ['probe', 'probe details'],
+  ['detail', 'fault details'],
+];
+
+const KIND_LABELS: Readonly<Record<PageLine['kind'], string>> = {
+  fault: 'step',
+  signal: 'signal',
+  run: 'run',
+  daemon: 'daemon',
+  frame: 'packet',
+  probe: 'probe',
+  detail: 'fault',
+};
+
+/** What happened around the moment that is looked at; where none is, in the part of the run that the timeline shows. */
+export function EventList() {
+  const at = cursorMs.value;
+  const [search, setSearch] = useState('');
+  const [node, setNode] = useState('');
+  const [chosen, setChosen] = useState<Partial<Record<PageLine['kind'], boolean>>>({});
+  const view = { hasCursor: at !== null, isFiltered: search !== '' || node !== '' };
+  const isHidden = (kind: PageLine['kind']): boolean =>
+    !(chosen[kind] ?? isShownByDefault(kind, view));
+  const { log } = data;
+  const kinds = KINDS.filter(([kind]) => log.some((line) => line.kind === kind));
+  const shownKinds = kinds.map(([kind]) => kind).filter((kind) => !isHidden(kind));
+  const found = useMemo(
+    () => filterEventLines(log, { kinds: new Set(shownKinds), node, search }),
+    [log, shownKinds.join(), node, search],
+  );
+  const isOpen = isEventPanelOpen.value && at !== null;
+  return (
+    <section aria-labelledby="log" class={isOpen ? 'events open' : 'events'}>
+      <div class="events-head">
+        <h2 id="log">Events{at !== null && <span> around {formatTime(at)}</span>}</h2>
+        {isOpen && (
+          <button
+            type="button"
+            class="close"
+            aria-label="Close the event panel"
+            title="Close (Esc)"
+            onClick={() => {
+              isEventPanelOpen.value = false;
+            }}
+          >
+            ×
+          </button>
+        )}
+      </div>
+      <div class="log-tools">
+        {kinds.map(([kind, name]) => (
+          <label class="tick" key={kind}>
+            <input
+              type="checkbox"
+              checked={!isHidden(kind)}
+              onChange={({ currentTarget }) => {
+                setChosen({ ...chosen, [kind]: currentTarget.checked });
+              }}
+            />{' '}
+            {name}
+          </label>
+        ))}
+        <NodeFilter node={node} choose={setNode} />
+        <label>
+          Search{' '}
+          <input
+            type="search"
+            value={search}
+            onInput={(event) => {
+              setSearch(event.currentTarget.value);
+            }}
+          />
+        </label>
+      </div>
+      {at === null ? <EventsInView lines={found} /> : <EventsAroundCursor lines={found} at={at} />}
+      {data.logLeftOut > 0 && (
+        <p class="note">
+          This report omits {formatCount(data.logLeftOut, 'event')} far from any fault or violation.
+          The run directory has the complete logs.
+        </p>
+      )}
+    </section>
+  );
+}
+
+function NodeFilter({
+  node,
+  choose,
+}: {
+  readonly node: string;
+  readonly choose: (to: string) => void;
+}) {
+  const { nodes } = data.network;
+  if (nodes.length < 2) return null;
+  return (
+    <label>
+      Node{' '}
+      <select
+        value={node}
+        onChange={(event) => {
+          choose(event.currentTarget.value);
+        }}
+      >
+        <option value="">all</option>
+        {nodes.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+/** The lines of the part that the timeline shows. */
+function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
+  const { fromMs, toMs } = visibleSpan.value;
+  const first = findLineIndex(lines, fromMs);
+  const found = findLineIndex(lines, toMs + 1e-3) - first;
+  const shown = lines.slice(first, first + Math.min(found, 2 * MAX_ROWS));
+  return (
+    <>
+      <EventRows before={shown} after={[]} />
+      <p class="note" role="status">
+        {found === 0 && 'No events match the filters in this time range.'}
+        {found > shown.length &&
+          `Showing the first ${String(shown.length)} of ${String(found)} events. Zoom in or click the timeline to see others.`}
+      </p>
+    </>
+  );
+}
+
+interface EventsAroundCursorProps {
+  readonly lines: readonly PageLine[];
+  readonly at: number;
+}
+
+function EventsAroundCursor({ lines, at }: EventsAroundCursorProps) {
+  const next = findLineIndex(lines, at);
+  const before = lines.slice(Math.max(0, next - MAX_ROWS), next);
+  const after = lines.slice(next, next + MAX_ROWS);
+  return <EventRows before={before} after={after} at={at} />;
+}
+
+interface EventRowsProps {
+  readonly before: readonly PageLine[];
+  readonly after: readonly PageLine[];
+  readonly at?: number;
+}
+
+function EventRows({ before, after, at }: EventRowsProps) {
+  const cursorRow = useRef<HTMLTableRowElement>(null);
+  const item = pickedItem.value;
+  useLayoutEffect(() => {
+    const row = cursorRow.current;
+    const list = row?.closest('.scroll');
+    if (row == null || list == null) return;
+    list.scrollTop = row.offsetTop - list.clientHeight / 3;
+  }, [at, before.length]);
+  return (
+    <div class="scroll log" tabIndex={0} role="group" aria-label="Event list">
+      <table>
+        <thead class="hidden">
+          <tr>
+            <th scope="col">Lab time</th>
+            <th scope="col">Type</th>
+            <th scope="col">Event</th>
+          </tr>
+        </thead>
+        <tbody>
+          {before.map((line, i) => (
+            <EventRow key={`${String(line.t)} ${String(i - before.length)}`} line={line} />
+          ))}
+          {at !== undefined && (
+            <tr class="here" ref={cursorRow}>
+              <td class="num">{formatTime(at)}</td>
+              <td colSpan={2}>
+                {item === null ? 'cursor' : withNonBreakingUnits(item.text)}
+                {item !== null && item.toMs > at && <GoToEndButton ms={item.toMs} />}
+              </td>
+            </tr>
+          )}
+          {after.map((line, i) => (
+            <EventRow key={`${String(line.t)} ${String(i)}`} line={line} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+/** To the other end of what was picked. */
+function GoToEndButton({ ms }: { readonly ms: number }) {
+  return (
+    <button
+      type="button"
+      class="link"
+      onClick={() => {
+        pickTime(ms);
+      }}
+    >
+      Go to the end ({formatTime(ms)})
+    </button>
+  );
+}
+
+function EventRow({ line }: { readonly line: PageLine }) {
+  const at = cursorMs.value;
+  return (
+    <tr
+      class={line.kind}
+      onPointerEnter={() => {
+        hoverMs.value = line.t;
+      }}
+      onPointerLeave={() => {
+        hoverMs.value = null;
+      }}
+    >
+      <td class="num">
+        <button
+          type="button"
+          class="link"
+          title={at === null ? '' : formatCursorDistance(line.t - at)}
+          onClick={() => {
+            pickTime(line.t);
+          }}
+        >
+          {formatTime(line.t)}
+        </button>
+      </td>
+      <td class="kind">{KIND_LABELS[line.kind]}</td>
+      <td>{line.text}</td>
+    </tr>
+  );
+}
+
+function formatCursorDistance(ms: number): string {
+  if (ms === 0) return 'at the cursor';
+  return `${formatMs(Math.abs(ms))} ${ms < 0 ? 'before' : 'after'} the cursor`;
+}
+
+function formatTime(ms: number): string {
+  return formatAxisTime(ms, { fromMs: 0, toMs: 1000 });
+}

@@ -1,0 +1,181 @@
+import type { ComponentChildren } from 'preact';
+import { formatCount } from '../../../check/format.ts';
+import { formatKernelAndClock, formatRunSpeed } from '../../format-values.ts';
+import { allLedgerSentences } from '../../format-ledger.ts';
+import { DASHBOARD_META, dashboardHref } from '../dashboard-link.ts';
+import { formatResultLabel } from '../result-label.ts';
+import { data } from './state.ts';
+import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
+
+/** The verdict in a sentence, and the four axes that it is made of. */
+export function ReportHeader() {
+  const { report } = data;
+  const { run, verdict } = report;
+  return (
+    <header class={`hero ${verdict.outcome}`}>
+      <div class="hero-in">
+        <ReportBreadcrumb />
+        <div class="title">
+          <h1>{run.scenario}</h1>
+          <span class={`pill ${verdict.outcome}`}>{formatResultLabel(data)}</span>
+        </div>
+        {run.about !== '' && <p class="about">{run.about}</p>}
+        <ResultSummary />
+        {verdict.details.length > 0 && (
+          <pre class="details" tabIndex={0}>
+            {verdict.details.join('\n')}
+          </pre>
+        )}
+        {data.isGoingOn !== true && <ResultTiles />}
+        <RunProblemList />
+        <p class="ran">
+          {withNonBreakingUnits(formatRunSpeed(run))} · {formatKernelAndClock(run)} · seed{' '}
+          {run.seed}
+          {run.variant.length > 0 && ` · ${run.variant.join(', ')}`}
+          {run.noFaults && ' · control run, no faults'}
+        </p>
+      </div>
+    </header>
+  );
+}
+
+/** A breadcrumb if the run has a dashboard, and plain text otherwise. */
+function ReportBreadcrumb() {
+  const recorded = document
+    .querySelector(`meta[name="${DASHBOARD_META}"]`)
+    ?.getAttribute('content');
+  const href = dashboardHref(recorded ?? '', location);
+  return (
+    <p class="brand">
+      <span class="mark" aria-hidden="true" />{' '}
+      {href === undefined ? (
+        'chaos run '
+      ) : (
+        <>
+          <a href={href}>Dashboard</a> <span class="sep">/</span>{' '}
+        </>
+      )}
+      {data.report.run.id}
+    </p>
+  );
+}
+
+function ResultTiles() {
+  const { verdict, dose, host, clean } = data.report;
+  return (
+    <dl class="axes">
+      <ResultTile name="Checks" outcome={verdict.checks}>
+        {formatCheckCounts()}
+      </ResultTile>
+      <ResultTile name="Fault verification" outcome={dose.outcome}>
+        {VERIFICATION_LABELS[dose.outcome]}
+      </ResultTile>
+      <ResultTile name="Host" outcome={host.outcome}>
+        {HOST_LABELS[host.outcome]}
+      </ResultTile>
+      <ResultTile name="Cleanup" outcome={clean.outcome}>
+        {CLEANUP_LABELS[clean.outcome]}
+      </ResultTile>
+    </dl>
+  );
+}
+
+/** The answer to the scenario's question, what clients of a store lost, and what was made of the checks: each once. */
+function ResultSummary() {
+  const { verdict } = data.report;
+  const { answer, judgement } = verdict;
+  const ledgerSentences = allLedgerSentences(data.report).filter(
+    (text) => answer?.includes(stripPeriod(text)) !== true,
+  );
+  const [first, ...more] = [
+    ...(answer === undefined ? [] : [`${stripPeriod(answer)}.`]),
+    ...(ledgerSentences.length === 0 ? [] : [ledgerSentences.join(' ')]),
+    toSentence(judgement),
+  ];
+  return (
+    <>
+      <p class={more.length === 0 ? 'answer alone' : 'answer'}>{withNonBreakingUnits(first)}</p>
+      {more.map((text) => (
+        <p class="judgement" key={text}>
+          {withNonBreakingUnits(text)}
+        </p>
+      ))}
+    </>
+  );
+}
+
+const HOST_LABELS = {
+  valid: 'fast enough',
+  spoiled: 'too slow',
+  unknown: 'not monitored',
+} as const;
+const CLEANUP_LABELS = { clean: 'OK', 'not-clean': 'failed', unknown: 'not verified' } as const;
+
+const TONES: Readonly<Record<string, 'good' | 'bad' | 'unsure' | 'quiet'>> = {
+  pass: 'good',
+  delivered: 'good',
+  valid: 'good',
+  clean: 'good',
+  fail: 'bad',
+  'not-clean': 'bad',
+  inconclusive: 'unsure',
+  'not-delivered': 'unsure',
+  spoiled: 'unsure',
+};
+
+interface ResultTileProps {
+  readonly name: string;
+  readonly outcome: string;
+  readonly children: ComponentChildren;
+}
+
+function ResultTile({ name, outcome, children }: ResultTileProps) {
+  return (
+    <div class={`axis ${TONES[outcome] ?? 'quiet'}`}>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
+  );
+}
+
+function formatCheckCounts(): string {
+  const { checks } = data.report;
+  if (checks.length === 0) return 'none defined';
+  const count = (outcome: string): number =>
+    checks.filter((check) => check.outcome === outcome).length;
+  return [
+    `${String(count('fail'))} failed`,
+    `${String(count('inconclusive'))} inconclusive`,
+    formatCount(count('known'), 'expected failure'),
+    `${String(count('pass'))} passed`,
+  ]
+    .filter((text) => !text.startsWith('0 '))
+    .join(', ');
+}
+
+function RunProblemList() {
+  const { report } = data;
+  const problems = [...report.dose.problems, ...report.host.problems, ...report.clean.left];
+  if (problems.length === 0) return null;
+  return (
+    <ul class="problems">
+      {problems.map((problem) => (
+        <li key={problem}>{problem}</li>
+      ))}
+    </ul>
+  );
+}
+
+/** Capitalizes the text and adds a period. A name from the lab or the scenario keeps its case. */
+function toSentence(text: string): string {
+  const [word = ''] = text.split(/[ :,]/u, 1);
+  const isName =
+    !/^[a-z]+$/u.test(word) ||
+    data.network.nodes.some(({ name }) => name === word) ||
+    data.steps.some(({ id }) => id === word);
+  return `${isName ? text.charAt(0) : text.charAt(0).toUpperCase()}${stripPeriod(text.slice(1))}.`;
+}
+
+function stripPeriod(sentence: string): string {
+  return sentence.replace(/[.]$/u, '');
+}

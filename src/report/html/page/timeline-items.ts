@@ -1,0 +1,104 @@
+import { formatDecimal } from '../../../check/format.ts';
+import { formatMs } from '../../format-values.ts';
+import type { PageLane, PagePlot, PageStep, PageTrack } from '../page-data.ts';
+import { episodeAt, episodesInSpan, formatLaneValue } from './lane-value.ts';
+import { data, visibleSpan, type TimelineItem } from './state.ts';
+
+/** What a click may miss a thing by, px. */
+const CLICK_TOLERANCE_PX = 5;
+/** In a thing that is longer than this part of the picture the moment that was clicked is meant, not the start of the thing. */
+const LONG_ITEM_FRACTION = 0.15;
+
+/** What lies at a moment in a row of the timeline, and where the cursor goes when that is picked. */
+export function hitTestTimeline(
+  name: string | undefined,
+  ms: number,
+  pxMs: number,
+): { readonly atMs: number; readonly what: TimelineItem | null } {
+  const item = findItem(name, ms, pxMs * CLICK_TOLERANCE_PX);
+  if (item === null) return { atMs: ms, what: item };
+  const span = visibleSpan.peek();
+  const isLong = item.toMs - item.fromMs > (span.toMs - span.fromMs) * LONG_ITEM_FRACTION;
+  return { atMs: isLong ? ms : item.fromMs, what: item };
+}
+
+function findItem(
+  rowKey: string | undefined,
+  ms: number,
+  toleranceMs: number,
+): TimelineItem | null {
+  const [, kind, name] = /^(\w+) (.*)$/su.exec(rowKey ?? '') ?? [];
+  const named = (candidate: { readonly name: string }): boolean => candidate.name === name;
+  const lane = kind === 'lane' ? data.lanes.find(named) : undefined;
+  if (lane !== undefined) return findLaneItem(lane, ms, toleranceMs);
+  const track = kind === 'track' ? data.tracks.find(named) : undefined;
+  if (track !== undefined) return findTrackItem(track, ms, toleranceMs);
+  const plot = kind === 'plot' ? data.plots.find(named) : undefined;
+  if (plot !== undefined) return findPlotItem(plot, ms);
+  const step = kind === 'step' ? data.steps.find(({ id }) => id === name) : undefined;
+  return step === undefined ? null : toStepItem(step);
+}
+
+/** The shortest episode that the pointer is at: a long one is easily met beside it. */
+function findLaneItem(lane: PageLane, ms: number, toleranceMs: number): TimelineItem | null {
+  const near = episodesInSpan(lane, { fromMs: ms - toleranceMs, toMs: ms + toleranceMs });
+  const whole = near.flatMap(({ fromMs }) => episodeAt(lane, fromMs) ?? []);
+  const [shortest] = whole.sort((a, b) => a.toMs - a.fromMs - (b.toMs - b.fromMs));
+  return shortest === undefined ? null : toEpisodeItem(lane, shortest);
+}
+
+/** 'gw.masters = 2 for 391 ms, which "two masters stay within budget" counts' */
+export function toEpisodeItem(
+  lane: PageLane,
+  { fromMs, toMs, value }: NonNullable<ReturnType<typeof episodeAt>>,
+): TimelineItem {
+  const violatedChecks = data.report.checks.filter(
+    ({ violations }, i) =>
+      data.blamed[i]?.includes(lane.name) === true &&
+      violations.some((candidate) => candidate.fromMs < toMs && candidate.toMs > fromMs),
+  );
+  const [check] = violatedChecks;
+  const suffix = check === undefined ? '' : `, a violation of “${check.name}”`;
+  return {
+    fromMs,
+    toMs,
+    text: `${lane.name} = ${formatLaneValue(value)} for ${formatMs(toMs - fromMs)}${suffix}`,
+  };
+}
+
+function findTrackItem(track: PageTrack, ms: number, toleranceMs: number): TimelineItem | null {
+  const marks = [
+    ...track.lostMs.map((at) => ({ at, fate: 'dropped', rank: 0 })),
+    ...track.unknownMs.map((at) => ({ at, fate: 'delivery unknown', rank: 1 })),
+    ...track.passedMs.map((at) => ({ at, fate: 'delivered', rank: 2 })),
+  ].filter(({ at }) => Math.abs(at - ms) <= toleranceMs);
+  const [first] = marks.sort(
+    (a, b) => a.rank - b.rank || Math.abs(a.at - ms) - Math.abs(b.at - ms),
+  );
+  if (first === undefined) return null;
+  return {
+    fromMs: first.at,
+    toMs: first.at,
+    text: `control packet (${track.name}): ${first.fate}`,
+  };
+}
+
+function findPlotItem({ name, unit, series }: PagePlot, ms: number): TimelineItem | null {
+  const points = series.flatMap(({ name: of, fromMs, value, toMs }) => {
+    const i = fromMs.findLastIndex((at) => at <= ms);
+    const known = value[i] ?? null;
+    if (i < 0 || ms > toMs) return [];
+    const text = `${of} ${known === null ? 'unknown' : `${formatDecimal(known, 2)} ${unit}`}`;
+    return [{ fromMs: fromMs[i] ?? ms, toMs: fromMs[i + 1] ?? toMs, text }];
+  });
+  if (points.length === 0) return null;
+  return {
+    fromMs: Math.max(...points.map(({ fromMs }) => fromMs)),
+    toMs: Math.min(...points.map(({ toMs }) => toMs)),
+    text: `${name}: ${points.map(({ text }) => text).join(', ')}`,
+  };
+}
+
+export function toStepItem({ id, describe, span }: PageStep): TimelineItem {
+  return { ...span, text: `step ${id}: ${describe}` };
+}

@@ -1,0 +1,561 @@
+import { formatCount } from '../../../check/format.ts';
+import { pointOnLink } from '../layout/bends.ts';
+import type { PageLink, PageNetwork, PageNode } from '../network/network-data.ts';
+import { activeStates, type ActiveOverlayState } from './network-state.ts';
+import { describeLinkDirection } from './topology-state-list.tsx';
+import { data } from './state.ts';
+
+const CARD_HEIGHT = 38;
+/** A large lab is drawn smaller, and what is to be read in it larger: about that wide on the page, px. */
+const PAGE_PX = 760;
+/** px of a line of a link's text */
+const LINE_PX = 13;
+/** px between the edge of a card and the mark of a port */
+const PORT_PX = 11;
+
+/** The lab as a drawing. What changes in it is drawn over what does not. */
+export function TopologyDiagram() {
+  const { network } = data;
+  return (
+    <svg
+      class={network.isLarge ? 'net large' : 'net'}
+      viewBox={`0 0 ${String(network.width)} ${String(network.height)}`}
+      style={{ maxWidth: `${String(Math.round(network.width * 1.35))}px` }}
+      role="img"
+      aria-label={`Topology with ${formatCount(network.nodes.length, 'node')} and ${formatCount(network.links.length, 'link')}. The list that follows describes its state.`}
+    >
+      <PlainLinks network={network} />
+      {network.isLarge ? <NodeDots network={network} /> : <NodeCards network={network} />}
+    </svg>
+  );
+}
+
+interface NetworkProps {
+  readonly network: PageNetwork;
+}
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Looks up parts by name: made once for a network. */
+interface NetworkIndex {
+  readonly nodes: ReadonlyMap<string, PageNode>;
+  readonly links: ReadonlyMap<string, PageLink>;
+  /** by 'node interface' */
+  readonly ends: ReadonlyMap<string, PageLink>;
+}
+
+let indexedNetwork: PageNetwork | undefined;
+let networkIndex: NetworkIndex;
+
+function getNetworkIndex(network: PageNetwork): NetworkIndex {
+  if (indexedNetwork !== network) {
+    indexedNetwork = network;
+    networkIndex = {
+      nodes: new Map(network.nodes.map((node) => [node.name, node])),
+      links: new Map(network.links.map((link) => [link.id, link])),
+      ends: new Map(
+        network.links.flatMap((link) =>
+          [link.a, link.b].map((end) => [`${end.node} ${end.interface}`, link] as const),
+        ),
+      ),
+    };
+  }
+  return networkIndex;
+}
+
+/** All of them in one line: there may be thousands, and no moment changes them. */
+function PlainLinks({ network }: NetworkProps) {
+  return (
+    <path class="link-plain" d={network.links.map((link) => linkPath(link, network)).join('')} />
+  );
+}
+
+function linkEndPoints(link: PageLink, network: PageNetwork): readonly [Point, Point] {
+  const { nodes } = getNetworkIndex(network);
+  const origin = { x: 0, y: 0 };
+  return [nodes.get(link.a.node) ?? origin, nodes.get(link.b.node) ?? origin];
+}
+
+function linkPath(link: PageLink, network: PageNetwork): string {
+  const [a, b] = linkEndPoints(link, network);
+  return curvePath(a, b, link.bend ?? 0);
+}
+
+function curvePath(a: Point, b: Point, bend: number): string {
+  const from = `M${String(a.x)} ${String(a.y)}`;
+  if (bend === 0) return `${from}L${String(b.x)} ${String(b.y)}`;
+  const { x, y } = pointOnLink(a, b, 2 * bend, 0.5);
+  return `${from}Q${x.toFixed(1)} ${y.toFixed(1)} ${String(b.x)} ${String(b.y)}`;
+}
+
+function NodeCards({ network }: NetworkProps) {
+  const now = activeStates.value;
+  return (
+    <>
+      <NeighborLines network={network} now={now} />
+      <LinkStates network={network} now={now} />
+      {network.nodes.map((node) => (
+        <NodeCard key={node.name} node={node} now={now} />
+      ))}
+      <PortMarks network={network} now={now} />
+      <LinkLabels network={network} now={now} />
+    </>
+  );
+}
+
+interface CurrentStateProps extends NetworkProps {
+  readonly now: readonly ActiveOverlayState[];
+}
+
+const RANK = { bad: 0, lead: 1, wait: 2, off: 3, good: 4 } as const;
+
+function NodeCard({
+  node,
+  now,
+}: {
+  readonly node: PageNode;
+  readonly now: readonly ActiveOverlayState[];
+}) {
+  const nodeStates = now
+    .filter(({ shown }) => shown.at.type === 'node' && shown.at.node === node.name)
+    .map((each) => (each.isConflict ? { ...each, look: 'bad' as const } : each))
+    .sort((a, b) => RANK[a.look] - RANK[b.look]);
+  const [first, ...others] = nodeStates;
+  const maxCharacters = Math.floor((node.width - 8) / 5.6);
+  const all = nodeStates.map(({ say }) => say).join(', ');
+  const text =
+    first === undefined
+      ? node.image
+      : all.length <= maxCharacters
+        ? all
+        : `${first.say}${others.length > 0 ? ` +${String(others.length)}` : ''}`;
+  const flows = now.filter(({ shown }) => shown.at.type === 'flow' && shown.at.from === node.name);
+  return (
+    <g class={`card look-${first?.look ?? 'plain'}`}>
+      <title>{[node.name, node.image, ...nodeStates.map(({ say }) => say)].join(', ')}</title>
+      <rect
+        x={node.x - node.width / 2}
+        y={node.y - CARD_HEIGHT / 2}
+        width={node.width}
+        height={CARD_HEIGHT}
+        rx="7"
+      />
+      <text class="card-name" x={node.x} y={text === '' ? node.y + 4 : node.y - 3}>
+        {truncate(node.name, 24)}
+      </text>
+      <text class="card-text" x={node.x} y={node.y + 11}>
+        {truncate(text, maxCharacters + 1)}
+      </text>
+      {flows.length > 0 && <ProbeBadge node={node} flows={flows} />}
+    </g>
+  );
+}
+
+function truncate(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
+
+/** At the corner of a user: is everything that it asks for there? */
+function ProbeBadge({
+  node,
+  flows,
+}: {
+  readonly node: PageNode;
+  readonly flows: readonly ActiveOverlayState[];
+}) {
+  const bad = flows.filter(({ look }) => look !== 'good');
+  const [x, y] = [node.x + node.width / 2, node.y - CARD_HEIGHT / 2];
+  return (
+    <g class={`served ${bad.length === 0 ? 'good' : 'bad'}`}>
+      <title>
+        {flows.map(({ say, shown }) => `${shown.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`).join(', ')}
+      </title>
+      <circle cx={x} cy={y} r="8" />
+      <path
+        transform={`translate(${String(x)} ${String(y)})`}
+        d={bad.length === 0 ? 'M-3.5 0 -1 3 4-3' : 'M-3-3 3 3M3-3-3 3'}
+      />
+    </g>
+  );
+}
+
+/** Both ways of a link alike are one line; one way is half of it, with an arrow where it leads. */
+function LinkStates({ network, now }: CurrentStateProps) {
+  return (
+    <>
+      {groupStatesByLink(network, now).map(({ link, a, b, whole }) => {
+        const [from, to] = linkEndPoints(link, network);
+        const bend = link.bend ?? 0;
+        const look = (states: readonly ActiveOverlayState[]): string =>
+          states.some((state) => state.look === 'bad') ? 'bad' : 'wait';
+        if (a.length > 0 && b.length > 0 && look(a) === look(b)) {
+          return (
+            <path key={link.id} class={`link-now look-${look(a)}`} d={curvePath(from, to, bend)} />
+          );
+        }
+        if (whole.length > 0) {
+          return <path key={link.id} class="link-now look-bad" d={curvePath(from, to, bend)} />;
+        }
+        return (
+          <g key={link.id}>
+            {a.length > 0 && <Arrow from={from} to={to} bend={bend} look={look(a)} />}
+            {b.length > 0 && <Arrow from={to} to={from} bend={-bend} look={look(b)} />}
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+interface LinkStateGroup {
+  readonly link: PageLink;
+  /** of what enters at each end */
+  readonly a: readonly ActiveOverlayState[];
+  readonly b: readonly ActiveOverlayState[];
+  /** of the link as such */
+  readonly whole: readonly ActiveOverlayState[];
+}
+
+function groupStatesByLink(
+  network: PageNetwork,
+  now: readonly ActiveOverlayState[],
+): readonly LinkStateGroup[] {
+  const found = new Map<
+    string,
+    { a: ActiveOverlayState[]; b: ActiveOverlayState[]; whole: ActiveOverlayState[] }
+  >();
+  for (const each of now) {
+    const { at } = each.shown;
+    if (at.type !== 'way' && at.type !== 'link') continue;
+    const group = found.get(at.link) ?? { a: [], b: [], whole: [] };
+    found.set(at.link, group);
+    group[at.type === 'link' ? 'whole' : at.direction === 'a>b' ? 'a' : 'b'].push(each);
+  }
+  const { links } = getNetworkIndex(network);
+  return [...found].flatMap(([id, group]) => {
+    const link = links.get(id);
+    return link === undefined ? [] : [{ link, ...group }];
+  });
+}
+
+interface ArrowProps {
+  readonly from: Point;
+  readonly to: Point;
+  readonly bend: number;
+  readonly look: string;
+}
+
+/** Beside the middle of the line, on its right as traffic goes. */
+function Arrow({ from, to, bend, look }: ArrowProps) {
+  const length = Math.max(1, Math.hypot(to.x - from.x, to.y - from.y));
+  const offset = { x: (-4 * (to.y - from.y)) / length, y: (4 * (to.x - from.x)) / length };
+  const [start, end] = [pointOnLink(from, to, bend, 0.22), pointOnLink(from, to, bend, 0.72)];
+  const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
+  const at = `translate(${(end.x + offset.x).toFixed(1)} ${(end.y + offset.y).toFixed(1)}) rotate(${angle.toFixed(1)})`;
+  return (
+    <g class={`way look-${look}`}>
+      <path
+        class="link-now"
+        d={`M${(start.x + offset.x).toFixed(1)} ${(start.y + offset.y).toFixed(1)}L${(end.x + offset.x).toFixed(1)} ${(end.y + offset.y).toFixed(1)}`}
+      />
+      <path class="head" transform={at} d="M0-6 10 0 0 6z" />
+    </g>
+  );
+}
+
+/** What links suffer, in words beside their middles; one that would lie on another is in the list alone. */
+function LinkLabels({ network, now }: CurrentStateProps) {
+  const occupied: BoundingBox[] = network.nodes.map(({ x, y, width }) =>
+    boxAround(x, y, width, CARD_HEIGHT),
+  );
+  return (
+    <>
+      {groupStatesByLink(network, now).map(({ link, a, b, whole }) => {
+        const lines = [...new Set([...a, ...b, ...whole].flatMap(({ say }) => say.split(', ')))];
+        const [from, to] = linkEndPoints(link, network);
+        const middle = pointOnLink(from, to, link.bend ?? 0, 0.5);
+        const width = Math.max(...lines.map((line) => line.length)) * 6.1 + 6;
+        const height = lines.length * LINE_PX;
+        const isVertical = Math.abs(to.y - from.y) > Math.abs(to.x - from.x);
+        const candidates = isVertical
+          ? [
+              { x: middle.x + width / 2 + 7, y: middle.y },
+              { x: middle.x - width / 2 - 7, y: middle.y },
+            ]
+          : [
+              { x: middle.x, y: middle.y - height / 2 - 6 },
+              { x: middle.x, y: middle.y + height / 2 + 6 },
+            ];
+        // on another link it would be taken for that one's: rather on its own
+        const others = network.links.filter((other) => other !== link);
+        const position = [...candidates, middle].find(({ x, y }) => {
+          const box = boxAround(x, y, width, height);
+          return (
+            isInsideDiagram(box, network) &&
+            !occupied.some((other) => overlaps(box, other)) &&
+            !others.some((other) => crosses(other, box, network))
+          );
+        });
+        if (position === undefined) return null;
+        occupied.push(boxAround(position.x, position.y, width, height));
+        const isBad = [...a, ...b, ...whole].some(({ look }) => look === 'bad');
+        return (
+          <text key={link.id} class={`link-text look-${isBad ? 'bad' : 'wait'}`}>
+            <title>
+              {[...a, ...b]
+                .map(
+                  ({ shown }) =>
+                    `${shown.about ?? ''}, ${shown.at.type === 'way' ? describeLinkDirection(shown.at) : ''}`,
+                )
+                .join('; ')}
+            </title>
+            {lines.map((line, i) => (
+              <tspan key={line} x={position.x} y={position.y - height / 2 + (i + 0.78) * LINE_PX}>
+                {line}
+              </tspan>
+            ))}
+          </text>
+        );
+      })}
+    </>
+  );
+}
+
+interface BoundingBox {
+  readonly left: number;
+  readonly right: number;
+  readonly top: number;
+  readonly bottom: number;
+}
+
+function boxAround(x: number, y: number, width: number, height: number): BoundingBox {
+  return { left: x - width / 2, right: x + width / 2, top: y - height / 2, bottom: y + height / 2 };
+}
+
+function overlaps(a: BoundingBox, b: BoundingBox): boolean {
+  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+}
+
+function crosses(link: PageLink, box: BoundingBox, network: PageNetwork): boolean {
+  const [a, b] = linkEndPoints(link, network);
+  const steps = Math.ceil(Math.hypot(b.x - a.x, b.y - a.y) / (LINE_PX / 2));
+  for (let step = 1; step < steps; step += 1) {
+    const { x, y } = pointOnLink(a, b, link.bend ?? 0, step / steps);
+    if (overlaps(box, boxAround(x, y, 0, 0))) return true;
+  }
+  return false;
+}
+
+function isInsideDiagram(
+  { left, right, top, bottom }: BoundingBox,
+  { width, height }: PageNetwork,
+): boolean {
+  return left >= 0 && top >= 0 && right <= width && bottom <= height;
+}
+
+/** Marks at the ends of links: a port that blocks, or is on its way. */
+function PortMarks({ network, now }: CurrentStateProps) {
+  const { ends } = getNetworkIndex(network);
+  return (
+    <>
+      {now.map(({ shown: { at }, say, look }) => {
+        if (at.type !== 'port') return null;
+        const link = ends.get(`${at.node} ${at.interface}`);
+        if (link === undefined) return null;
+        const { x, y } = pointNextToCard(link, at.node, network);
+        const mark =
+          look === 'wait'
+            ? 'M-3.5 0h.1M0 0h.1M3.5 0h.1'
+            : look === 'off'
+              ? 'M-4 0H4'
+              : 'M-3-3 3 3M3-3-3 3';
+        return (
+          <g
+            key={`${at.node} ${at.interface} ${say}`}
+            class={`port look-${look}`}
+            transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`}
+          >
+            <title>{`${at.node} ${at.interface} ${say}`}</title>
+            <circle r="7.5" />
+            <path d={mark} />
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+function pointNextToCard(link: PageLink, node: string, network: PageNetwork): Point {
+  const isA = link.a.node === node;
+  const [a, b] = linkEndPoints(link, network);
+  const card = getNetworkIndex(network).nodes.get(node);
+  if (card === undefined) return a;
+  for (let step = 1; step < 40; step += 1) {
+    const point = pointOnLink(a, b, link.bend ?? 0, isA ? step / 40 : 1 - step / 40);
+    const isOut =
+      Math.abs(point.x - card.x) > card.width / 2 + PORT_PX ||
+      Math.abs(point.y - card.y) > CARD_HEIGHT / 2 + PORT_PX;
+    if (isOut) return point;
+  }
+  return pointOnLink(a, b, link.bend ?? 0, 0.5);
+}
+
+/** Routers that speak with each other: a line beside the link between them, broken where they do not. */
+function NeighborLines({ network, now }: CurrentStateProps) {
+  const { nodes } = getNetworkIndex(network);
+  const pairs = new Map<string, { from: Point; to: Point; isGood: boolean }>();
+  for (const { shown, look } of now) {
+    if (shown.at.type !== 'neighbours') continue;
+    const [one = '', other = ''] = [shown.at.from, shown.at.to].sort();
+    const [from, to] = [nodes.get(one), nodes.get(other)];
+    if (from === undefined || to === undefined) continue;
+    const key = JSON.stringify([one, other]);
+    const isGood = look === 'good' && pairs.get(key)?.isGood !== false;
+    pairs.set(key, { from, to, isGood });
+  }
+  const all = [...pairs.values()];
+  return (
+    <>
+      {[true, false].map((isGood) => (
+        <path
+          key={String(isGood)}
+          class={`neighbours ${isGood ? 'good' : 'bad'}`}
+          d={all
+            .filter((pair) => pair.isGood === isGood)
+            .map(({ from, to }) => curvePath(from, to, network.isLarge ? 0 : 9))
+            .join('')}
+        />
+      ))}
+    </>
+  );
+}
+
+/** Of more parts than these the names would hide the picture. */
+const MAX_NAMES = 16;
+
+/** Very many nodes: only those that there is something to say of have a colour, and a name where there is room. */
+function NodeDots({ network }: NetworkProps) {
+  const { nodes } = getNetworkIndex(network);
+  const now = activeStates.value;
+  const unit = Math.max(1, network.width / PAGE_PX);
+  const marked = new Map<
+    string,
+    { readonly node: PageNode; readonly own: readonly ActiveOverlayState[] }
+  >();
+  for (const each of now) {
+    const { at } = each.shown;
+    const name =
+      at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
+    const node = nodes.get(name);
+    if (node !== undefined) {
+      marked.set(name, { node, own: [...(marked.get(name)?.own ?? []), each] });
+    }
+  }
+  const dots = [...marked.values()].map(({ node, own }) => {
+    const [first] = own
+      .map(({ look, isConflict: isDouble }) => (isDouble ? 'bad' : look))
+      .sort((a, b) => RANK[a] - RANK[b]);
+    return {
+      node,
+      look: first ?? 'good',
+      text: [...new Set(own.map(({ say }) => say))].join(', '),
+    };
+  });
+  const links = groupStatesByLink(network, now).map(({ link, a, b, whole }) => {
+    const all = [...a, ...b, ...whole];
+    const [from, to] = linkEndPoints(link, network);
+    const text = [...new Set(all.map(({ say }) => say))].join(', ');
+    const look = all.some((each) => each.look === 'bad') ? 'bad' : 'wait';
+    return { link, look, text, middle: pointOnLink(from, to, 0, 0.5) };
+  });
+  const names = [
+    ...links.map(({ link, look, text, middle }) => ({
+      ...middle,
+      look,
+      text: `${link.id}: ${text}`,
+    })),
+    ...dots
+      .filter(({ look }) => look === 'bad' || look === 'lead')
+      .map(({ node, look, text }) => ({
+        x: node.x,
+        y: node.y,
+        look,
+        text: `${node.name}: ${text}`,
+      })),
+  ];
+  return (
+    <>
+      <NeighborLines network={network} now={now} />
+      <AllDots network={network} unit={unit} />
+      {links.map(({ link, look, text }) => (
+        <path
+          key={link.id}
+          class={`link-now look-${look}`}
+          style={{ strokeWidth: `${String(4 * unit)}px` }}
+          d={linkPath(link, network)}
+        >
+          <title>{`${link.id}: ${text}`}</title>
+        </path>
+      ))}
+      {dots.map(({ node, look, text }) => (
+        <circle key={node.name} class={`dot look-${look}`} cx={node.x} cy={node.y} r={5 * unit}>
+          <title>{`${node.name}: ${text}`}</title>
+        </circle>
+      ))}
+      <DotLabels network={network} names={names} unit={unit} />
+    </>
+  );
+}
+
+interface DotLabelsProps extends NetworkProps {
+  readonly names: readonly (Point & { readonly look: string; readonly text: string })[];
+  readonly unit: number;
+}
+
+function DotLabels({ network, names, unit }: DotLabelsProps) {
+  const occupied: BoundingBox[] = [];
+  return (
+    <>
+      {names.slice(0, MAX_NAMES).map(({ x, y, look, text }) => {
+        const [width, height] = [(text.length * 6.4 + 8) * unit, 15 * unit];
+        const found = [1, -1, 2, -2, 3, -3]
+          .map((row) => ({
+            x: Math.max(width / 2, Math.min(x, network.width - width / 2)),
+            y: y - row * 15 * unit,
+          }))
+          .find((position) => {
+            const box = boxAround(position.x, position.y, width, height);
+            return isInsideDiagram(box, network) && !occupied.some((other) => overlaps(box, other));
+          });
+        if (found === undefined) return null;
+        occupied.push(boxAround(found.x, found.y, width, height));
+        return (
+          <text
+            key={text}
+            class={`dot-name look-${look}`}
+            x={found.x}
+            y={found.y + 4 * unit}
+            style={{ fontSize: `${String(11 * unit)}px`, strokeWidth: `${String(4 * unit)}px` }}
+          >
+            {text}
+          </text>
+        );
+      })}
+    </>
+  );
+}
+
+function AllDots({ network, unit }: NetworkProps & { readonly unit: number }) {
+  return (
+    <>
+      {network.nodes.map(({ name, x, y }) => (
+        <circle key={name} class="dot" cx={x} cy={y} r={3 * unit}>
+          <title>{name}</title>
+        </circle>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,38 @@
+import { TopologyLegend } from './legend.tsx';
+import { formatAxisTime } from './scale.ts';
+import { TopologyDiagram } from './topology-diagram.tsx';
+import { TopologyStateList } from './topology-state-list.tsx';
+import { diagramTime } from './network-state.ts';
+import { PlaybackControls } from './player.tsx';
+import { data, visibleSpan } from './state.ts';
+
+/** The lab at the moment under the cursor: who serves, who stands still, what each link suffers. */
+export function TopologySection() {
+  const { network } = data;
+  if (network.nodes.length < 2) return null;
+  return (
+    <section aria-labelledby="network" class="network">
+      <div class="net-head">
+        <h2 id="network">Topology</h2>
+        <DiagramTimeLabel />
+      </div>
+      <PlaybackControls />
+      <div class="net-body">
+        <TopologyDiagram />
+        <TopologyStateList />
+      </div>
+      <TopologyLegend />
+      {network.problem !== undefined && <p class="hint">{network.problem}</p>}
+    </section>
+  );
+}
+
+export function DiagramTimeLabel() {
+  const { ms, reason: why } = diagramTime.value;
+  return (
+    <p class="net-moment">
+      at <b>{formatAxisTime(ms, visibleSpan.value)}</b>
+      {why !== '' && `, ${why}`}
+    </p>
+  );
+}

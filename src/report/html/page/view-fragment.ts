@@ -1,0 +1,53 @@
+import { formatDecimal } from '../../../check/format.ts';
+import type { ReportSpan } from '../../report.ts';
+
+/** What an address says of a run: the moment that is looked at, and the part that the timeline shows; null: none, all of it. */
+export interface TimelineView {
+  readonly atMs: number | null;
+  readonly span: ReportSpan | null;
+}
+
+const MS_PER = { ms: 1, s: 1e3, m: 60e3, min: 60e3, h: 3600e3 } as const;
+const TIME_PATTERN = /^(-?\d+(?:\.\d+)?)(ms|s|min|m|h)?$/u;
+
+/** '#t=41.2s&from=30s&to=50s', or '' where nothing is chosen */
+export function formatViewFragment({ atMs, span }: TimelineView): string {
+  const parts = [
+    ...(atMs === null ? [] : [`t=${formatSeconds(atMs, 6)}`]),
+    ...(span === null
+      ? []
+      : [`from=${formatSeconds(span.fromMs, 3)}`, `to=${formatSeconds(span.toMs, 3)}`]),
+  ];
+  return parts.length === 0 ? '' : `#${parts.join('&')}`;
+}
+
+/** undefined: the address speaks of something else; 'wrong': of a moment that this run does not have */
+export function parseViewFragment(
+  hash: string,
+  whole: ReportSpan,
+): TimelineView | 'wrong' | undefined {
+  const params = new URLSearchParams(hash.replace(/^#/u, ''));
+  const [at, from, to] = [params.get('t'), params.get('from'), params.get('to')];
+  if (at === null && from === null && to === null) return undefined;
+  const atMs = at === null ? null : parseTimeMs(at, whole);
+  const fromMs = from === null ? whole.fromMs : parseTimeMs(from, whole);
+  const toMs = to === null ? whole.toMs : parseTimeMs(to, whole);
+  if (atMs === undefined || fromMs === undefined || toMs === undefined) return 'wrong';
+  if (fromMs >= toMs) return 'wrong';
+  return { atMs, span: from === null && to === null ? null : { fromMs, toMs } };
+}
+
+/** an address is rounded: the end of the run may lie a little after it */
+const ROUNDING_TOLERANCE_MS = 1;
+
+function parseTimeMs(text: string, { fromMs, toMs }: ReportSpan): number | undefined {
+  const [, digits, unit = 's'] = TIME_PATTERN.exec(text.trim()) ?? [];
+  if (digits === undefined) return undefined;
+  const ms = Number(digits) * MS_PER[unit as keyof typeof MS_PER];
+  if (ms < fromMs - ROUNDING_TOLERANCE_MS || ms > toMs + ROUNDING_TOLERANCE_MS) return undefined;
+  return Math.max(fromMs, Math.min(ms, toMs));
+}
+
+function formatSeconds(ms: number, decimals: number): string {
+  return `${formatDecimal(ms / 1e3, decimals)}s`;
+}

@@ -1,0 +1,399 @@
+import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
+import { alignColumns } from './columns.ts';
+import { OUTCOME_LABELS } from './format-values.ts';
+import { escapeMarkupAndQuotes } from './escape-markup.ts';
+import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
+import type { Report, ReportMeasure } from './report.ts';
+import { sanitizeStrings } from './sanitize-strings.ts';
+
+/** Several runs of a scenario: what each says of every measure, and what they say together. */
+export interface RunTable {
+  readonly schema: 'chaos.table/1';
+  readonly scenario: string;
+  readonly measures: readonly { readonly name: string; readonly unit: string }[];
+  readonly rows: readonly RunTableRow[];
+  readonly spread: readonly RunTableSpread[];
+}
+
+export interface RunTableRow {
+  /** 'seed 3', 'seed 3, loss=30%' */
+  readonly label: string;
+  readonly id: string;
+  readonly seed: number;
+  readonly variant: readonly string[];
+  /** of the programs that its nodes ran */
+  readonly versions: Report['run']['versions'];
+  readonly outcome: Report['verdict']['outcome'];
+  readonly reason: string;
+  readonly digest: string;
+  /** its report.html, relative to the table; null: there is none */
+  readonly report: string | null;
+  /** in order of `measures`; null: not known in this run, or of a run that is not the one that was asked for */
+  readonly values: readonly ReportMeasure['value'][];
+}
+
+/** Over the runs in which a measure was a known number. One seed is an anecdote; this says how much they differ. */
+export interface RunTableSpread {
+  readonly measure: string;
+  readonly unit: string;
+  readonly n: number;
+  readonly min: number;
+  readonly median: number;
+  readonly max: number;
+  readonly mean: number;
+  /** sample standard deviation; null for one run */
+  readonly deviation: number | null;
+}
+
+/** `links`: of each run, its report.html relative to where the table will be */
+export function buildRunTable(reports: readonly Report[], links: readonly string[] = []): RunTable {
+  const first = reports[0];
+  const unitsByName = new Map<string, string>();
+  for (const measure of reports.flatMap((report) => report.measures)) {
+    if (!unitsByName.has(measure.name) || unitsByName.get(measure.name) === '') {
+      unitsByName.set(measure.name, measure.unit);
+    }
+  }
+  const measures = [...unitsByName].map(([name, unit]) => ({ name, unit }));
+  const rows = reports.map((report, i) => toRow(report, links[i] ?? null, measures));
+  const spread = measures.flatMap(({ name, unit }, i) => {
+    const numbers = rows.map((row) => row.values[i]).filter((value) => typeof value === 'number');
+    return numbers.length === 0 ? [] : [computeSpread(name, unit, numbers)];
+  });
+  return { schema: 'chaos.table/1', scenario: first?.run.scenario ?? '', measures, rows, spread };
+}
+
+function toRow(report: Report, link: string | null, measures: RunTable['measures']): RunTableRow {
+  const { run, verdict } = report;
+  return {
+    label: [`seed ${String(run.seed)}`, ...run.variant].join(', '),
+    id: run.id,
+    seed: run.seed,
+    variant: run.variant,
+    versions: run.versions,
+    outcome: verdict.outcome,
+    reason: verdict.reason,
+    digest: report.digest,
+    report: link,
+    values: measures.map(({ name }) => {
+      const found = report.measures.find((m) => m.name === name);
+      return ranAsConfigured(report) ? (found?.value ?? null) : null;
+    }),
+  };
+}
+
+/** What ended early, or was spoiled by the host or a fault that did nothing, would be the least or the most of all runs. */
+export function ranAsConfigured({
+  run,
+  host,
+  dose,
+}: Pick<Report, 'run' | 'host' | 'dose'>): boolean {
+  return (
+    run.endReason === 'completed' && host.outcome !== 'spoiled' && dose.outcome !== 'not-delivered'
+  );
+}
+
+function computeSpread(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {
+  const sorted = [...numbers].sort((a, b) => a - b);
+  const n = sorted.length;
+  const mean = sorted.reduce((sum, value) => sum + value, 0) / n;
+  const squares = sorted.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  const [low, high] = [
+    sorted[Math.floor((n - 1) / 2)] ?? NaN,
+    sorted[Math.ceil((n - 1) / 2)] ?? NaN,
+  ];
+  return {
+    measure,
+    unit,
+    n,
+    min: sorted[0] ?? NaN,
+    median: (low + high) / 2,
+    max: sorted.at(-1) ?? NaN,
+    mean,
+    deviation: n < 2 ? null : Math.sqrt(squares / (n - 1)),
+  };
+}
+
+const WORST_FIRST: readonly RunTableRow['outcome'][] = [
+  'not-clean',
+  'fail',
+  'inconclusive',
+  'pass',
+];
+
+/** Those first that somebody has to look at. */
+function sortWorstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
+  return WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
+}
+
+const COUNTED_OUTCOMES: Readonly<Record<RunTableRow['outcome'], string>> = {
+  'not-clean': 'with failed cleanup',
+  fail: 'failed',
+  inconclusive: 'inconclusive',
+  pass: 'passed',
+};
+
+/** 'flaky-wan: 20 runs, 2 failed, 18 passed' */
+function formatHeadline({ scenario, rows }: RunTable): string {
+  const outcomes = formatOutcomeCounts(rows);
+  return `${scenario}: ${formatCount(rows.length, 'run')}${outcomes === '' ? '' : `, ${outcomes}`}`;
+}
+
+function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
+  const counts = WORST_FIRST.map((outcome) => {
+    const count = rows.filter((row) => row.outcome === outcome).length;
+    return count === 0 ? '' : `${String(count)} ${COUNTED_OUTCOMES[outcome]}`;
+  });
+  return counts.filter((text) => text !== '').join(', ');
+}
+
+/**
+ * What a sweep compares, a column for each set of its parameters: outcomes, versions of programs that are not the same in
+ * all of them, the median of each measure. Without rows where nothing was swept but the seed.
+ */
+function variantRows({ rows, measures }: RunTable): readonly (readonly string[])[] {
+  const groups = new Map<string, RunTableRow[]>();
+  for (const row of rows) {
+    const name = row.variant.join(', ');
+    groups.set(name, [...(groups.get(name) ?? []), row]);
+  }
+  if (groups.size < 2) return [];
+  const mapVariants = (cell: (runs: readonly RunTableRow[]) => string): readonly string[] =>
+    [...groups.values()].map(cell);
+  const programs = [...new Set(rows.flatMap(({ versions }) => Object.keys(versions)))];
+  const versionRows = programs
+    .map((name) => [`${name} version`, ...mapVariants(([run]) => run?.versions[name] ?? '-')])
+    .filter(([, first, ...others]) => others.some((other) => other !== first));
+  const medians = measures.map(({ name, unit }, i) => [
+    name,
+    ...mapVariants((runs) => {
+      const values = runs.map((run) => run.values[i]).filter((value) => value !== null);
+      const numbers = values.filter((value) => typeof value === 'number');
+      if (numbers.length > 0) return formatCell(computeSpread(name, unit, numbers).median, unit);
+      return values.length === 0 ? '-' : [...new Set(values)].map(String).join(', ');
+    }),
+  ]);
+  return [
+    ['', ...groups.keys()],
+    ['runs', ...mapVariants(formatOutcomeCounts)],
+    ...versionRows,
+    ...medians,
+  ];
+}
+
+const SPREAD_HEADER = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
+
+/** A measure over all runs; of one that is no number what it was, and how often. */
+function spreadCells(table: RunTable, index: number): readonly string[] {
+  const { name = '', unit = '' } = table.measures[index] ?? {};
+  const spread = table.spread.find(({ measure }) => measure === name);
+  if (spread !== undefined) {
+    const { min, median, max, mean, deviation, n } = spread;
+    const formatted = [min, median, max, mean, deviation].map((value) => formatCell(value, unit));
+    return [name, ...formatted, String(n)];
+  }
+  const values = table.rows.map((row) => row.values[index] ?? null).filter((each) => each !== null);
+  const counts = [...new Set(values)].map((value) => {
+    return `${String(value)} ${String(values.filter((each) => each === value).length)}x`;
+  });
+  return [
+    name,
+    counts.length === 0 ? '-' : counts.join(', '),
+    '',
+    '',
+    '',
+    '',
+    String(values.length),
+  ];
+}
+
+function formatCell(value: ReportMeasure['value'], unit: string): string {
+  if (value === null) return '-';
+  if (typeof value !== 'number') return String(value);
+  if (unit === 's') return formatNs(value * 1e9);
+  return `${formatDecimal(value, 3)}${unit === '' ? '' : ` ${unit}`}`;
+}
+
+/** Left out one after the other where a terminal has no room for them. */
+const OPTIONAL_COLUMNS = ['std dev', 'mean', 'n'];
+
+/**
+ * For a terminal: a row for each measure, those that were the same in all runs in one paragraph, and no line longer than
+ * `width` as far as names allow.
+ */
+export function renderRunTableText(rawTable: RunTable, width = 80): string {
+  const table = sanitizeStrings(rawTable);
+  const same = table.measures.filter((_, i) => isIdenticalInAllRuns(table, i));
+  const isCollapsed = same.length > 1;
+  const all = table.measures.flatMap((measure, i) =>
+    isCollapsed && same.includes(measure) ? [] : [spreadCells(table, i)],
+  );
+  let visibleColumns: readonly string[] = SPREAD_HEADER;
+  for (const dropped of ['', ...OPTIONAL_COLUMNS]) {
+    visibleColumns = visibleColumns.filter((name) => name !== dropped);
+    const lines = measureLines(all, visibleColumns);
+    if (lines.every((line) => line.length <= width)) break;
+  }
+  const compared = alignColumns(variantRows(table), ['left', 'right']);
+  const fits = compared.length > 0 && compared.every((line) => line.length <= width);
+  const formatted = same.map(({ name, unit }) => {
+    const index = table.measures.findIndex((measure) => measure.name === name);
+    return `${name} ${formatCell(table.rows[0]?.values[index] ?? null, unit)}`;
+  });
+  const spread = measureLines(all, visibleColumns);
+  const isMixed = compared.length > 0 && spread.length > 0;
+  const blocks = [
+    isMixed ? ['all parameter values together:', ...spread] : spread,
+    isCollapsed ? wrapWords(`identical in all runs: ${formatted.join(', ')}`, width) : [],
+    fits ? compared : [],
+  ].filter(({ length }) => length > 0);
+  return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
+}
+
+/** As far as anybody sees it. */
+function isIdenticalInAllRuns({ rows, measures }: RunTable, index: number): boolean {
+  const { unit = '' } = measures[index] ?? {};
+  const values = new Set(rows.map((row) => formatCell(row.values[index] ?? null, unit)));
+  return rows.length > 1 && values.size === 1 && !values.has('-');
+}
+
+/** A paragraph of lines that are not longer than `width`, as far as words allow. */
+function wrapWords(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + 1 + word.length <= width) {
+      lines[lines.length - 1] = `${last} ${word}`;
+    } else lines.push(word);
+  }
+  return lines;
+}
+
+function measureLines(rows: readonly (readonly string[])[], shown: readonly string[]): string[] {
+  const selectColumns = (cells: readonly string[]): string[] =>
+    SPREAD_HEADER.flatMap((name, i) => (shown.includes(name) ? [cells[i] ?? ''] : []));
+  const isNumber = (cells: readonly string[]): boolean => cells[2] !== '';
+  const numbers = rows.filter(isNumber).map(selectColumns);
+  const others = rows
+    .filter((cells) => !isNumber(cells))
+    .map(([name = '', counts = '']) => [name, counts]);
+  return [
+    ...(numbers.length === 0
+      ? []
+      : alignColumns([selectColumns(SPREAD_HEADER), ...numbers], ['left', 'right'])),
+    ...alignColumns(others, ['left']),
+  ];
+}
+
+export function renderRunTableMarkdown(rawTable: RunTable): string {
+  const table = sanitizeStrings(rawTable);
+  const runs = sortWorstFirst(table.rows).map(({ label, outcome, reason, report }) => {
+    const name =
+      report === null
+        ? escapeMarkdown(label)
+        : `[${escapeMarkdown(label)}](<${encodeURI(report)}>)`;
+    return `- ${OUTCOME_LABELS[outcome].toLowerCase()}: ${name}: ${escapeMarkdown(reason)}`;
+  });
+  const measures = renderMarkdownTable(
+    SPREAD_HEADER,
+    table.measures.map((_, i) => spreadCells(table, i)),
+  );
+  const [head = [], ...compared] = variantRows(table);
+  const variants = renderMarkdownTable(head, compared);
+  const blocks = [
+    `## ${escapeMarkdown(formatHeadline(table))}`,
+    runs.join('\n'),
+    variants,
+    measures,
+  ];
+  return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
+}
+
+/** The table as a page: no script at all. `style` is that of report.html. */
+export function renderRunTableHtml(rawTable: RunTable, style: string): string {
+  const table = sanitizeStrings(rawTable);
+  const rows = sortWorstFirst(table.rows);
+  const link = ({ label, report }: RunTableRow): string =>
+    report === null
+      ? escapeMarkupAndQuotes(label)
+      : `<a href="${escapeMarkupAndQuotes(encodeURI(report))}">${escapeMarkupAndQuotes(label)}</a>`;
+  const runs = rows.map((row) => {
+    const pill = `<span class="badge ${row.outcome}">${OUTCOME_LABELS[row.outcome].toLowerCase()}</span>`;
+    return `<tr><th scope="row">${link(row)}</th><td>${pill}</td><td>${escapeMarkupAndQuotes(row.reason)}</td></tr>`;
+  });
+  const measures = table.measures.map(({ name, unit }, i) => {
+    const [, ...spread] = spreadCells(table, i);
+    const values = rows.map((row) => formatCell(row.values[i] ?? null, unit));
+    const cells = [...spread, ...values].map(
+      (cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`,
+    );
+    return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${cells.join('')}</tr>`;
+  });
+  const [, ...spreadHead] = SPREAD_HEADER;
+  const [variants, ...compared] = variantRows(table);
+  const comparison = compared.map(([name = '', ...cells]) => {
+    const values = cells.map((cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`);
+    return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${values.join('')}</tr>`;
+  });
+  const title = formatHeadline(table);
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>${escapeMarkupAndQuotes(title)}</title>
+<style>${style}</style>
+</head>
+<body>
+<main class="plain">
+<h1>${escapeMarkupAndQuotes(title)}</h1>
+${
+  variants === undefined
+    ? ''
+    : sectionHtml(
+        'Comparison',
+        ['medians', ...variants.slice(1)].map((name, i) =>
+          (i === 0 ? headCell : numberCell)(escapeMarkupAndQuotes(name)),
+        ),
+        comparison,
+      )
+}
+${sectionHtml('Runs', ['run', 'result', 'reason'].map(headCell), runs)}
+${sectionHtml(
+  'Measures',
+  [
+    headCell('measure'),
+    ...spreadHead.map(numberCell),
+    ...rows.map((row) => `<th scope="col" class="num">${link(row)}</th>`),
+  ],
+  measures,
+)}
+</main>
+</body>
+</html>
+`;
+}
+
+function headCell(text: string): string {
+  return `<th scope="col">${text}</th>`;
+}
+
+function numberCell(text: string): string {
+  return `<th scope="col" class="num">${text}</th>`;
+}
+
+function sectionHtml(name: string, head: readonly string[], rows: readonly string[]): string {
+  return `<section aria-label="${name}">
+<h2>${name}</h2>
+<div class="scroll" tabindex="0" role="region" aria-label="Table of ${name.toLowerCase()}">
+<table>
+<thead><tr>${head.join('')}</tr></thead>
+<tbody>
+${rows.join('\n')}
+</tbody>
+</table>
+</div>
+</section>`;
+}

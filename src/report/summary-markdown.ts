@@ -1,0 +1,174 @@
+import { formatVerificationValue } from '../check/format-verification.ts';
+import { toSentence } from '../check/format.ts';
+import {
+  formatBudget,
+  formatShellCommand,
+  formatKernelAndClock,
+  formatMargin,
+  formatMeasure,
+  OUTCOME_LABELS,
+  formatRunSpeed,
+  formatResolution,
+  formatViolationTimes,
+} from './format-values.ts';
+import { CONVERGENCE_HEADER, convergenceNotes, convergenceRows } from './format-convergence.ts';
+import {
+  relevantMeasurements,
+  sampleFrameCount,
+  formatMeasuredEffect,
+} from './fault-measurements.ts';
+import { allLedgerSentences } from './format-ledger.ts';
+import { renderGanttChart } from './gantt.ts';
+import {
+  bulletList,
+  codeBlock,
+  joinBlocks,
+  renderMarkdownTable,
+  escapeParagraph,
+  escapeMarkdown,
+  type MarkdownBlock,
+} from './markdown.ts';
+import { escapeMarkup } from './escape-markup.ts';
+import { buildMeasureGrid } from './measure-grid.ts';
+import type { Report, ReportCheck, ReportMeasure } from './report.ts';
+import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
+import { formatChainLines } from './chain/format-chain.ts';
+
+export const OUTCOME_ICONS = {
+  pass: '✅',
+  fail: '❌',
+  'not-clean': '🧹',
+  inconclusive: '❔',
+  known: '☑️',
+} as const;
+
+/** GitHub drops a summary of a step that is larger than 1 MiB, whole; what else the step writes there counts as well. */
+export const MAX_SUMMARY_BYTES = 900 * 1024;
+
+/** summary.md, for the page of a CI job. */
+export function renderSummaryMarkdown(report: Report): string {
+  return joinBlocks(summaryBlocks(report), {
+    mostBytes: MAX_SUMMARY_BYTES,
+    rest: 'see report.html',
+  });
+}
+
+function summaryBlocks(report: Report): readonly MarkdownBlock[] {
+  const { run, verdict } = report;
+  const { answer, judgement, reason } = verdict;
+  const table = { head: 2 };
+  const fence = { head: 1, end: 1 };
+  return [
+    {
+      text: `## ${OUTCOME_ICONS[verdict.outcome]} ${OUTCOME_LABELS[verdict.outcome]}: ${escapeMarkdown(run.scenario)}`,
+    },
+    ...(answer === undefined
+      ? [{ text: escapeParagraph(toSentence(reason)) }]
+      : [
+          { text: `**${escapeMarkdown(toSentence(answer))}**` },
+          { text: escapeParagraph(toSentence(judgement)) },
+        ]),
+    { text: allLedgerSentences(report).map(escapeMarkdown).join(' ') },
+    { text: verdict.details.length > 0 ? codeBlock(verdict.details) : '', ...fence },
+    {
+      text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${String(run.seed)}`,
+    },
+    { text: renderGanttChart(report), ...fence },
+    {
+      text: renderMarkdownTable(
+        ['', 'check', 'expected', 'observed', 'limits', 'margin', 'when'],
+        [...report.checks]
+          .sort((a, b) => severityRank(a) - severityRank(b))
+          .map((check) => [
+            OUTCOME_ICONS[check.outcome],
+            check.name,
+            check.expected,
+            [check.observed, ...check.notes].join('; '),
+            formatBudget(check.budget.filter((use) => use.allowed > 0)),
+            formatMargin(check.margin),
+            formatViolationTimes(check.violations),
+          ]),
+      ),
+      ...table,
+    },
+    ...report.checks.map((check) => ({ text: renderChain(check), head: 3, end: 1 })),
+    { text: renderExcerpt(report), head: 3, end: 3 },
+    ...renderMeasureTables(report).map((text) => ({ text, ...table })),
+    { text: renderMarkdownTable(CONVERGENCE_HEADER, convergenceRows(report)), ...table },
+    { text: bulletList(report.convergence ? convergenceNotes(report.convergence) : []) },
+    { text: renderVerificationTable(report), ...table },
+    { text: bulletList([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
+    { text: bulletList(report.notes) },
+    { text: codeBlock([formatShellCommand(run.command)], 'sh'), ...fence },
+    { text: `Run checksum (SHA-256 of events.ndjson): \`${report.digest}\`` },
+  ];
+}
+
+/** What has to be looked at comes first, and is what stays where there is no room for all. */
+function severityRank({ outcome }: ReportCheck): number {
+  return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
+}
+
+function renderChain({ name, outcome, chain }: ReportCheck): string {
+  if (chain === undefined) return '';
+  const result = outcome === 'known' ? 'Expected failure' : 'Failed';
+  return `${OUTCOME_ICONS[outcome]} ${result}: "${escapeMarkdown(name)}". Chain of events:\n\n${codeBlock(formatChainLines(chain))}`;
+}
+
+function renderExcerpt(report: Report): string {
+  const check = report.checks.find((candidate) => candidate.excerpt.length > 0);
+  if (check === undefined) return '';
+  return [
+    `<details><summary>Events around the first violation of "${escapeMarkup(check.name)}" (± 2 s)</summary>`,
+    '',
+    codeBlock(check.excerpt),
+    '',
+    '</details>',
+  ].join('\n');
+}
+
+function renderMeasureTables({ measures }: Report): string[] {
+  const { steps, rows, others } = buildMeasureGrid(measures);
+  const formatCell = (measure: ReportMeasure | undefined): string =>
+    measure === undefined
+      ? ''
+      : `${formatMeasure(measure)} ${formatResolution(measure)} (n = ${String(measure.n)})`;
+  return [
+    renderMarkdownTable(
+      ['measure per step', ...steps],
+      rows.map((row) => [row.name, ...row.cells.map(formatCell)]),
+    ),
+    renderMarkdownTable(
+      ['measure', 'value', 'during', 'notes'],
+      others.map((measure) => [
+        measure.name,
+        formatCell(measure),
+        measure.window,
+        measure.notes.join('; '),
+      ]),
+    ),
+  ];
+}
+
+function renderVerificationTable(report: Report): string {
+  const rows = report.faults.flatMap((fault) => {
+    const counted = relevantMeasurements(fault);
+    if (counted.length === 0) {
+      return [[fault.id, fault.kind, fault.target, '', fault.asked, fault.measured, '', '']];
+    }
+    return counted.map((dose) => [
+      fault.id,
+      fault.kind,
+      dose.way,
+      formatEffectName(dose),
+      formatVerificationValue(dose.quantity, dose.asked),
+      formatMeasuredEffect(dose),
+      String(sampleFrameCount(dose)),
+      formatVerificationResult(dose),
+    ]);
+  });
+  return renderMarkdownTable(
+    ['fault', 'kind', 'target', 'effect', 'configured', 'measured', 'n', 'verification'],
+    rows,
+  );
+}

@@ -1,0 +1,284 @@
+import { execFile, type ExecFileException } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { lstatSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { readOrDefault } from '../../linux/fs/read-or-default.ts';
+import { readArgv, processesSharingNetns } from '../../linux/process/processes.ts';
+import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
+import { withSystemPath } from '../../linux/paths/system-path.ts';
+import type { AttachedLab } from '../../lab/topology.ts';
+import { createDockerClient } from '../../undo/docker.ts';
+import {
+  formatAddressSettings,
+  formatLinkSettings,
+  formatQdiscSettings,
+  parseJsonLists,
+  formatRouteSettings,
+  formatNftRules,
+} from './network-lines.ts';
+
+/**
+ * What a node of a lab that runs already is like: everything that a fault could have left, in lines. Counters and timers
+ * are left out, and what the lab changes by itself: routes of routing protocols, what programs write as they go.
+ */
+export type NodeSnapshot = Readonly<Record<string, readonly string[]>>;
+
+export type LabSnapshot = ReadonlyMap<string, NodeSnapshot>;
+
+interface NetworkQuery {
+  /** for sh(1), in the node's network namespace; files and programs are the machine's, and so is /sys */
+  readonly script: string;
+  readonly lines: (stdout: string) => readonly string[];
+}
+
+const sorted = (lines: readonly string[]): readonly string[] => [...lines].sort();
+const plainLines = (stdout: string): readonly string[] => stdout.trimEnd().split('\n');
+
+/** Of whom people have routes that stay: not routing protocols, and not DHCP or RA. */
+const ROUTES_SCRIPT = ['-4', '-6']
+  .map(
+    (family) =>
+      `printf 'route show table all proto %s\\n' boot static kernel | ip -j ${family} -batch -`,
+  )
+  .join(' && ');
+
+/**
+ * On each interface with a queue, there and where frames come in and leave; one that has gone meanwhile has none. All that
+ * containers have by default is `noqueue`, which takes none.
+ */
+const FILTERS_SCRIPT = `set -f
+for name in $(tc qdisc show | sed -n '/^qdisc noqueue/!s/.* dev \\([^ ]*\\).*/\\1/p' | sort -u); do
+  for hook in '' ingress egress; do tc filter show dev $name $hook | sed "s/^/$name $hook: /"; done
+done`;
+
+const ADDRESSES = 'addresses';
+
+/** What is asked for is one line of the report each. */
+const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
+  'nftables rules': { script: 'nft --stateless list ruleset', lines: formatNftRules },
+  'queueing disciplines': {
+    script: 'tc -j qdisc show',
+    lines: (stdout) => sorted(formatQdiscSettings(parseJsonLists(stdout))),
+  },
+  'tc filters': { script: FILTERS_SCRIPT, lines: plainLines },
+  links: {
+    script: 'ip -j -details link show',
+    lines: (stdout) => sorted(formatLinkSettings(parseJsonLists(stdout))),
+  },
+  [ADDRESSES]: {
+    script: 'ip -j address show',
+    lines: (stdout) => sorted(formatAddressSettings(parseJsonLists(stdout))),
+  },
+  routes: {
+    script: ROUTES_SCRIPT,
+    lines: (stdout) => sorted(formatRouteSettings(parseJsonLists(stdout))),
+  },
+  'routing rules': { script: 'ip -4 rule show && ip -6 rule show', lines: plainLines },
+  'kernel settings': {
+    // which congestion controls there are is the machine's to say: it loads them when anybody asks
+    script: `grep -r '' /proc/sys/net/ipv4 /proc/sys/net/ipv6 2>/dev/null |
+      grep -v -e stable_secret -e /route/ -e /tcp_available_ | sort`,
+    lines: plainLines,
+  },
+};
+
+const MAX_OUTPUT_BYTES = 64 << 20;
+/** Variable data, as hier(7) has it, and what shells and vtysh remember: written by programs as they go. */
+const VARIABLE_DATA =
+  /^\/(?:run|tmp|var\/(?:run|lock|log|tmp|lib|cache|spool|mail))(?:\/|$)|\/\.[^/]*hist[^/]*$/u;
+const MAX_HASHED_FILE_BYTES = 1 << 20;
+
+/** Docker's word for a difference from the image (GET /containers/{id}/changes). */
+interface DockerFileChange {
+  readonly Path: string;
+  readonly Kind: number;
+}
+
+/** The others are added (1) and deleted (2). */
+const MODIFIED = 0;
+
+export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
+  const docker = await createDockerClient(`unix://${lab.socket}`);
+  const states = new Map<string, NodeSnapshot>();
+  for (const { name, container } of lab.nodes) {
+    const handle = docker.getContainer(container);
+    const { State } = await handle.inspect();
+    if (!State.Running) {
+      states.set(name, { container: [State.Status] });
+      continue;
+    }
+    // where no file differs from the image's, Docker says 'null', and dockerode gives the bytes of that
+    const response: unknown = await handle.changes();
+    const changes = Array.isArray(response) ? (response as readonly DockerFileChange[]) : [];
+    try {
+      states.set(name, await readNodeSnapshot(name, State.Pid, changes));
+    } catch (error) {
+      const { State: now } = await handle.inspect();
+      if (now.Running && now.Pid === State.Pid) throw error;
+      // it has ended while we looked
+      states.set(name, { container: [now.Status] });
+    }
+  }
+  return states;
+}
+
+async function readNodeSnapshot(
+  node: string,
+  pid: number,
+  changes: readonly DockerFileChange[],
+): Promise<NodeSnapshot> {
+  const results = await Promise.all(
+    Object.entries(NETWORK_QUERIES).map(async ([category, query]) => {
+      const lines = query.lines(await runInNetworkNamespace(node, pid, query.script));
+      return [category, lines] as const;
+    }),
+  );
+  const mounts = readFileSync(`/proc/${String(pid)}/mountinfo`, 'utf8').split('\n');
+  return {
+    container: [`running, pid ${String(pid)}`],
+    ...Object.fromEntries(results),
+    mounts: mounts.map((line) => line.split(' ').slice(3).join(' ')),
+    processes: listCommandLines(pid),
+    files: listChangedFiles(pid, changes),
+  };
+}
+
+/** @throws ChaosError 'cannot-run-here' with what a program of the machine has said */
+function runInNetworkNamespace(node: string, pid: number, script: string): Promise<string> {
+  const argv = [`--net=/proc/${String(pid)}/ns/net`, 'sh', '-c', script];
+  return new Promise((resolve, reject) => {
+    const done = (cause: ExecFileException | null, stdout: string, stderr: string): void => {
+      if (cause === null) resolve(stdout);
+      else {
+        const message = `cannot read the network state of node '${node}': ${stderr.trim() || cause.message}`;
+        reject(
+          new ChaosError('cannot-run-here', message, { hint: `nsenter ${argv.join(' ')}`, cause }),
+        );
+      }
+    };
+    execFile('nsenter', argv, { maxBuffer: MAX_OUTPUT_BYTES, env: withSystemPath() }, done);
+  });
+}
+
+/** Titles that programs give themselves change with what they do: 'postgres: user db 10.0.0.2(44321) idle'. */
+const TITLE = /^[^ /]+(?=: )/u;
+
+/** Command lines, each once: who has just been started again is who he was. */
+function listCommandLines(pid: number): readonly string[] {
+  const all = processesSharingNetns(pid).flatMap((entry) => {
+    const argv = readArgv(entry.pid);
+    const line = argv.join(' ').trim();
+    const title = (argv.length === 1 && TITLE.exec(line)?.[0]) || line;
+    return title === '' ? [] : [`${title}${entry.state === 'T' ? ' (stopped)' : ''}`];
+  });
+  return [...new Set(all)].sort();
+}
+
+/** What differs from the image, with what is in it. */
+function listChangedFiles(pid: number, changes: readonly DockerFileChange[]): readonly string[] {
+  // each directory above a file that differs is named with it
+  const parentDirectories = new Set(changes.map(({ Path }) => dirname(Path)));
+  return changes
+    .filter(
+      ({ Path, Kind }) =>
+        !VARIABLE_DATA.test(Path) && (Kind !== MODIFIED || !parentDirectories.has(Path)),
+    )
+    .map(({ Path }) => `${Path} ${describeFile(resolveInRoot(`/proc/${String(pid)}/root`, Path))}`)
+    .sort();
+}
+
+function describeFile(path: string): string {
+  return readOrDefault('was removed', () => {
+    const { mode, uid, gid, size } = lstatSync(path);
+    const metadata = [mode.toString(8), uid, gid].join(' ');
+    if ((mode & 0o170000) !== 0o100000 || size > MAX_HASHED_FILE_BYTES) return metadata;
+    return `${metadata} ${createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16)}`;
+  });
+}
+
+/**
+ * 'r1: queueing disciplines: + kind tbf ...': what was there all the time and is not there any more, and the other way
+ * round. What comes and goes between two readings of one side (a check script, a lease) is the lab's own.
+ */
+export function diffLabSnapshots(
+  before: readonly LabSnapshot[],
+  after: readonly LabSnapshot[],
+): readonly string[] {
+  const floating = findFloatingAddresses(before, after);
+  return [...(before[0]?.keys() ?? [])].flatMap((node) => {
+    const categories = Object.keys(after.at(-1)?.get(node) ?? {});
+    return categories.flatMap((category) => {
+      const lines = changedLines(
+        linesPerSnapshot(before, node, category),
+        linesPerSnapshot(after, node, category),
+      ).filter((line) => category !== ADDRESSES || !floating.has(addressIn(line)));
+      if (lines.length === 0) return [];
+      const rest = lines.length - MAX_LINES;
+      const shownLines =
+        rest > 0 ? [...lines.slice(0, MAX_LINES), `and ${String(rest)} more`] : lines;
+      return [`${node}: ${category}: ${shownLines.join('; ')}`];
+    });
+  });
+}
+
+const MAX_LINES = 4;
+
+type SnapshotLines = readonly string[];
+
+/** One list for each reading. */
+function linesPerSnapshot(
+  states: readonly LabSnapshot[],
+  node: string,
+  category: string,
+): readonly SnapshotLines[] {
+  return states.map((state) => state.get(node)?.[category] ?? []);
+}
+
+/** '- old', '+ new' */
+function changedLines(
+  before: readonly SnapshotLines[],
+  after: readonly SnapshotLines[],
+): readonly string[] {
+  const lines = [
+    ...onlyIn(before, after).map((line) => `- ${line.trim()}`),
+    ...onlyIn(after, before).map((line) => `+ ${line.trim()}`),
+  ];
+  if (lines.length > 0) return lines;
+  const all = [...before, ...after].map((snapshot) => new Set(snapshot));
+  const inOrder = (snapshot: SnapshotLines | undefined): string =>
+    (snapshot ?? []).filter((line) => all.every((entry) => entry.has(line))).join('\n');
+  return inOrder(before.at(-1)) === inOrder(after.at(-1)) ? [] : ['the order has changed'];
+}
+
+/** In each reading of the one side, and in none of the other. */
+function onlyIn(
+  side: readonly SnapshotLines[],
+  other: readonly SnapshotLines[],
+): readonly string[] {
+  const otherLines = new Set(other.flat());
+  const [first = [], ...rest] = side.map((lines) => new Set(lines));
+  return [...first].filter(
+    (line) => !otherLines.has(line) && rest.every((lines) => lines.has(line)),
+  );
+}
+
+/** 'r1: addresses: - 10.0.0.100/24 on eth1 scope global' */
+const addressIn = (line: string): string => line.split(' ')[1] ?? '';
+
+/** Left one node and came to another: daemons move them (VRRP, Pacemaker), and need not move them back. */
+function findFloatingAddresses(
+  before: readonly LabSnapshot[],
+  after: readonly LabSnapshot[],
+): ReadonlySet<string> {
+  const lines = [...(before[0]?.keys() ?? [])].flatMap((node) =>
+    changedLines(
+      linesPerSnapshot(before, node, ADDRESSES),
+      linesPerSnapshot(after, node, ADDRESSES),
+    ),
+  );
+  const [removed, added] = ['-', '+'].map((sign) =>
+    lines.filter((line) => line.startsWith(sign)).map(addressIn),
+  );
+  return new Set(removed?.filter((address) => added?.includes(address)));
+}

@@ -1,0 +1,214 @@
+import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { decodeText } from '../../linux/fs/decode-text.ts';
+import { toFileError } from '../../linux/fs/file-error.ts';
+import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
+import type { BoundFiles } from '../../service/service.ts';
+import { walkBoundEntries, findBoundFile } from './bound-entries.ts';
+
+/** What daemons read as text: files of theirs, whatever they are called, and others by their names. */
+const CONFIGURATION =
+  /^\/etc\/(?:frr|keepalived|haproxy|nginx|bird|corosync|conntrackd|dnsmasq\.d)\/|^\/etc\/(?:hosts|resolv\.conf)$|\.(?:conf|cfg|cnf|ini|nft|rules)$/u;
+/** keys, which are no text */
+const BINARY = /\/authkey$/u;
+const SHEBANG = '#!';
+/** `sh setup.sh` needs no first line that names its shell */
+const SCRIPT_NAME = /\.(?:sh|bash|py|pl)$/u;
+/** more of it is no configuration, and copied without a look */
+const MAX_TEXT_BYTES = 2 ** 20;
+/** Node reads no larger file at once (fs.readFile), and a node's copy is written from memory */
+const MAX_BOUND_FILE_BYTES = 2 ** 31 - 1;
+const MAX_FILES = 5000;
+const OWNER_WRITE = 0o200;
+const ANY_EXECUTE = 0o111;
+
+interface BoundFile {
+  readonly file: string;
+  /** in the node */
+  readonly target: string;
+  readonly node: TopologyNode;
+  readonly type: 'file' | 'other';
+  readonly bytes: number;
+}
+
+/**
+ * Files that a lab gives to its nodes come from any editor, and daemons take them byte for byte: a byte-order mark belongs
+ * to the first keyword then, and a carriage return to the last. Configurations and scripts get the form that is read there.
+ */
+export function normalizeBoundFiles(topology: Topology, directory: string): void {
+  for (const { file, target, type, bytes } of walkBoundFiles(topology, directory)) {
+    const normalized =
+      type === 'file' && mayBeText(bytes) ? normalizeText(target, file) : undefined;
+    if (normalized?.text === undefined) continue;
+    // a copy that nobody may write to is one, too
+    const { mode } = statSync(file);
+    chmodSync(file, mode | OWNER_WRITE);
+    writeFileSync(file, normalized.text);
+    chmodSync(file, mode);
+  }
+}
+
+/**
+ * What is said of what a lab binds, before anything runs: once a file.
+ * @throws ChaosError 'invalid' where a file may not be read
+ */
+export function boundFileNotices(topology: Topology): readonly IgnoredSetting[] {
+  const notices = new Map<string, IgnoredSetting>();
+  const visited = new Set<string>();
+  for (const bound of walkBoundFiles(topology, '/')) {
+    const { file, target, node } = bound;
+    const id = `${file}\0${target}`;
+    if (visited.has(id) || notices.has(file)) continue;
+    visited.add(id);
+    const notice = withBindErrors(bound, () => describeProblem(bound));
+    if (notice === undefined) continue;
+    const name = relative(process.cwd(), file);
+    const message = `${name.startsWith('..') ? file : name} ${notice}`;
+    notices.set(file, { node: node.name, key: 'binds', message, position: node.position });
+  }
+  return [...notices.values()];
+}
+
+function describeProblem({ file, target, type, bytes }: BoundFile): string | undefined {
+  if (type === 'other') {
+    return 'is a socket, pipe or device, so it is not available in the node';
+  }
+  closeSync(openSync(file, 'r'));
+  if (bytes > MAX_BOUND_FILE_BYTES) {
+    const hint = 'bind only the files that the node needs, not their whole directory';
+    throw new ChaosError('not-found', `${file} is larger than 2 GiB`, { hint });
+  }
+  const normalized = mayBeText(bytes) ? normalizeText(target, file) : undefined;
+  if (normalized === undefined) return undefined;
+  const consequence =
+    normalized.text === undefined
+      ? 'the node receives it unchanged'
+      : 'the node receives it as UTF-8 with Unix line endings';
+  return `is saved ${normalized.was}; ${consequence}`;
+}
+
+/** What `read` gives; what keeps us from the file is told at its node. */
+function withBindErrors<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    const error =
+      cause instanceof ChaosError ? cause : toFileError(cause, { operation: 'read', path: file });
+    if (error?.code !== 'not-found') throw error ?? cause;
+    const problem = {
+      position: node.position,
+      message: `binds of '${node.name}': ${error.message}`,
+      ...(error.hint !== undefined && { hint: error.hint }),
+    };
+    throw new ChaosError('invalid', `the lab file ${node.position.file} has an error`, {
+      problems: [problem],
+      cause,
+    });
+  }
+}
+
+/** undefined: it is as daemons want it, or no text of theirs. Without `text` nobody can say what it means. */
+function normalizeText(
+  target: string,
+  file: string,
+): { readonly was: string; readonly text?: string } | undefined {
+  const isTextByName =
+    SCRIPT_NAME.test(target) || (CONFIGURATION.test(target) && !BINARY.test(target));
+  if (!isTextByName && (statSync(file).mode & ANY_EXECUTE) === 0) return undefined;
+  const bytes = readFileSync(file);
+  const text = tryDecodeText(bytes, file);
+  if (!isTextByName && text?.startsWith(SHEBANG) !== true) return undefined;
+  if (text === undefined) return { was: 'in an encoding other than UTF-8 (perhaps Latin-1)' };
+  const unixText = text.replaceAll(/\r\n?/gu, '\n');
+  if (bytes.equals(Buffer.from(unixText))) return undefined;
+  const isUtf8 = bytes.includes(Buffer.from(text.slice(0, 8))) && !bytes.includes(0);
+  const originalFormat = [
+    ...(isUtf8 ? [] : ['as UTF-16']),
+    ...(isUtf8 && bytes[0] === 0xef && bytes[1] === 0xbb ? ['with a byte-order mark'] : []),
+    ...(unixText === text
+      ? []
+      : [`with ${text.includes('\r\n') ? 'Windows' : 'classic Mac OS'} line endings`]),
+  ];
+  return { was: originalFormat.join(' and '), text: unixText };
+}
+
+/** What daemons will find in a file: as `rewriteTexts` leaves it. */
+export function readNormalizedText(file: string): string {
+  const bytes = readFileSync(file);
+  return tryDecodeText(bytes, file)?.replaceAll(/\r\n?/gu, '\n') ?? bytes.toString('latin1');
+}
+
+/** What a node's daemons will find in the files that the lab binds. */
+export function createBoundFileReader(node: TopologyNode): BoundFiles {
+  return (path) => {
+    const file = findBoundFile(node, path);
+    return file && readNormalizedText(file.path);
+  };
+}
+
+/** Every regular file that a node binds, with its path in the node. Empty and very large files have no bytes. */
+export function* readBoundContents(
+  node: TopologyNode,
+): Iterable<{ readonly target: string; readonly bytes: Buffer }> {
+  for (const bound of walkBoundFiles({ nodes: [node] }, '/')) {
+    if (bound.type !== 'file') continue;
+    const read = (): Buffer => readFileSync(bound.file);
+    const bytes = mayBeText(bound.bytes) ? withBindErrors(bound, read) : Buffer.alloc(0);
+    yield { target: bound.target, bytes };
+  }
+}
+
+/** Is `copy` what `rewriteTexts` leaves of what lies at `source` now? */
+export function isSameBoundCopy(source: string, copy: string): boolean {
+  const [sourceEntries, copyEntries] = [source, copy].map((path) =>
+    [...walkBoundEntries(path)].filter(({ type }) => type !== 'other'),
+  );
+  if (sourceEntries === undefined || sourceEntries.length !== copyEntries?.length) return false;
+  return sourceEntries.every(({ path, relativePath, type }, index) => {
+    const other = copyEntries[index];
+    if (other?.relativePath !== relativePath || other.type !== type) return false;
+    return type !== 'file' || readNormalizedText(path) === readNormalizedText(other.path);
+  });
+}
+
+function tryDecodeText(bytes: Buffer, file: string): string | undefined {
+  try {
+    return decodeText(bytes, file);
+  } catch {
+    return undefined;
+  }
+}
+
+function mayBeText(bytes: number): boolean {
+  return bytes > 0 && bytes <= MAX_TEXT_BYTES;
+}
+
+/** @param directory what relative sources start at */
+function* walkBoundFiles(
+  { nodes }: Pick<Topology, 'nodes'>,
+  directory: string,
+): Iterable<BoundFile> {
+  for (const node of nodes) {
+    for (const bind of node.binds) {
+      // a large directory is no reason to pass over the configuration that is bound after it
+      let count = 0;
+      const source = resolve(directory, bind.source);
+      const entries = walkBoundEntries(source)[Symbol.iterator]();
+      for (;;) {
+        const next = withBindErrors({ file: source, node }, () => entries.next());
+        if (next.done === true) break;
+        const { path, relativePath, type, status } = next.value;
+        if (type !== 'file' && type !== 'other') continue;
+        if (++count > MAX_FILES) break;
+        yield {
+          file: path,
+          target: join(bind.target, relativePath),
+          node,
+          type,
+          bytes: status.size,
+        };
+      }
+    }
+  }
+}

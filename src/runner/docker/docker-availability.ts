@@ -1,0 +1,126 @@
+import { existsSync } from 'node:fs';
+import { detectHostFeatures } from '../../kernel/host-features.ts';
+import { findMissingHostFeatures, type KernelRequirements } from '../../kernel/choose-kernel.ts';
+import { kernelBuildHint, findKernel } from '../../kernel/find-kernel.ts';
+import { findProgram } from '../../kernel/find-program.ts';
+import { detectDockerIsolation } from '../../kernel/host-isolation.ts';
+import { findContainerlab } from '../../lab/containerlab/binary.ts';
+import type {
+  DockerAvailability,
+  DockerAvailabilities,
+} from '../../lab/containerlab/choose-docker.ts';
+import { imageSetBuildCommand } from '../../lab/containerlab/image-sets.ts';
+import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
+import { findContainerImages, findMissingImages } from './container-images.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+interface DockerProblem {
+  readonly what: string;
+  readonly fix?: readonly string[];
+}
+
+/**
+ * What each place for the Docker of a lab has here, and what it lacks: for choosing, and for `chaos doctor`.
+ * @param images those that the lab is made of
+ */
+export async function checkDockerAvailability(
+  needs: KernelRequirements,
+  images: readonly string[],
+  environment: Environment,
+): Promise<DockerAvailabilities> {
+  const host = hostKernelProblems(needs);
+  const kernel = await findKernel('full');
+  const machine = await queryHostDocker(environment);
+  const isolation = detectDockerIsolation();
+  const { stock, built, dockerd } = installationProblems(images, environment);
+  return {
+    host:
+      'lacks' in machine
+        ? unavailable([{ what: machine.lacks }])
+        : availability(`Docker ${machine.version} is running at ${machine.socket}`, [
+            ...privilegeProblems(),
+            ...host,
+            ...stock,
+          ]),
+    own: availability(`as ${isolation?.who ?? ''}`, [
+      ...dockerd,
+      ...(isolation === undefined ? [{ what: explainNoIsolation() }] : []),
+      ...host,
+      ...stock,
+      ...built,
+    ]),
+    guest: availability('Docker runs inside the embedded kernel and stops with the run', [
+      ...dockerd,
+      ...(kernel?.wires === true
+        ? []
+        : [
+            {
+              what: 'no embedded kernel with Docker support is installed',
+              fix: kernelBuildHint('full').split(' '),
+            },
+          ]),
+      ...stock,
+      ...built,
+    ]),
+  };
+}
+
+function availability(detail: string, problems: readonly DockerProblem[]): DockerAvailability {
+  return problems.length === 0 ? { works: true, detail } : unavailable(problems);
+}
+
+function unavailable(problems: readonly DockerProblem[]): DockerAvailability {
+  const fix = problems.find((problem) => problem.fix !== undefined)?.fix;
+  const detail = problems.map(({ what }) => what).join(', ');
+  return { works: false, detail, ...(fix !== undefined && { fix }) };
+}
+
+/** What is built or installed once. */
+function installationProblems(
+  images: readonly string[],
+  environment: Environment,
+): Readonly<Record<'stock' | 'built' | 'dockerd', readonly DockerProblem[]>> {
+  const ifMissing = (found: unknown, problem: DockerProblem): DockerProblem[] =>
+    found === undefined ? [problem] : [];
+  return {
+    stock: ifMissing(findContainerlab(environment), {
+      what: 'containerlab has not been built',
+      fix: ['chaos', 'lab', 'containerlab'],
+    }),
+    built: [
+      ...findMissingImages(environment, images).map((image) => ({
+        what: `image ${image} is not installed`,
+        fix: ['chaos', 'images', 'pull', image],
+      })),
+      ...ifMissing(findContainerImages(environment, images), {
+        what: 'the container images have not been built',
+        fix: imageSetBuildCommand(images),
+      }),
+    ],
+    dockerd: ifMissing(findProgram('dockerd'), {
+      what: 'dockerd is not installed',
+      fix: ['apt-get', 'install', '-y', 'docker.io'],
+    }),
+  };
+}
+
+/** What stands against containerlab, or against our wires, on the kernel of this machine. */
+function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[] {
+  const problems = findMissingHostFeatures(needs, detectHostFeatures()).map(({ name: what }) => ({
+    what: `the host kernel has no ${what}`,
+  }));
+  if (existsSync('/proc/modules')) return problems;
+  return [...problems, { what: 'this machine has no /proc/modules (containerlab needs it)' }];
+}
+
+/** Wires are moved into namespaces of containers that are the machine's. */
+function privilegeProblems(): readonly DockerProblem[] {
+  return process.getuid?.() === 0 ? [] : [{ what: "entering the host's containers requires root" }];
+}
+
+function explainNoIsolation(): string {
+  return process.getuid?.() === 0
+    ? 'root lacks some capabilities here, and cannot create a user namespace that has them'
+    : 'this user has no subordinate UIDs (/etc/subuid, package uidmap), or user namespaces are disabled';
+}

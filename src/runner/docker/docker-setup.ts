@@ -1,0 +1,68 @@
+import { randomBytes } from 'node:crypto';
+import { dirname } from 'node:path';
+import type { SandboxOptions } from '../../kernel/sandbox.ts';
+import { requireContainerlab } from '../../lab/containerlab/binary.ts';
+import {
+  readDockerLocation,
+  writeDockerLocation,
+  type DockerLocation,
+  type DockerLocationName,
+} from '../../lab/containerlab/docker-location.ts';
+import { listContainerImages } from '../../lab/containerlab/image-sets.ts';
+import { dockerSocket } from '../../lab/containerlab/query-host-docker.ts';
+import type { Topology } from '../../lab/topology.ts';
+import type { PreparedRun } from '../fill-run-directory.ts';
+import { requireContainerImages } from './container-images.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** What the containers of a run ask of its sandbox. */
+export interface DockerSetup {
+  readonly sandbox: Pick<SandboxOptions, 'docker' | 'containers'>;
+  /** it has something that does not end with its sandbox: a watchdog sees to it (undo.ndjson) */
+  readonly needsWatchdog: boolean;
+}
+
+/** Write down for the engine where its Docker is: its own file in the directory of the run. */
+export function prepareDocker({ directory, run }: PreparedRun, environment: Environment): void {
+  const { docker, plan } = run;
+  if (docker)
+    writeDockerLocation(directory, createDockerConfig(docker.place, plan.topology, environment));
+}
+
+function createDockerConfig(
+  place: DockerLocationName,
+  lab: Topology,
+  environment: Environment,
+): DockerLocation {
+  const containerlab = requireContainerlab(environment);
+  switch (place) {
+    case 'guest':
+      return { place };
+    case 'own': {
+      const { archive } = requireContainerImages(environment, listContainerImages(lab));
+      const controlGroup = `chaos-${randomBytes(3).toString('hex')}`;
+      return { place, containerlab, archive, controlGroup };
+    }
+    case 'host': {
+      const run = randomBytes(4).toString('hex');
+      return { place, containerlab, socket: dockerSocket(environment) ?? '', run };
+    }
+    default:
+      return place satisfies never;
+  }
+}
+
+export function resolveDockerSetup(
+  { directory, run }: PreparedRun,
+  environment: Environment,
+): DockerSetup {
+  // the engine is beside the lab's processes, and none of them is ours to end
+  if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
+  if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };
+  const { place } = readDockerLocation(directory);
+  if (place !== 'guest') return { sandbox: { containers: place }, needsWatchdog: true };
+  const programs = dirname(requireContainerlab(environment));
+  const { disk } = requireContainerImages(environment, listContainerImages(run.plan.topology));
+  return { sandbox: { docker: { programs, disk } }, needsWatchdog: false };
+}

@@ -1,0 +1,256 @@
+import type { Plan } from '../../plan/plan.ts';
+import type { EngineMessage } from '../../events/engine-message.ts';
+import type { Sandbox, SandboxExit } from '../../kernel/sandbox.ts';
+import type { RunFile } from '../../events/run-file.ts';
+import type { Caller, RunProgress } from '../caller.ts';
+import { RunHolds } from '../held-lab/run-holds.ts';
+import { ClockJumpDetector } from './clock-jump-detector.ts';
+import type { Footprint } from '../machine/fingerprint.ts';
+import type { HostLog } from '../host-log.ts';
+import type { InterruptSignal, Interrupts } from '../interrupts.ts';
+
+/** How long the engine may take to end in good order once it has been asked. */
+const GRACE_MS = 20_000;
+const POLL_INTERVAL_MS = 500;
+const PROGRESS_INTERVAL_MS = 250;
+
+/** Looking at every process of the machine takes its time: no more than a fiftieth of it all. */
+const SCAN_PAUSE_FACTOR = 50;
+
+/** what set-up, tear-down and a slow machine may take on top of the lab time */
+const MARGIN_MS = 10 * 60_000;
+/** Hundreds of routers that meet for the first time are minutes of work, and more beside others. */
+const MARGIN_PER_NODE_MS = 10_000;
+
+/** A timer of Node that is set for longer (a week of lab time makes a limit of four) fires at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+export interface SupervisionContext {
+  /** of the run, as people know it */
+  readonly directory: string;
+  readonly run: RunFile;
+  readonly environment: Caller['environment'];
+  readonly sandbox: Sandbox;
+  readonly footprint: Footprint;
+  readonly hostLog: HostLog;
+  readonly interrupts: Interrupts;
+  readonly progress: RunProgress;
+  /** it acts outside of its sandbox, and what it does there is undone by a watchdog */
+  readonly hasWatchdog: boolean;
+}
+
+export interface SandboxEnd {
+  readonly exit: SandboxExit;
+  /** why we killed it; null: it ended by itself */
+  readonly killed: string | null;
+  /** it was asked to end before its time */
+  readonly wasStopRequested: boolean;
+  /** the engine said that it was done */
+  readonly done: Extract<EngineMessage, { type: 'done' }> | null;
+}
+
+/** Follow a sandbox to its end: messages to the terminal, wall-clock facts to host.ndjson, interrupts to the engine. */
+export async function superviseSandbox(context: SupervisionContext): Promise<SandboxEnd> {
+  const { run, sandbox, footprint, hostLog, interrupts, progress } = context;
+  let done: SandboxEnd['done'] = null;
+  const stopper = new EngineStopper(context);
+  const recordMessage = createMessageRecorder(hostLog, context.directory);
+  using limits = new RunTimeLimits(run.plan, stopper);
+  using holds = new RunHolds({
+    ...context,
+    onRelease(cause) {
+      limits.resume();
+      if (cause === 'pause') progress.print('resuming');
+      else if (run.holdAtNs !== undefined) stopper.expectEnd('released');
+    },
+  });
+  sandbox.onLine((line) => {
+    const message = parseMessage(line);
+    if (message === undefined) return;
+    limits.handleMessage(message);
+    if (holds.handleMessage(message)) return;
+    recordMessage(message);
+    progress.message(message);
+    if (message.type === 'done') done = message;
+  });
+  footprint.scan();
+  const clock = new ClockJumpDetector();
+  let nextScanMs = 0;
+  const pollTimer = setInterval(() => {
+    const startMs = performance.now();
+    if (startMs >= nextScanMs) {
+      footprint.scan();
+      const endMs = performance.now();
+      nextScanMs = endMs + SCAN_PAUSE_FACTOR * (endMs - startMs);
+    }
+    const byMs = clock.poll();
+    if (byMs !== 0 && holds.cause !== 'end') hostLog.add({ type: 'clock-set', byMs });
+  }, POLL_INTERVAL_MS);
+  const stopListening = interrupts.listen({
+    // After the last event there is nothing left to interrupt.
+    first: (signal) => (holds.cause === 'end' ? holds.release() : stopper.interrupt(signal)),
+    second: (signal) => stopper.killNow(signal),
+  });
+  try {
+    const exit = await sandbox.exited;
+    if (exit.stall !== null) hostLog.add({ type: 'stall', ...exit.stall });
+    hostLog.add({ type: 'engine-ended', code: exit.code, signal: exit.signal });
+    return { exit, killed: stopper.reason, wasStopRequested: stopper.wasStopRequested, done };
+  } finally {
+    clearInterval(pollTimer);
+    stopper.dispose();
+    stopListening();
+  }
+}
+
+/** Everything has a limit: the scenario's own, or four times what it can take at most. */
+export function wallLimitMs(
+  plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>,
+): number {
+  const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
+  const marginMs = MARGIN_MS + MARGIN_PER_NODE_MS * plan.topology.nodes.length;
+  const limitMs = plan.wallLimitNs === null ? 4 * longestMs + marginMs : plan.wallLimitNs / 1e6;
+  return Math.min(limitMs, MAX_TIMER_MS);
+}
+
+/** The limits on wall time and lab time. The time in a hold does not count. */
+class RunTimeLimits implements Disposable {
+  readonly #stopper: EngineStopper;
+  #wallLeftMs: number;
+  /** in warp an engine that forgot to end would run for years */
+  #labLimitMs: number;
+  #sinceMs = 0;
+  /** undefined during a hold */
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(plan: Plan, stopper: EngineStopper) {
+    this.#stopper = stopper;
+    this.#wallLeftMs = wallLimitMs(plan);
+    this.#labLimitMs = plan.longestNs / 1e6 + MARGIN_MS;
+    this.#start();
+  }
+
+  handleMessage(message: EngineMessage): void {
+    if (this.#timer === undefined) return;
+    if (message.type === 'beat' && message.labMs > this.#labLimitMs) {
+      this.#stopper.kill('lab time ran far past the end of the timeline');
+    } else if (message.type === 'held') {
+      this[Symbol.dispose]();
+      this.#wallLeftMs -= performance.now() - this.#sinceMs;
+      this.#sinceMs = performance.now();
+    }
+  }
+
+  resume(): void {
+    this.#labLimitMs += performance.now() - this.#sinceMs;
+    this.#start();
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #start(): void {
+    this.#sinceMs = performance.now();
+    this.#timer = setTimeout(
+      () => this.#stopper.requestStop('wall-clock limit reached'),
+      Math.max(0, this.#wallLeftMs),
+    );
+  }
+}
+
+function parseMessage(line: string): EngineMessage | undefined {
+  try {
+    return JSON.parse(line) as EngineMessage;
+  } catch {
+    return undefined; // cut off by a kill
+  }
+}
+
+/** Progress is a beat per lab second, thousands a wall second in warp: a few of them say as much. */
+function createMessageRecorder(
+  hostLog: HostLog,
+  directory: string,
+): (message: EngineMessage) => void {
+  let nextMs = 0;
+  return (message) => {
+    if (message.type === 'late') {
+      hostLog.add({ type: 'late', count: message.count, maxMs: message.maxMs });
+    } else if (message.type === 'stood-still') {
+      hostLog.add({ type: 'stood-still', t: message.labMs * 1e6, ms: message.ms });
+    } else if (message.type === 'log-failed') {
+      hostLog.add({ type: 'log-failed', message: describeLogFailure(message.code, directory) });
+    }
+    if (message.type !== 'beat' || performance.now() < nextMs) return;
+    nextMs = performance.now() + PROGRESS_INTERVAL_MS;
+    hostLog.add({ type: 'progress', t: Math.round(message.labMs * 1e6) });
+  };
+}
+
+/** The engine knows the directory by another name. */
+function describeLogFailure(code: string, directory: string): string {
+  if (code === 'ENOSPC') return `no space left in ${directory}`;
+  if (code === 'EDQUOT') return `disk quota exceeded in ${directory}`;
+  return `cannot write to events.ndjson in ${directory} (${code})`;
+}
+
+/** Asks the engine to end, waits its grace, kills it; a second interrupt kills at once. */
+class EngineStopper {
+  readonly #context: SupervisionContext;
+  #grace: NodeJS.Timeout | undefined;
+  #reason: string | null = null;
+
+  constructor(context: SupervisionContext) {
+    this.#context = context;
+  }
+
+  get wasStopRequested(): boolean {
+    return this.#grace !== undefined || this.#reason !== null;
+  }
+
+  get reason(): string | null {
+    return this.#reason;
+  }
+
+  interrupt(signal: InterruptSignal): void {
+    this.#context.hostLog.add({ type: 'interrupt', signal, second: false });
+    this.requestStop(signal === 'SIGINT' ? 'interrupted' : 'terminated');
+  }
+
+  requestStop(cause: string): void {
+    this.#context.progress.print(
+      `${cause}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`,
+    );
+    this.#context.sandbox.send('interrupt');
+    this.expectEnd(cause);
+  }
+
+  expectEnd(cause: string): void {
+    this.#grace ??= setTimeout(
+      () => this.kill(`${cause}, and the engine did not stop within the grace period`),
+      GRACE_MS,
+    );
+  }
+
+  killNow(signal: InterruptSignal): void {
+    this.#context.hostLog.add({ type: 'interrupt', signal, second: true });
+    const { progress, hasWatchdog } = this.#context;
+    const consequence = hasWatchdog
+      ? 'the watchdog will undo the changes outside the sandbox'
+      : 'the lab is removed with its sandbox, so nothing remains on the host';
+    progress.print(`killed: ${consequence}; the run directory is incomplete`);
+    this.kill('second interrupt');
+  }
+
+  dispose(): void {
+    clearTimeout(this.#grace);
+  }
+
+  kill(reason: string): void {
+    if (this.#reason !== null) return;
+    this.#reason = reason;
+    this.#context.hostLog.add({ type: 'killed', reason });
+    this.#context.sandbox.kill();
+  }
+}

@@ -1,0 +1,62 @@
+import { spawn } from 'node:child_process';
+import { closeSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { removeTree } from '../../linux/fs/remove-tree.ts';
+import type { Caller } from '../caller.ts';
+import {
+  labLockPath,
+  makeLabsDirectory,
+  removeLab,
+  tryLockLab,
+  type LabHolder,
+} from './lab-directory.ts';
+
+export interface RegisteredRun extends Disposable {
+  readonly name: string;
+  /** where `chaos lab` commands connect */
+  readonly socket: string;
+}
+
+/** Makes a held run known to `chaos lab list|shell|exec`, under a free name that starts with `wanted`. */
+export function registerHeldRun(
+  runDirectory: string,
+  baseName: string,
+  environment: Caller['environment'],
+): RegisteredRun {
+  for (let n = 1; ; n++) {
+    const name = n === 1 ? baseName : `${baseName}-${String(n)}`;
+    const path = join(makeLabsDirectory(environment), name);
+    const lock = tryLockLab(path);
+    if (lock === undefined) continue;
+    // If this process is killed, the pipe closes and the shell removes the entry. It shares the lock, so the name stays taken until then.
+    const remover = spawn(
+      '/bin/sh',
+      ['-c', 'read _ || rm -rf "$@"', 'sh', path, labLockPath(path)],
+      {
+        stdio: ['pipe', 'ignore', 'ignore', lock],
+        detached: true,
+        cwd: '/',
+      },
+    );
+    remover.unref();
+    removeTree(path);
+    mkdirSync(path);
+    symlinkSync(join(runDirectory, 'run.json'), join(path, 'run.json'));
+    const holder: LabHolder = {
+      pid: process.pid,
+      startedAt: new Date().toISOString(),
+      failure: null,
+    };
+    writeFileSync(join(path, 'holder.json'), JSON.stringify(holder));
+    return {
+      name,
+      socket: join(path, 'control.sock'),
+      [Symbol.dispose]() {
+        remover.kill('SIGKILL');
+        remover.stdin?.destroy();
+        removeLab(path);
+        closeSync(lock);
+      },
+    };
+  }
+}

@@ -1,0 +1,32 @@
+import { watchNodes } from '../attached/watch-nodes.ts';
+import type { PreparedRun } from '../fill-run-directory.ts';
+import type { HostLog } from '../host-log.ts';
+import {
+  withoutUnrelatedChanges,
+  hashHostState,
+  readHostState,
+  readStateAfterRun,
+  type Footprint,
+} from './fingerprint.ts';
+import { readRecentHostSettings } from './host-settings.ts';
+
+/**
+ * See what the machine is like before a run, and the nodes of a lab that runs already. The function then looks for what the run
+ * has left behind.
+ */
+export async function startLeftoverCheck(
+  { directory, run }: PreparedRun,
+  hostLog: HostLog,
+): Promise<(footprint: Footprint) => Promise<void>> {
+  const before = await readHostState(directory, readRecentHostSettings);
+  hostLog.add({ type: 'fingerprint', when: 'before', digest: hashHostState(before) });
+  const { attached } = run.plan.topology;
+  const findLabChanges = attached && (await watchNodes(attached));
+  return async (footprint) => {
+    const after = await readStateAfterRun(before, directory, footprint);
+    const leftovers = [...after.leftovers, ...((await findLabChanges?.()) ?? [])];
+    const digest = hashHostState(withoutUnrelatedChanges(before, after.state));
+    hostLog.add({ type: 'fingerprint', when: 'after', digest });
+    if (leftovers.length > 0) hostLog.add({ type: 'left-behind', what: leftovers });
+  };
+}

@@ -1,0 +1,115 @@
+import { lstatSync, readdirSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { errorMessage } from '../errors/chaos-error.ts';
+import { groupBy } from '../collections/group-by.ts';
+import { selectLatestResults } from '../history/latest-results.ts';
+import { groupIntoBatches } from '../history/batches.ts';
+import type { RunEntry } from '../history/run-entry.ts';
+import { isRunDirectory } from './bound/bound-entries.ts';
+import { toLiveHistory } from './live-history.ts';
+import { findHistory } from './read-history.ts';
+import {
+  openUndoRegistry,
+  isRunDirectoryLocked,
+  removeIfEmpty,
+  removeRun,
+} from './run-directory.ts';
+import { retainInHistory } from './write-dashboard.ts';
+
+export interface PruneResult {
+  /** run directories, relative to the one that they were in */
+  readonly removed: readonly string[];
+  /** runs of old nights that are still there, and why */
+  readonly retained: readonly { readonly directory: string; readonly why: string }[];
+}
+
+/**
+ * Removes the runs of all but the newest batches. It keeps the last failure of each scenario, and every latest result that is not a
+ * pass, because `--last-failed` and the dashboard need those directories. Removed runs stay in the trends.
+ * @param tablesOf names of the files that a loop has beside the runs of a scenario
+ */
+export function pruneBatches(
+  root: string,
+  keepCount: number,
+  environment: Readonly<Record<string, string | undefined>>,
+  getTableFiles: (scenario: string) => readonly string[],
+): PruneResult {
+  const data = toLiveHistory(findHistory(root));
+  // of runs that were removed before only figures are there, and a newer run may have their place
+  const runs = data.runs.filter(({ directory, isGone }) => {
+    return isGone !== true && directory !== '' && isRunDirectory(join(root, directory));
+  });
+  const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
+  const expired = groupIntoBatches(data.runs, data.notRun)
+    .map(({ commands }) => commands.flatMap((command) => byCommand.get(command) ?? []))
+    .filter((batch) => batch.length > 0)
+    .reverse()
+    .slice(keepCount)
+    .flat();
+  const lastFailures = new Map(
+    runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]),
+  );
+  const unresolved = new Set(
+    selectLatestResults(data).runs.filter(({ outcome }) => outcome !== 'pass'),
+  );
+  const activeDirectories = new Set(
+    openUndoRegistry(environment)
+      .list()
+      .map(({ run }) => run.runDirectory),
+  );
+  const retained: { directory: string; why: string }[] = [];
+  const toRemove = expired.filter((run) => {
+    const { directory, scenario, seed } = run;
+    const reason =
+      lastFailures.get(scenario) === run
+        ? `it is the last failure of ${scenario}`
+        : (findReasonToKeep(resolve(root, directory), activeDirectories) ??
+          (unresolved.has(run)
+            ? `the latest run of ${scenario} with seed ${String(seed)} did not pass`
+            : undefined));
+    if (reason !== undefined) retained.push({ directory, why: reason });
+    return reason === undefined;
+  });
+  if (toRemove.length === 0) return { removed: [], retained };
+  retainInHistory(
+    root,
+    toRemove.map(({ directory }) => directory),
+  );
+  const removed = toRemove.filter(({ directory }) => {
+    try {
+      removeRun(join(root, directory));
+      return true;
+    } catch (error) {
+      retained.push({ directory, why: errorMessage(error) });
+      return false;
+    }
+  });
+  removeTables(root, removed, getTableFiles);
+  return { removed: removed.map(({ directory }) => directory), retained };
+}
+
+function findReasonToKeep(
+  path: string,
+  activeDirectories: ReadonlySet<string>,
+): string | undefined {
+  if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
+  if (activeDirectories.has(path))
+    return 'its changes have not been undone yet (run chaos cleanup)';
+  return isRunDirectoryLocked(path) ? 'another process is writing to it' : undefined;
+}
+
+/** Of a loop whose runs are all gone the tables go as well, and then its directory. */
+function removeTables(
+  root: string,
+  removed: readonly RunEntry[],
+  getTableFiles: (scenario: string) => readonly string[],
+): void {
+  for (const [batchDirectory, runs] of groupBy(removed, ({ directory }) => dirname(directory))) {
+    const entries = readdirSync(join(root, batchDirectory), { withFileTypes: true });
+    if (batchDirectory === '.' || entries.some((entry) => entry.isDirectory())) continue;
+    for (const name of runs.flatMap(({ scenario }) => getTableFiles(scenario))) {
+      rmSync(join(root, batchDirectory, name), { force: true });
+    }
+    removeIfEmpty(join(root, batchDirectory));
+  }
+}

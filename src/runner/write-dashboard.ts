@@ -1,0 +1,115 @@
+import { closeSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+import { ChaosError } from '../errors/chaos-error.ts';
+import { renderDashboardHtml } from '../history/dashboard-html.ts';
+import type { NotRun } from '../history/history-data.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import {
+  appendHistoryLines,
+  historyKey,
+  serializeNotRun,
+  serializeRun,
+  lockHistory,
+  replaceFile,
+  replaceHistoryLines,
+  type HistoryRunLine,
+} from './history-file.ts';
+import { readPageAssets } from './evaluate-run-directory.ts';
+import { toLiveHistory } from './live-history.ts';
+import { findHistory, type FoundHistory } from './read-history.ts';
+import { writeMetrics } from './write-metrics.ts';
+
+export const DASHBOARD_FILE = 'index.html';
+
+/**
+ * The page of all runs in a directory, as they are now.
+ * @param notRun what the command that asks for it could not run: no directory says so
+ * @returns its path; undefined: run from the sources there is no page
+ * @throws ChaosError 'usage' where somebody else's page is in its place
+ */
+export function writeDashboard(
+  directory: string,
+  notRun: readonly NotRun[] = [],
+): string | undefined {
+  const path = join(directory, DASHBOARD_FILE);
+  checkNotForeignFile(path);
+  using _lock = lockHistory(directory);
+  const found = findHistory(directory);
+  updateHistoryFile(directory, found, notRun);
+  const data = { ...toLiveHistory(found), notRun: [...(found.data.notRun ?? []), ...notRun] };
+  writeMetrics(directory, data);
+  const assets = readPageAssets('history');
+  if (assets === undefined) return undefined;
+  replaceFile(path, renderDashboardHtml(data, assets));
+  return path;
+}
+
+/**
+ * Before runs are removed to make room: their figures stay in the trends, without a link.
+ * @param runs directories as entries of `readHistory(directory)` have them
+ */
+export function retainInHistory(directory: string, runs: readonly string[]): void {
+  using _lock = lockHistory(directory);
+  const { lines, written } = findHistory(directory);
+  const kinds = new Set(written.kinds);
+  const removed = lines.filter(({ run }) => run.isGone !== true && runs.includes(run.directory));
+  appendHistoryLines(
+    directory,
+    removed.flatMap((line) => serializeRun({ ...line, isKept: true }, kinds)),
+  );
+}
+
+/** New runs are added; the file is written anew where much of it is out of date. */
+function updateHistoryFile(
+  directory: string,
+  { lines, written }: FoundHistory,
+  notRun: readonly NotRun[],
+): void {
+  const added = lines.filter((line) => !isWritten(line, written.runs.get(historyKey(line.run))));
+  const notRunLines = notRun.map(serializeNotRun);
+  const live = lines.length + written.notRun.length + written.others.length;
+  const isMostlyOld = written.count + added.length > 3 * live + 20;
+  const keys = new Set(lines.map(({ run }) => historyKey(run)));
+  const hasRemovedRuns = [...written.runs.keys()].some((key) => !keys.has(key));
+  if (!isMostlyOld && !hasRemovedRuns) {
+    const kinds = new Set(written.kinds);
+    appendHistoryLines(directory, [
+      ...added.flatMap((line) => serializeRun(line, kinds)),
+      ...notRunLines,
+    ]);
+    return;
+  }
+  const kept = written.notRun.map(serializeNotRun);
+  const kinds = new Set<string>();
+  const others = written.others.map((line) => `${line}\n`);
+  replaceHistoryLines(directory, [
+    ...others,
+    ...kept,
+    ...lines.flatMap((line) => serializeRun(line, kinds)),
+    ...notRunLines,
+  ]);
+}
+
+function isWritten(line: HistoryRunLine, before: HistoryRunLine | undefined): boolean {
+  if (before === undefined || before.stamp !== line.stamp) return false;
+  return before.isKept === line.isKept && before.run.isGone === line.run.isGone;
+}
+
+/** Where the user has said `--out .`, there may be a site. */
+function checkNotForeignFile(path: string): void {
+  const start = readOrDefault(undefined, () => readFileStart(path));
+  if (start === undefined || start === '' || start.includes('content="chaos"')) return;
+  throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`, {
+    hint: 'to get a dashboard, choose another directory with --out',
+  });
+}
+
+function readFileStart(path: string): string {
+  const file = openSync(path, 'r');
+  try {
+    const start = Buffer.alloc(2048);
+    return start.toString('utf8', 0, readSync(file, start));
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,287 @@
+import type { Dimension } from '../quantity.ts';
+import { suggestName } from '../suggest-name.ts';
+import type { Expression } from './ast.ts';
+import {
+  getTypeName,
+  getResultDimension,
+  assertSameType,
+  getShortTypeName,
+  toTypedBinary,
+} from './dimensions.ts';
+import type { TypedExpression } from './dimensions.ts';
+import { evaluate } from './evaluate.ts';
+import { ExpressionError } from './expression-error.ts';
+import { rejectImpossible, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
+import { printExpression } from './print.ts';
+import { unknownSignalError } from './scope.ts';
+import type { ExpressionScope, ExpressionType, ParamValue } from './scope.ts';
+
+/** Put parameters in, find signals and states, check units. @throws ExpressionError */
+export function checkExpression(expression: Expression, scope: ExpressionScope): TypedExpression {
+  return new TypeChecker(scope).check(expression);
+}
+
+/** The same, for a place that needs one type. @throws ExpressionError */
+export function checkExpressionAs(
+  expression: Expression,
+  scope: ExpressionScope,
+  type: ExpressionType,
+): Expression {
+  const found = checkExpression(expression, scope);
+  if (found.type !== type) throw wrongTypeError(expression, found.type, type);
+  return found.expression;
+}
+
+/** The value of an expression that reads parameters only. @throws ExpressionError */
+export function foldParams(
+  expression: Expression,
+  params: ReadonlyMap<string, ParamValue>,
+): ParamValue {
+  const typed = checkExpression(expression, { signals: new Map(), params });
+  const value = evaluate(typed.expression, () => null);
+  const { type } = typed;
+  if (typeof value === 'boolean' || typeof value === 'string') return value;
+  if (value === null || !Number.isFinite(value) || type === 'boolean' || type === 'state') {
+    throw new ExpressionError(
+      expression.offset,
+      'this expression has no value; check for a division by zero',
+    );
+  }
+  return { dimension: type, value, text: printExpression(expression) };
+}
+
+function wrongTypeError(
+  expression: Expression,
+  found: ExpressionType,
+  expectedType: ExpressionType,
+): ExpressionError {
+  const text = printExpression(expression);
+  const expected =
+    expectedType === 'boolean'
+      ? `a condition such as ${exampleCondition(expression, found)}`
+      : getTypeName(expectedType);
+  if (expression.type === 'quantity' && found === 'count' && expectedType === 'duration') {
+    return new ExpressionError(
+      expression.offset,
+      `${text} has no unit; write ${text}s or ${text}ms`,
+      { expected },
+    );
+  }
+  return new ExpressionError(
+    expression.offset,
+    `${describeType(expression, found)}, not ${getShortTypeName(expectedType)}`,
+    { expected },
+  );
+}
+
+const EXAMPLE_COMPARISONS: Readonly<Record<ExpressionType, string>> = {
+  boolean: '== true',
+  state: '== VALUE',
+  count: '<= 1',
+  duration: '< 20ms',
+  ratio: '< 5%',
+  'bit-rate': '< 10mbit',
+  rate: '< 100/s',
+  size: '< 1500B',
+};
+
+/** A condition on the user's own signal, if the expression is one. */
+function exampleCondition(expression: Expression, type: ExpressionType): string {
+  return expression.type === 'signal'
+    ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}`
+    : 'ping.loss < 5%';
+}
+
+/** 'ping.loss is a percentage' */
+function describeType(expression: Expression, type: ExpressionType): string {
+  return `${printExpression(expression)} is ${getShortTypeName(type)}`;
+}
+
+function toOperand(written: Expression, { expression }: TypedExpression): ComparisonOperand {
+  return { written, checked: expression };
+}
+
+class TypeChecker {
+  readonly #scope: ExpressionScope;
+
+  constructor(scope: ExpressionScope) {
+    this.#scope = scope;
+  }
+
+  check(expression: Expression): TypedExpression {
+    switch (expression.type) {
+      case 'quantity':
+        return { expression, type: expression.dimension };
+      case 'boolean':
+        return { expression, type: 'boolean' };
+      case 'string':
+        return { expression, type: 'state' };
+      case 'param':
+        return this.#checkParam(expression);
+      case 'signal':
+        return this.#checkSignal(expression);
+      case 'not':
+        return {
+          expression: { ...expression, of: this.#expectBoolean(expression.of) },
+          type: 'boolean',
+        };
+      case 'negative': {
+        const of = this.#expectNumber(expression.of);
+        return { expression: { ...expression, of: of.expression }, type: of.type };
+      }
+      case 'list':
+        throw new ExpressionError(expression.offset, "a list is allowed only after 'in'");
+      case 'binary':
+        return this.#checkBinary(expression);
+      default:
+        return expression satisfies never;
+    }
+  }
+
+  #checkParam({ name, offset, length }: Extract<Expression, { type: 'param' }>): TypedExpression {
+    const value = this.#scope.params.get(name);
+    if (value === undefined) {
+      const near = suggestName(name, this.#scope.params.keys());
+      throw new ExpressionError(offset, `unknown parameter '$${name}'`, {
+        near: near === undefined ? undefined : `$${near}`,
+      });
+    }
+    if (typeof value === 'boolean') {
+      return { expression: { type: 'boolean', value, offset, length }, type: 'boolean' };
+    }
+    if (typeof value === 'string') {
+      return { expression: { type: 'string', value, offset, length }, type: 'state' };
+    }
+    const { dimension } = value;
+    const quantity: Expression = {
+      type: 'quantity',
+      dimension,
+      value: value.value,
+      offset,
+      length,
+    };
+    return { expression: quantity, type: dimension };
+  }
+
+  #checkSignal(expression: Extract<Expression, { type: 'signal' }>): TypedExpression {
+    const signal = this.#scope.signals.get(expression.path);
+    if (signal === undefined) throw unknownSignalError(expression, this.#scope.signals);
+    return { expression, type: signal.valueType };
+  }
+
+  #checkBinary(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
+    const { operator } = expression;
+    switch (operator) {
+      case 'and':
+      case 'or': {
+        const left = this.#expectBoolean(expression.left);
+        const right = this.#expectBoolean(expression.right);
+        return { expression: { ...expression, left, right }, type: 'boolean' };
+      }
+      case 'in':
+        return this.#checkMembership(expression);
+      case '==':
+      case '!=': {
+        const [left, right] = this.#checkEqualityOperands(expression.left, expression.right);
+        return this.#checkComparison(operator, expression, left, right);
+      }
+      case '<':
+      case '<=':
+      case '>':
+      case '>=': {
+        const left = this.#expectNumber(expression.left);
+        const right = this.#expectNumber(expression.right);
+        return this.#checkComparison(operator, expression, left, right);
+      }
+      case '+':
+      case '-':
+      case '*':
+      case '/': {
+        const left = this.#expectNumber(expression.left);
+        const right = this.#expectNumber(expression.right);
+        return toTypedBinary(
+          expression,
+          left,
+          right,
+          getResultDimension(operator, expression, left, right),
+        );
+      }
+      default:
+        return operator satisfies never;
+    }
+  }
+
+  #checkComparison(
+    operator: ComparisonOperator,
+    expression: Extract<Expression, { type: 'binary' }>,
+    left: TypedExpression,
+    right: TypedExpression,
+  ): TypedExpression {
+    assertSameType(expression, left, right);
+    rejectImpossible(
+      operator,
+      toOperand(expression.left, left),
+      toOperand(expression.right, right),
+      this.#scope.signals,
+    );
+    return toTypedBinary(expression, left, right, 'boolean');
+  }
+
+  #checkMembership(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
+    const { right: list } = expression;
+    if (list.type !== 'list') throw new ExpressionError(list.offset, "expected a list after 'in'");
+    const left = this.check(expression.left);
+    const items = list.items.map((item) => {
+      const [, checked] = this.#checkEqualityOperands(expression.left, item);
+      assertSameType(expression, left, checked, item.offset);
+      rejectImpossible(
+        '==',
+        toOperand(expression.left, left),
+        toOperand(item, checked),
+        this.#scope.signals,
+      );
+      return checked.expression;
+    });
+    const right: Expression = { ...list, items };
+    return { expression: { ...expression, left: left.expression, right }, type: 'boolean' };
+  }
+
+  /** Both sides of an equation: a bare word beside a state is one of its values. */
+  #checkEqualityOperands(left: Expression, right: Expression): [TypedExpression, TypedExpression] {
+    if (this.#isBareWord(left) && !this.#isBareWord(right)) {
+      const checked = this.check(right);
+      return [this.#checkAsState(left, checked), checked];
+    }
+    const checked = this.check(left);
+    return [checked, this.#checkAsState(right, checked)];
+  }
+
+  #checkAsState(side: Expression, other: TypedExpression): TypedExpression {
+    if (other.type !== 'state' || !this.#isBareWord(side)) return this.check(side);
+    const { path: value, offset, length } = side;
+    return { expression: { type: 'string', value, offset, length }, type: 'state' };
+  }
+
+  #isBareWord(side: Expression): side is Extract<Expression, { type: 'signal' }> {
+    return side.type === 'signal' && !/[.[]/.test(side.path) && !this.#scope.signals.has(side.path);
+  }
+
+  #expectBoolean(expression: Expression): Expression {
+    return checkExpressionAs(expression, this.#scope, 'boolean');
+  }
+
+  #expectNumber(expression: Expression): {
+    readonly expression: Expression;
+    readonly type: Dimension;
+  } {
+    const { expression: checked, type } = this.check(expression);
+    if (type !== 'boolean' && type !== 'state') return { expression: checked, type };
+    throw new ExpressionError(
+      expression.offset,
+      `${describeType(expression, type)}, not a number`,
+      {
+        expected: 'a number, with or without a unit',
+      },
+    );
+  }
+}

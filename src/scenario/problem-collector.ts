@@ -1,0 +1,99 @@
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { Problem } from '../errors/chaos-error.ts';
+import { ExpressionError } from './expression/expression-error.ts';
+import { toParamRejection, type ParamRejection, type ParamRejectionInput } from './rejection.ts';
+import type { YamlDocument, YamlPath } from './yaml.ts';
+
+/** What can be said beside a message. */
+export type ProblemDetails = Pick<ParamRejection, 'expected' | 'near' | 'hint'>;
+
+/** Collects what is wrong with a file, so that a person sees all of it at once. */
+export class ProblemCollector {
+  readonly document: YamlDocument;
+  readonly #problems: Problem[] = [];
+
+  constructor(document: YamlDocument) {
+    this.document = document;
+  }
+
+  /** How many there are so far. */
+  get count(): number {
+    return this.#problems.length;
+  }
+
+  /** Something is wrong with the value at `path`. */
+  add(path: YamlPath, message: string, details: ProblemDetails = {}): void {
+    this.#push(this.document.positionOf(path), message, details);
+  }
+
+  /** The parameters at `base` are refused. */
+  addRejection(base: YamlPath, rejection: ParamRejectionInput): void {
+    const { message, path = [], ...details } = toParamRejection(rejection);
+    this.add([...base, ...path], message, details);
+  }
+
+  /** Something is wrong at a place that is known already. */
+  addAt(position: Problem['position'], message: string, details: ProblemDetails = {}): void {
+    this.#push(position, message, details);
+  }
+
+  /** Something is wrong with the key at `path`. */
+  addKey(path: YamlPath, message: string, details: ProblemDetails = {}): void {
+    const hint = details.hint ?? this.document.hintFor(path, 'key');
+    this.#push(this.document.positionOf(path, 'key'), message, { ...details, hint });
+  }
+
+  /** Something is wrong inside the expression at `path`. */
+  addInside(path: YamlPath, error: ExpressionError): void {
+    const position = this.document.positionInside(path, error.offset);
+    const { expected, near } = error;
+    const hint = error.hint ?? this.document.hintFor(path);
+    this.#push(position, error.message, { expected, near, hint });
+  }
+
+  /** Run `body`; an error in an expression becomes a problem at its place, and the answer undefined. */
+  attempt<T>(path: YamlPath, body: () => T): T | undefined {
+    try {
+      return body();
+    } catch (error) {
+      if (error instanceof ExpressionError) this.addInside(path, error);
+      else if (
+        error instanceof ChaosError &&
+        error.code === 'invalid' &&
+        error.problems.length === 0
+      ) {
+        this.add(path, error.message, { hint: error.hint });
+      } else throw error;
+      return undefined;
+    }
+  }
+
+  /** @throws ChaosError when anything was found; all of it, in the order of the file */
+  throwIfAny(code: 'invalid' | 'not-yet' = 'invalid'): void {
+    // what is read for two purposes is wrong once
+    const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
+    const n = unique.size;
+    if (n === 0) return;
+    const problems = [...unique.values()].sort(compareByPosition);
+    const summary =
+      code === 'invalid'
+        ? `${String(n)} ${n === 1 ? 'problem' : 'problems'} in ${this.document.file}`
+        : `${this.document.file} uses features that this version does not support`;
+    throw new ChaosError(code, summary, { problems });
+  }
+
+  #push(position: Problem['position'], message: string, details: ProblemDetails): void {
+    const { expected, near, hint } = details;
+    this.#problems.push({
+      position,
+      message,
+      ...(expected === undefined ? {} : { expected }),
+      ...(near === undefined ? {} : { near }),
+      ...(hint === undefined ? {} : { hint }),
+    });
+  }
+}
+
+function compareByPosition({ position: a }: Problem, { position: b }: Problem): number {
+  return a.line - b.line || a.column - b.column;
+}

@@ -1,0 +1,44 @@
+import { ProblemCollector } from './problem-collector.ts';
+import type { Scenario } from './read-scenario.ts';
+import type { StepData } from './schema-step.ts';
+import type { YamlPath } from './yaml.ts';
+
+/**
+ * Refuse, by name, what the language has and this version does not execute. Nothing of it is ever ignored.
+ * @throws ChaosError 'not-yet' with every place
+ */
+export function rejectUnsupportedFeatures(scenario: Scenario): void {
+  const problems = new ProblemCollector(scenario.document);
+  const { data } = scenario;
+  const report = (path: YamlPath, feature: string): void => {
+    problems.addKey(path, `${feature} is not supported in this version`);
+  };
+  for (const [index, step] of (data.timeline ?? []).entries()) {
+    checkStep(report, ['timeline', index], step);
+  }
+  for (const [name, measure] of Object.entries(data.measure ?? {})) {
+    if (measure.of !== undefined && measure.convergence === undefined)
+      report(['measure', name, 'of'], "'of' in a measure other than 'convergence'");
+    if (isVariant(measure.only)) report(['measure', name, 'only'], "'only' with a variant name");
+  }
+  for (const [index, expect] of (data.expect ?? []).entries()) {
+    if (isVariant(expect.only)) report(['expect', index, 'only'], "'only' with a variant name");
+  }
+  if (data.variants !== undefined) report(['variants'], "'variants'");
+  if (data.compare !== undefined) report(['compare'], "'compare'");
+  if (data.needs?.images !== undefined) report(['needs', 'images'], "'needs.images'");
+  problems.throwIfAny('not-yet');
+}
+
+type ReportUnsupported = (path: YamlPath, feature: string) => void;
+
+function checkStep(report: ReportUnsupported, path: YamlPath, step: StepData): void {
+  if (isVariant(step.only)) report([...path, 'only'], "'only' with a variant name");
+}
+
+/** A word alone is a variant's name; a condition has a parameter in it. */
+function isVariant(only: string | undefined): boolean {
+  return (
+    only !== undefined && /^[A-Za-z_][\w-]*$/.test(only.trim()) && !/^(?:true|false)$/.test(only)
+  );
+}

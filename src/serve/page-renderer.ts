@@ -1,0 +1,184 @@
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { renderDashboardHtml } from '../history/dashboard-html.ts';
+import { findRunningEntries } from '../history/latest-results.ts';
+import type { RunEntry } from '../history/run-entry.ts';
+import { readOrDefault } from '../linux/fs/read-or-default.ts';
+import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
+import { formatMs } from '../report/format-values.ts';
+import { reportRenderers, type EvaluatedRun } from '../report/render-reports.ts';
+import { isRunDirectory } from '../runner/bound/bound-entries.ts';
+import {
+  HISTORY_FILE,
+  readHistoryLines,
+  type HistoryLines,
+  type HistoryRunLine,
+} from '../runner/history-file.ts';
+import { evaluateRunDirectory, readPageAssets } from '../runner/evaluate-run-directory.ts';
+import { toLiveHistory } from '../runner/live-history.ts';
+import { findHistory } from '../runner/read-history.ts';
+import { isRunDirectoryLocked } from '../runner/run-directory.ts';
+import type { ServedPage, RunningRunLink } from './served-page.ts';
+import { extractEmbeddedData } from './embedded-data.ts';
+import { LiveRun } from './live-run.ts';
+import { SERVED_PAGE_FILES } from './served-files.ts';
+import { toInProgressReport } from './in-progress-report.ts';
+
+/** Logs of runs that nobody has looked at for so long are forgotten. */
+const FORGET_AFTER_MS = 60_000;
+
+const NO_RUNS = 'No runs yet. Start one with chaos run SCENARIO, which writes to reports/.';
+
+/** Makes pages of a directory of runs. */
+export class ServedPageRenderer {
+  readonly #root: string;
+  readonly #live = new Map<string, { readonly renderRun: LiveRun; readonly seenMs: number }>();
+  #lines: readonly HistoryRunLine[] = [];
+  #historyCache: { readonly lines: HistoryLines; readonly stamp: string } | undefined;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** @param version of the page that is there already: undefined when it is still right */
+  renderDashboard(version: string | null): ServedPage | undefined {
+    const earlier = version === null ? readPreviousDashboard(this.#root) : undefined;
+    if (earlier !== undefined) return earlier;
+    const found = findHistory(this.#root, this.#lines, this.#readHistoryFile());
+    const [data, { lines }] = [toLiveHistory(found), found];
+    // those that were removed may come back
+    this.#lines = lines.filter(({ run, stamp }) => {
+      return run.report !== null || (run.outcome === 'unfinished' && stamp !== '');
+    });
+    const isRunning = new Set(findRunningEntries(data));
+    const content = [
+      lines.map(({ run, stamp }) => [run.directory, run.startedAt, run.report, stamp]),
+      data.notRun,
+      data.tables,
+    ];
+    const next = hashVersion(JSON.stringify(content));
+    if (next === version) return undefined;
+    const runs = data.runs.map((run) => withRenderedReport(run, isRunning.has(run)));
+    return createServedPage(renderDashboardHtml({ ...data, runs }, loadLiveAssets('history')), {
+      version: next,
+      isGoingOn: true,
+      said: isRunning.size > 0 ? 'Running now:' : runs.length === 0 ? NO_RUNS : '',
+      running: [...isRunning].map(toRunningLink),
+    });
+  }
+
+  /** @param below its directory, relative to the one that is served */
+  renderRun(relativePath: string, version: string | null): ServedPage | undefined {
+    const directory = join(this.#root, relativePath);
+    this.#evictIdleRuns();
+    if (!isRunDirectory(directory) || !isRunDirectoryLocked(directory)) {
+      this.#live.delete(relativePath);
+      const ended = { version: 'ended', isGoingOn: false, said: '' };
+      return version === 'ended'
+        ? undefined
+        : createServedPage(renderRunPage(evaluateRunDirectory(directory)), ended);
+    }
+    const run = this.#liveRun(relativePath);
+    const next = hashVersion(run.version());
+    if (next === version) return undefined;
+    const { source, report, result } = run.evaluate();
+    const html = renderRunPage({
+      source: { ...source, isInProgress: true },
+      report: toInProgressReport(report, result),
+      result,
+    });
+    const status = source.context.times.ready
+      ? `Running: ${formatMs(report.run.durationMs)} of lab time so far`
+      : 'Running: starting the lab';
+    return createServedPage(html, { version: next, isGoingOn: true, said: status });
+  }
+
+  /** The history file, read again when it is another one. */
+  #readHistoryFile(): HistoryLines {
+    const found = readOrDefault(undefined, () => statSync(join(this.#root, HISTORY_FILE)));
+    const stamp = `${String(found?.ino)} ${String(found?.mtimeMs)} ${String(found?.size)}`;
+    if (this.#historyCache?.stamp !== stamp)
+      this.#historyCache = { lines: readHistoryLines(this.#root), stamp };
+    return this.#historyCache.lines;
+  }
+
+  #liveRun(relativePath: string): LiveRun {
+    const known = this.#live.get(relativePath);
+    const run =
+      known?.renderRun.isSameRun() === true
+        ? known.renderRun
+        : new LiveRun(join(this.#root, relativePath));
+    this.#live.set(relativePath, { renderRun: run, seenMs: performance.now() });
+    return run;
+  }
+
+  #evictIdleRuns(): void {
+    const untilMs = performance.now() - FORGET_AFTER_MS;
+    for (const [relativePath, { seenMs }] of this.#live)
+      if (seenMs < untilMs) this.#live.delete(relativePath);
+  }
+}
+
+/**
+ * What the last command has written of all runs, for whoever comes before they are read: thousands take seconds. Of the file only
+ * its data is taken, and only where this build would write the same page around it.
+ */
+function readPreviousDashboard(root: string): ServedPage | undefined {
+  const page = readPageAssets('history');
+  const text = readOrDefault(undefined, () =>
+    readFileSync(join(root, SERVED_PAGE_FILES.index), 'utf8'),
+  );
+  if (text === undefined || page === undefined || !text.includes(page.script)) return undefined;
+  const data: unknown = JSON.parse(
+    new TextDecoder().decode(extractEmbeddedData(new TextEncoder().encode(text))),
+  );
+  const html = renderHtmlPage({ title: 'chaos', data, plain: '' }, loadLiveAssets('history'));
+  return createServedPage(html, {
+    version: 'earlier',
+    isGoingOn: true,
+    said: 'Loading new runs ...',
+  });
+}
+
+/** Of a run without a report this server makes one. */
+function withRenderedReport(run: RunEntry, isRunning: boolean): RunEntry {
+  if (run.outcome !== 'unfinished') return run;
+  const reason = isRunning ? 'the run is still in progress' : run.reason;
+  return { ...run, reason, report: SERVED_PAGE_FILES.page };
+}
+
+function toRunningLink({ directory, scenario, variant, seed }: RunEntry): RunningRunLink {
+  return { directory, text: [scenario, ...variant, `seed ${String(seed)}`].join(', ') };
+}
+
+function hashVersion(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
+type ServedPageMetadata = Omit<ServedPage, 'html' | 'running'> &
+  Partial<Pick<ServedPage, 'running'>>;
+
+function createServedPage(html: string, metadata: ServedPageMetadata): ServedPage {
+  // the page knows what it shows, and does not ask for the same again
+  const marked = html.replace(
+    '<html lang="en">',
+    `<html lang="en" data-version="${metadata.version}">`,
+  );
+  return { running: [], ...metadata, html: new TextEncoder().encode(marked) };
+}
+
+function renderRunPage(evaluated: EvaluatedRun): string {
+  return reportRenderers(evaluated, loadLiveAssets('report/html'))['report.html']?.() ?? '';
+}
+
+/** The page in a folder of src, and beside it what asks this server for news. */
+function loadLiveAssets(folder: string): PageAssets {
+  const [page, live] = [readPageAssets(folder), readPageAssets('serve')];
+  if (page === undefined || live === undefined) throw new Error(`${folder} was not built`);
+  return {
+    script: `${page.script}\n${live.script}`,
+    style: `${page.style}\n${live.style}`,
+    asksServer: true,
+  };
+}

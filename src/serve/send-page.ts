@@ -1,0 +1,46 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServedPage } from './served-page.ts';
+import { extractEmbeddedData } from './embedded-data.ts';
+import type { LiveState } from './live-state.ts';
+import { renderedPagePolicy } from './content-security-policy.ts';
+import { sendBody, sendNotice } from './reply.ts';
+import { reportUrlPath, type RequestTarget } from './run-url.ts';
+
+const JSON_TYPE = 'application/json; charset=utf-8';
+/** A page says its policy before anything else. */
+const HEAD_BYTES = 4096;
+
+/** A page that we made, or what its script asks for: whether there is more to show (`?live`), and that (`?data`). */
+export function sendServedPage(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { document, query }: { readonly document: ServedPage | undefined } & Pick<RequestTarget, 'query'>,
+): void {
+  if (document === undefined && query !== '') {
+    // its page asks again
+    sendBody(request, response, { status: 503, type: JSON_TYPE, body: 'null' });
+  } else if (document === undefined) {
+    const hint = 'This page refreshes automatically.';
+    const notice = { status: 200, text: 'Loading runs ...', hint, autoRefresh: true };
+    sendNotice(request, response, notice);
+  } else if (query === 'live') {
+    sendBody(request, response, { type: JSON_TYPE, body: JSON.stringify(toLiveState(document)) });
+  } else if (query === 'data') {
+    sendBody(request, response, { type: JSON_TYPE, body: extractEmbeddedData(document.html) });
+  } else {
+    const head = new TextDecoder().decode(document.html.subarray(0, HEAD_BYTES));
+    const type = 'text/html; charset=utf-8';
+    sendBody(request, response, { type, policy: renderedPagePolicy(head), body: document.html });
+  }
+}
+
+/** To the page of a run that has its report by now. */
+export function sendRunEnded(request: IncomingMessage, response: ServerResponse): void {
+  const state: LiveState = { version: 'ended', isGoingOn: false, said: '', running: [] };
+  sendBody(request, response, { type: JSON_TYPE, body: JSON.stringify(state) });
+}
+
+function toLiveState({ version, isGoingOn, said, running }: ServedPage): LiveState {
+  const links = running.map(({ directory, text }) => ({ href: reportUrlPath(directory), text }));
+  return { version, isGoingOn, said, running: links };
+}

@@ -1,0 +1,143 @@
+import type { TopologyNode } from '../lab/topology.ts';
+import { nginxPrograms, planNginxStart } from './nginx-start.ts';
+import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
+
+/** A host with many programs. */
+export const toolsImage: ImageDefinition = {
+  name: 'tools',
+  about: 'a plain Linux host with common network tools',
+  standsFor: [
+    'alpine',
+    'busybox',
+    'debian',
+    'ubuntu',
+    'fedora',
+    'centos',
+    'almalinux',
+    'rockylinux',
+    'archlinux',
+    'python',
+    'bash',
+    'netshoot',
+    'nettool',
+    'nettools',
+    'nicolaka/netshoot',
+    'srl-labs/alpine',
+    'akpinar/alpine',
+    'networkop/host',
+    'networkstatic/iperf3',
+    'mlabbe/iperf3',
+    'curlimages/curl',
+    'jonlabelle/network-tools',
+    'travelping/nettools',
+    'amouat/network-utils',
+    'corfr/tcpdump',
+    'ipspace/linux',
+    'ipspace/python',
+    'aninchat/host',
+  ],
+  level: 'net',
+  packages: [
+    'apache2-utils',
+    'ca-certificates',
+    'hping3',
+    'htop',
+    'ifenslave',
+    'iftop',
+    'iperf',
+    'ipset',
+    'ipvsadm',
+    'isc-dhcp-client',
+    'lldpd',
+    'mtr-tiny',
+    'ngrep',
+    'nmap',
+    'openssh-client',
+    'openssh-server',
+    'openssl',
+    'oping',
+    'python3-scapy',
+    'rsync',
+    'snmp',
+    'sudo',
+    'tcptraceroute',
+    'telnet',
+    'udhcpc',
+    'vlan',
+    'wireguard-tools',
+  ],
+  programs: [],
+  privateDirectories: [],
+  environment: {},
+  sysctls: {},
+  start: () => ({ files: {}, setUp: [], services: [], configure: [] }),
+};
+
+const PORTS = { HTTP_PORT: '80', HTTPS_PORT: '443' } as const;
+const KEY = '/certs/server.key';
+const CERTIFICATE = '/certs/server.crt';
+
+/** The same host with the web server of the images that are called so. */
+export const multitool: ImageDefinition = {
+  ...toolsImage,
+  name: 'multitool',
+  about: 'the tools image plus a web server whose page shows the node name',
+  standsFor: [
+    'network-multitool',
+    'wbitt/network-multitool',
+    'praqma/network-multitool',
+    'srl-labs/network-multitool',
+    'hellt/network-multitool',
+  ],
+  level: 'pid',
+  packages: [...toolsImage.packages, 'nginx-light'],
+  programs: nginxPrograms,
+  environment: {
+    HTTP_PORT: `the HTTP port of the web server (default ${PORTS.HTTP_PORT})`,
+    HTTPS_PORT: `the HTTPS port, with a self-signed certificate (default ${PORTS.HTTPS_PORT})`,
+  },
+  refuse: validatePorts,
+  start: (node, _links, files) => startMultitool(node, files),
+};
+
+function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
+  return Object.keys(PORTS).flatMap((variable) => {
+    const value = env[variable];
+    if (
+      value === undefined ||
+      (/^\d{1,5}$/.test(value) && Number(value) > 0 && Number(value) < 65_536)
+    )
+      return [];
+    return [
+      {
+        variable,
+        message: `invalid value '${value}' for ${variable}`,
+        expected: 'a port from 1 to 65535',
+      },
+    ];
+  });
+}
+
+function startMultitool({ name, env, settings }: TopologyNode, files: BoundFiles): ImageStartPlan {
+  const { HTTP_PORT: http, HTTPS_PORT: https } = { ...PORTS, ...env };
+  const start = planNginxStart(files, {
+    '/etc/nginx/conf.d/default.conf': `server {
+  listen ${http};
+  listen [::]:${http};
+  listen ${https} ssl;
+  listen [::]:${https} ssl;
+  ssl_certificate ${CERTIFICATE};
+  ssl_certificate_key ${KEY};
+  root /usr/share/nginx/html;
+}
+`,
+    '/usr/share/nginx/html/index.html': `Network MultiTool (chaos, with nginx) - ${settings?.hostname ?? name} - HTTP: ${http} , HTTPS: ${https} .\n`,
+    // so that its directory is there
+    [CERTIFICATE]: '',
+  });
+  const certificate = [
+    ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'],
+    ...['-nodes', '-days', '3650', '-subj', '/CN=localhost', '-keyout', KEY, '-out', CERTIFICATE],
+  ];
+  return { ...start, setUp: [...start.setUp, ...(files(KEY) === undefined ? [certificate] : [])] };
+}

@@ -1,0 +1,58 @@
+import { closeSync, constants, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { errorMessage } from '../errors/chaos-error.ts';
+import { writeAll } from '../linux/fs/full-disk.ts';
+import { openOwnedFile } from '../linux/fs/ownership.ts';
+import type { HostEvent } from '../events/events.ts';
+import { removeActiveRun, type ActiveRun } from './active-runs.ts';
+import { endEngineSession } from './end-session.ts';
+import { replayJournal, type JournalReplayResult } from './replay-journal.ts';
+
+export const UNDO_JOURNAL_FILE = 'undo.ndjson';
+
+/**
+ * A run that acted outside a sandbox and whose engine is dead or to be dead: end what is left of it, undo what its
+ * journal says, write down what came of it (host.ndjson), and forget the run when nothing is left. Says nothing where
+ * there was nothing to do.
+ */
+export async function cleanUpAbandonedRun(
+  file: string,
+  { runDirectory, engine }: ActiveRun,
+  by: 'watchdog' | 'runner' | 'cleanup',
+): Promise<JournalReplayResult> {
+  const { undone, failures } = await stopEngineAndReplay(runDirectory, engine);
+  const logErrors: string[] = [];
+  // a run directory that is gone has taken its journal with it
+  if (undone.length + failures.length > 0 && existsSync(runDirectory)) {
+    const event: HostEvent = { wall: Date.now(), type: 'undone', by, what: undone, failures };
+    try {
+      appendLine(join(runDirectory, 'host.ndjson'), JSON.stringify(event));
+    } catch (error) {
+      logErrors.push(errorMessage(error));
+    }
+  }
+  if (failures.length === 0) removeActiveRun(file);
+  return { undone, failures: [...failures, ...logErrors] };
+}
+
+function appendLine(path: string, line: string): void {
+  const { O_WRONLY, O_APPEND, O_CREAT } = constants;
+  const fd = openOwnedFile(path, O_WRONLY | O_APPEND | O_CREAT);
+  try {
+    writeAll(fd, `${line}\n`);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+async function stopEngineAndReplay(
+  runDirectory: string,
+  engine: ActiveRun['engine'],
+): Promise<JournalReplayResult> {
+  try {
+    if (engine !== null) await endEngineSession(engine);
+    return await replayJournal(join(runDirectory, UNDO_JOURNAL_FILE));
+  } catch (error) {
+    return { undone: [], failures: [errorMessage(error)] };
+  }
+}

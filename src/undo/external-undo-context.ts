@@ -1,0 +1,95 @@
+import { openSync, readFileSync } from 'node:fs';
+import { collectCommandResult, spawnInNamespaces } from '../linux/process/spawn.ts';
+import { closeNamespaces, inNetns, type NamespaceFds } from '../linux/syscall/namespaces.ts';
+import { isAlive, readNamespaceId, readProcess } from '../linux/process/processes.ts';
+import { createDockerClient, nullIfGone } from './docker.ts';
+import type { NodeRef, ProcessRef } from './undo-action.ts';
+import type { AbsentNode, UndoNode, UndoContext } from './undo-context.ts';
+
+const NAMESPACE_KINDS = ['mnt', 'uts', 'pid'] as const;
+
+/** Nodes as another process than the engine finds them: by what the journal says of them. */
+export class ExternalUndoContext implements UndoContext {
+  readonly engine = null;
+  readonly #nodes: ExternalUndoNode[] = [];
+
+  async node(nodeRef: NodeRef): Promise<UndoNode | AbsentNode> {
+    const init = await findInitProcess(nodeRef);
+    if ('absent' in init) return init;
+    const cached = this.#nodes.find(
+      ({ name, initPid }) => name === nodeRef.name && initPid === init.pid,
+    );
+    if (cached !== undefined && isAlive(init)) return cached;
+    try {
+      const node = new ExternalUndoNode(nodeRef.name, init);
+      this.#nodes.push(node);
+      // all of it was opened while the process was this one
+      return isAlive(init) ? node : GONE_NODE;
+    } catch (error) {
+      if (isAlive(init)) throw error;
+      return GONE_NODE;
+    }
+  }
+
+  close(): void {
+    for (const node of this.#nodes) node.close();
+  }
+}
+
+const GONE_NODE: AbsentNode = { absent: true, reason: 'no longer exists', keepsFiles: false };
+
+/** Its first process; of a container that was started again meanwhile, the one that it has now. */
+async function findInitProcess({ init, container }: NodeRef): Promise<ProcessRef | AbsentNode> {
+  if (init !== null && isAlive(init)) return init;
+  if (container === undefined) return GONE_NODE;
+  const docker = await createDockerClient(container.docker);
+  const info = await nullIfGone(docker.getContainer(container.id).inspect());
+  if (info === null) return GONE_NODE;
+  const currentInit = info.State.Running ? readProcess(info.State.Pid) : undefined;
+  return currentInit ?? { absent: true, reason: 'the container is not running', keepsFiles: true };
+}
+
+class ExternalUndoNode implements UndoNode {
+  readonly name: string;
+  readonly initPid: number;
+  readonly #fds: NamespaceFds;
+  readonly #env: Readonly<Record<string, string>>;
+
+  constructor(name: string, { pid }: ProcessRef) {
+    this.name = name;
+    this.initPid = pid;
+    this.#env = readEnvironment(pid);
+    const open = (kind: string): number => openSync(`/proc/${pid}/ns/${kind}`, 'r');
+    const privateKinds = NAMESPACE_KINDS.filter(
+      (kind) => readNamespaceId(pid, kind) !== readNamespaceId('self', kind),
+    );
+    this.#fds = {
+      net: open('net'),
+      ...Object.fromEntries(privateKinds.map((kind) => [kind, open(kind)])),
+    };
+  }
+
+  inNet<T>(body: () => T): T {
+    return inNetns(this.#fds.net, body);
+  }
+
+  exec(
+    argv: readonly string[],
+    options: { readonly timeoutMs: number },
+  ): ReturnType<UndoNode['exec']> {
+    return collectCommandResult(spawnInNamespaces(this.#fds, this.#env, argv), argv, options);
+  }
+
+  close(): void {
+    closeNamespaces(this.#fds);
+  }
+}
+
+/** As its first process was started. */
+function readEnvironment(pid: number): Readonly<Record<string, string>> {
+  const pairs = readFileSync(`/proc/${pid}/environ`, 'utf8')
+    .split('\0')
+    .filter((pair) => pair.includes('='))
+    .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
+  return Object.fromEntries(pairs);
+}

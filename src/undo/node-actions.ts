@@ -1,0 +1,183 @@
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync, rmdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { CommandResult } from '../linux/process/spawn.ts';
+import { resolveNodePath } from '../linux/fs/node-path.ts';
+import { sendSignal } from '../linux/process/processes.ts';
+import type { CommandSnapshot, UndoActionOf } from './undo-action.ts';
+import type { EngineUndo, UndoNode } from './undo-context.ts';
+
+/** A command of a fault that takes longer is killed: the fault has failed, the run goes on. */
+export const NODE_COMMAND_TIMEOUT_MS = 30_000;
+const MAX_OUTPUT_CHARS = 1500;
+
+export type NodeCommandRunner = Pick<UndoNode, 'name' | 'exec'>;
+
+/**
+ * Run a command in a node; `signal` kills it.
+ * @throws with what it said when it ends in any other way than asked
+ */
+export async function execOrThrow(
+  node: NodeCommandRunner,
+  argv: readonly string[],
+  rc = 0,
+  signal?: AbortSignal,
+): Promise<CommandResult> {
+  const timeoutMs = NODE_COMMAND_TIMEOUT_MS;
+  const result = await node.exec(argv, { timeoutMs, ...(signal !== undefined && { signal }) });
+  if (result.code === rc) return result;
+  throw new Error(`${node.name}: ${argv.join(' ')}: ${describeFailure(result)}`);
+}
+
+/** What a command said, in one line. */
+export function summarizeOutput({ stdout, stderr }: CommandResult): string {
+  const text = [stdout.trim(), stderr.trim()].filter((part) => part !== '').join('\n');
+  const line = text.replaceAll(/\s*\n\s*/gu, ' | ');
+  return line.replaceAll(/[ \p{Cc}]+/gu, ' ').slice(0, MAX_OUTPUT_CHARS);
+}
+
+function describeFailure(result: CommandResult): string {
+  const exitStatus = result.signal ?? `exit code ${result.code}`;
+  const output = summarizeOutput(result);
+  return output === '' ? exitStatus : `${exitStatus}: ${output}`;
+}
+
+export async function runUndoCommand(
+  { argv, otherwise, rc, shown, look }: UndoActionOf<'run'>,
+  node: UndoNode,
+): Promise<string> {
+  const formatMessage = (result?: CommandResult): string => {
+    const output = result === undefined ? '' : summarizeOutput(result);
+    return shown ?? `${node.name}: ${argv.join(' ')}${output === '' ? '' : `: ${output}`}`;
+  };
+  if (look !== undefined && (await diffAgainstSnapshot(look, node)) === '') return formatMessage();
+  if (look?.of === undefined) return formatMessage(await execOrThrow(node, argv, rc));
+  const result = await node.exec(argv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
+  let difference = await diffAgainstSnapshot(look, node);
+  if (difference !== '' && otherwise !== undefined) {
+    await node.exec(otherwise, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
+    difference = await diffAgainstSnapshot(look, node);
+  }
+  if (difference === '') return formatMessage(result);
+  const details = result.code === rc ? summarizeOutput(result) : describeFailure(result);
+  throw new Error(
+    `${look.of} was not restored: ${difference}${details === '' ? '' : ` (${details})`}`,
+  );
+}
+
+/** '+ line, - line': what a look says now and did not say then, and the other way round. */
+async function diffAgainstSnapshot(
+  { argv, said: originalOutput, only }: CommandSnapshot,
+  node: UndoNode,
+): Promise<string> {
+  const { stdout } = await execOrThrow(node, argv);
+  const isCompared = (line: string): boolean =>
+    only === undefined || line.split(' ').some((word) => only.includes(word));
+  const [before, current] = [
+    toNestedLines(originalOutput).filter(isCompared),
+    toNestedLines(stdout).filter(isCompared),
+  ];
+  return [
+    ...subtractLines(current, before).map((line) => `+ ${line.trim()}`),
+    ...subtractLines(before, current).map((line) => `- ${line.trim()}`),
+  ].join(', ');
+}
+
+/** Each line follows the less indented lines that enclose it: 'interface eth1 > ip ospf cost 5'. */
+function toNestedLines(text: string): readonly string[] {
+  const ancestors: { readonly indent: number; readonly text: string }[] = [];
+  return text.split('\n').flatMap((raw) => {
+    const line = raw.trim();
+    if (line === '' || line === '!') return [];
+    const indent = raw.search(/\S/u);
+    while ((ancestors.at(-1)?.indent ?? -1) >= indent) ancestors.pop();
+    ancestors.push({ indent, text: line });
+    return ancestors.map((each) => each.text).join(' > ');
+  });
+}
+
+/** Lines that are there more than once count each time. */
+function subtractLines(lines: readonly string[], others: readonly string[]): readonly string[] {
+  const unmatched = [...others];
+  return lines.filter((line) => {
+    const index = unmatched.indexOf(line);
+    if (index >= 0) unmatched.splice(index, 1);
+    return index < 0;
+  });
+}
+
+export async function restoreFile(
+  action: UndoActionOf<'file'>,
+  node: UndoNode,
+  engine: EngineUndo | null,
+): Promise<string> {
+  const { path, base64, made, meanwhile } = action;
+  const hostPath = resolveNodePath(node, path);
+  if (meanwhile !== undefined && fileExists(hostPath)) {
+    writeFileSync(hostPath, meanwhile.text);
+    await wait(meanwhile.ms);
+  }
+  if (base64 === null) rmSync(hostPath, { force: true });
+  else if (readFileOrNull(hostPath)?.toString('base64') !== base64) {
+    // what exists keeps its owner and its mode
+    writeFileSync(hostPath, Buffer.from(base64, 'base64'));
+  }
+  for (const directory of made) removeIfEmpty(resolveNodePath(node, directory));
+  reloadDaemon(action, engine);
+  return action.shown ?? `${node.name}: ${path} ${formatFileChecksum(readFileOrNull(hostPath))}`;
+}
+
+function reloadDaemon({ reload, node }: UndoActionOf<'file'>, engine: EngineUndo | null): void {
+  if (reload === undefined) return;
+  if (engine === null) {
+    if (reload.process !== null) sendSignal(reload.process, 'SIGHUP');
+    return;
+  }
+  const pid = engine.servicePid(node.name, reload.service);
+  if (pid !== null) process.kill(pid, 'SIGHUP');
+}
+
+export function readFileOrNull(path: string): Buffer | null {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    return null;
+  }
+}
+
+function fileExists(path: string): boolean {
+  return readFileOrNull(path) !== null;
+}
+
+function removeIfEmpty(directory: string): void {
+  try {
+    if (readdirSync(directory).length === 0) rmdirSync(directory);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+  }
+}
+
+/** '812 bytes (sha256 1f2e3d4c)' */
+export function formatFileChecksum(data: Buffer | null): string {
+  if (data === null) return 'absent';
+  const digest = createHash('sha256').update(data).digest('hex').slice(0, 8);
+  return `${data.length} bytes (sha256 ${digest})`;
+}
+
+export async function restoreTmpfsSize(
+  action: UndoActionOf<'size'>,
+  node: UndoNode,
+  engine: EngineUndo | null,
+): Promise<string> {
+  const { path, at, bytes } = action;
+  let enginePath = at;
+  if (action.in === 'node') {
+    await execOrThrow(node, ['mount', '-o', `remount,size=${bytes}`, at]);
+    enginePath = resolveNodePath(node, at);
+  } else if (engine === null)
+    throw new Error(`${path}: only the original engine process could resize this file system`);
+  else engine.resize(at, bytes);
+  const { bfree, bsize } = statfsSync(enginePath);
+  return `${node.name}: ${path}: ${bfree * bsize} bytes free`;
+}

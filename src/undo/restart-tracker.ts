@@ -1,0 +1,135 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { groupBy } from '../collections/group-by.ts';
+import { isProgramRunning, hasProcessNamed } from './programs.ts';
+import { describeRestartDifference } from './restart-differences.ts';
+import type { SavedProgram } from './saved-program.ts';
+import type { TerminatedProgram, NodeRef, UndoAction } from './undo-action.ts';
+import type { UndoNode, UndoContext } from './undo-context.ts';
+
+/** What ends sooner has not been started again. */
+const SETTLE_TIME_MS = 1000;
+
+/** Does it start something that a fault has ended? Whether that comes up is its own doing. */
+export function isRestartAction(action: UndoAction): boolean {
+  if (action.do === 'run') return action.starts !== undefined;
+  // If chaos does not know how to start a program, the program is not to blame for staying dead.
+  if (action.do === 'start-programs') {
+    return action.programs.every((program: SavedProgram) => program.unknown === undefined);
+  }
+  return action.do === 'start-service' || action.do === 'turn-on';
+}
+
+/** Something that runs again in a node, because undoing has started it. */
+interface RestartedProgram {
+  readonly node: NodeRef;
+  readonly name: string;
+  readonly isRunning: (node: UndoNode) => boolean;
+  readonly difference?: (node: UndoNode) => string | undefined;
+}
+
+/**
+ * What undoing has started again, which may end again at any time: only a second look tells whether it was undone. A
+ * daemon that lacks its port or its data lives for a while.
+ */
+export class RestartTracker {
+  readonly #context: UndoContext;
+  readonly #programs = new Map<string, RestartedProgram>();
+  #lastMs = -Infinity;
+
+  constructor(context: UndoContext) {
+    this.#context = context;
+  }
+
+  /** An act that has just undone something. */
+  async track(action: UndoAction): Promise<void> {
+    if (action.do === 'nothing')
+      for (const killed of action.ended ?? []) this.#programs.delete(getKey(killed));
+    // it has booted: what somebody had started in it by hand is gone
+    if (action.do === 'turn-on') this.#forget(action.node);
+    for (const restarted of this.#listRestartedBy(action)) {
+      // a node without power starts it when it boots
+      if ((await this.#hasExited(restarted)) !== null)
+        this.#programs.set(getKey(restarted), restarted);
+      this.#lastMs = performance.now();
+    }
+  }
+
+  /** Describes the restarted programs that do not run as they did before the kill. Call it before `ended`. */
+  async findDifferences(): Promise<readonly string[]> {
+    const messages: string[] = [];
+    for (const { node: nodeRef, difference } of this.#programs.values()) {
+      if (difference === undefined) continue;
+      // A daemon may need a moment to drop its privileges.
+      await this.#waitUntilSettled();
+      const node = await this.#context.node(nodeRef);
+      const text = node.absent === true ? undefined : difference(node);
+      if (text !== undefined) messages.push(text);
+    }
+    return [...new Set(messages)];
+  }
+
+  /** 'r1: zebra was started again, and does not run any more', once all of it has had its time. */
+  async findExited(): Promise<readonly string[]> {
+    await this.#waitUntilSettled();
+    const messages: string[] = [];
+    for (const restarted of this.#programs.values()) {
+      const { node, name } = restarted;
+      if ((await this.#hasExited(restarted)) !== true) continue;
+      messages.push(`${node.name}: ${name} was restarted but is no longer running`);
+    }
+    this.#programs.clear();
+    return messages;
+  }
+
+  async #waitUntilSettled(): Promise<void> {
+    const remainingMs = this.#lastMs + SETTLE_TIME_MS - performance.now();
+    if (this.#programs.size > 0 && remainingMs > 0) await wait(remainingMs);
+  }
+
+  /** null: its node is gone, or has no power */
+  async #hasExited({ node: nodeRef, isRunning: runs }: RestartedProgram): Promise<boolean | null> {
+    const node = await this.#context.node(nodeRef);
+    return node.absent === true ? null : !runs(node);
+  }
+
+  #forget(node: string): void {
+    for (const [key, restarted] of this.#programs)
+      if (restarted.node.name === node) this.#programs.delete(key);
+  }
+
+  #listRestartedBy(action: UndoAction): readonly RestartedProgram[] {
+    const { engine } = this.#context;
+    const daemon = (name: string, service: string): RestartedProgram => ({
+      node: { name, init: null },
+      name: service,
+      isRunning: () => engine?.servicePid(name, service) !== null,
+    });
+    switch (action.do) {
+      case 'start-programs':
+        return action.programs.map((program) => ({
+          node: action.node,
+          name: program.command,
+          isRunning: (node) => isProgramRunning(program, node),
+          difference: (node) =>
+            [...groupBy(action.programs, ({ argv }) => argv.join('\0')).values()]
+              .map((originals) => describeRestartDifference(originals, node))
+              .find((text) => text !== undefined),
+        }));
+      case 'run': {
+        const { node, starts } = action;
+        if (starts === undefined) return [];
+        return [{ node, name: starts, isRunning: (undoNode) => hasProcessNamed(starts, undoNode) }];
+      }
+      case 'start-service':
+        return [daemon(action.node, action.service)];
+      case 'turn-on':
+        return (engine?.daemons(action.node) ?? []).map((service) => daemon(action.node, service));
+      default:
+        return [];
+    }
+  }
+}
+
+function getKey({ node, name }: RestartedProgram | TerminatedProgram): string {
+  return `${typeof node === 'string' ? node : node.name} ${name}`;
+}

@@ -1,0 +1,58 @@
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import { BPF } from '../../linux/packet/classic-bpf.ts';
+import { FrameFileWriter, MAX_FRAMES_BYTES } from '../../linux/packet/frame-file.ts';
+import { PacketCapture, WHOLE_FRAME_BYTES } from '../../linux/packet/packet-capture.ts';
+import { oppositeDirection, type Direction } from '../../desired-state/desired-effect.ts';
+import { isDirect, type Wire } from '../links/wire.ts';
+
+const BUFFER_BYTES = 256 << 20;
+const DRAIN_EVERY_NS = 5e6;
+const MATCH_ALL_FILTER = [{ code: BPF.RETURN, k: WHOLE_FRAME_BYTES }];
+
+/**
+ * Every frame of every wire, whole, where it enters and where it leaves, written to a file. Nobody in the lab sees anything of
+ * it, and nobody wakes up for it: frames wait in the socket, stamped, until the room's thread is awake for something else.
+ * For the real clock: in the warp clock this work would make another run, and the kernel keeps the frames.
+ */
+export class FullCapture {
+  readonly #capture: PacketCapture;
+  readonly #file: FrameFileWriter;
+  readonly #points = new Map<number, { readonly wire: number; readonly direction: Direction }>();
+  #nextNs = 0;
+
+  constructor(clock: TimestampConverter, path: string) {
+    this.#file = new FrameFileWriter(path, MAX_FRAMES_BYTES);
+    this.#capture = new PacketCapture(clock, MATCH_ALL_FILTER, BUFFER_BYTES, WHOLE_FRAME_BYTES);
+  }
+
+  registerWire(wire: Wire): void {
+    const { number, ends } = wire;
+    if (isDirect(wire)) return;
+    this.#points.set(ends.a.deviceIndex, { wire: number, direction: 'a>b' });
+    this.#points.set(ends.b.deviceIndex, { wire: number, direction: 'b>a' });
+  }
+
+  /** The thread is awake. */
+  drainIfDue(nowNs: number): void {
+    if (nowNs >= this.#nextNs) this.#drain(nowNs);
+  }
+
+  #drain(nowNs: number): void {
+    this.#nextNs = nowNs + DRAIN_EVERY_NS;
+    this.#capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
+      const point = this.#points.get(ifindex);
+      if (point === undefined) return;
+      const { wire, direction } = point;
+      const frameDirection = outgoing ? oppositeDirection(direction) : direction;
+      this.#file.frame({ tNs, wire, direction: frameDirection, leaves: outgoing, bytes });
+    });
+    const lost = this.#capture.takeDrops();
+    if (lost > 0) this.#file.lost(nowNs, lost);
+  }
+
+  close(nowNs: number): void {
+    this.#drain(nowNs);
+    this.#file.close(nowNs);
+    this.#capture.close();
+  }
+}

@@ -1,0 +1,50 @@
+import { inNetns } from '../../linux/syscall/namespaces.ts';
+import { withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
+import {
+  decodeVeth,
+  dumpLinks,
+  configureWireEnd,
+  moveAndRenameLink,
+  type VethInfo,
+} from '../../linux/rtnetlink/link.ts';
+import type { WireEndpoint } from './wire.ts';
+import type { WireEndSpec } from '../link-namespace.ts';
+
+/** Pairs that somebody else made between nodes and his own namespace: their far ends come into the room. */
+export function adoptVethPairs(endpoints: readonly WireEndpoint[], linkNetnsFd: number): void {
+  for (const { end } of endpoints) {
+    const { spec, device, deviceIndex } = end;
+    const { hostEnd } = spec;
+    if (hostEnd === undefined) continue;
+    end.nodeIndex = withNetlinkIn(spec.netnsFd, (socket) => {
+      const { index } = requireInterface(socket, spec.interface, spec.node);
+      socket.request([configureWireEnd(index, spec.mtu, `${spec.node}:${spec.interface}`)]);
+      return index;
+    });
+    withNetlinkIn(hostEnd.netnsFd, (socket) => {
+      const { index } = requireInterface(socket, hostEnd.device, 'the host');
+      const to = { name: device, index: deviceIndex, netnsFd: linkNetnsFd };
+      socket.request([moveAndRenameLink(index, to)]);
+    });
+  }
+}
+
+/** The index that a node's end has now; undefined while it is in no namespace of the node. */
+export function findNodeIfindex({ netnsFd, interface: name }: WireEndSpec): number | undefined {
+  return withNetlinkIn(netnsFd, (socket) => findLink(socket, name)?.index);
+}
+
+/** @throws when there is none of that name */
+export function requireInterface(socket: NetlinkSocket, name: string, where: string): VethInfo {
+  const link = findLink(socket, name);
+  if (link === undefined) throw new Error(`interface '${name}' does not exist in ${where}`);
+  return link;
+}
+
+function findLink(socket: NetlinkSocket, name: string): VethInfo | undefined {
+  return socket.dump(dumpLinks(), decodeVeth).find((each) => each.name === name);
+}
+
+function withNetlinkIn<T>(netnsFd: number, body: (socket: NetlinkSocket) => T): T {
+  return inNetns(netnsFd, () => withNetlink(body));
+}

@@ -1,0 +1,153 @@
+import type { AddressMessage } from '../../linux/rtnetlink/address.ts';
+import type { LinkMessage } from '../../linux/rtnetlink/link.ts';
+import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
+import { NETWORK_GROUPS } from '../../linux/rtnetlink/network-settings.ts';
+import type { NetlinkMessage } from '../../linux/netlink/message.ts';
+import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
+import {
+  AddressTable,
+  InterfaceTable,
+  type AddressState,
+  type InterfaceChange,
+} from './interfaces.ts';
+import { FilterListener } from './filter-listener.ts';
+import { RtnetlinkListener, type DumpKind, type RtnetlinkHandler } from './rtnetlink-listener.ts';
+import { WatchedNodes } from './watched-nodes.ts';
+import type { LinkNamespaceReport } from '../link-namespace.ts';
+import { RouteMonitor } from './route-monitor.ts';
+
+export interface NetworkMonitorContext {
+  readonly socket: NetlinkSocket;
+  readonly now: () => number;
+  readonly report: (report: LinkNamespaceReport) => void;
+  /** an interface of a node or of the room is not as it was */
+  readonly onInterface: (nsid: number, change: InterfaceChange) => void;
+  /** room for events that wait; default: enough for the largest lab */
+  readonly bufferBytes?: number;
+}
+
+/** What the kernel tells of the interfaces, addresses and routes of all nodes: kept, and reported where it is new. */
+export class NetworkMonitor implements RtnetlinkHandler {
+  readonly nodes: WatchedNodes;
+  readonly interfaces: InterfaceTable = new InterfaceTable();
+  readonly #context: NetworkMonitorContext;
+  readonly #addresses = new AddressTable();
+  readonly #listener: RtnetlinkListener;
+  /** rtnetlink has no time stamps: when its messages were taken out of the socket */
+  #receivedNs = 0;
+  #routes: RouteMonitor | undefined;
+  #filters: FilterListener | undefined;
+
+  constructor(context: NetworkMonitorContext) {
+    this.#context = context;
+    this.nodes = new WatchedNodes(context.socket);
+    this.#listener = new RtnetlinkListener(this, context.bufferBytes);
+  }
+
+  get fd(): number {
+    return this.#listener.fd;
+  }
+
+  /** Whether `take` reads this descriptor. */
+  has(fd: number): boolean {
+    return fd === this.fd || this.#filters?.fds.includes(fd) === true;
+  }
+
+  /** When `take` must be called even without an event, because some changes are not announced. */
+  get dueNs(): number {
+    return this.#routes?.dueNs ?? Infinity;
+  }
+
+  /**
+   * `done`: what is there now has been reported. Asked of the kernel in any case: a namespace that came anew may have got
+   * the id of the one before it, and what happened before it had one was not heard.
+   */
+  watch(node: string, netnsFd: number, done: () => void): void {
+    this.nodes.register(node, netnsFd);
+    const nsid = this.nodes.byName(node)?.nsid;
+    if (nsid !== undefined) this.#listener.watch(nsid, done);
+  }
+
+  /** The same for a node that may be watched already, and then is left at that. */
+  ensureWatched(node: string, netnsFd: number): void {
+    const nsid = this.nodes.register(node, netnsFd);
+    if (nsid !== undefined) this.#listener.watch(nsid, () => undefined);
+  }
+
+  /** Take in everything that has come. */
+  drain(): void {
+    this.#receivedNs = this.#context.now();
+    this.#listener.drain();
+    for (const node of this.#filters?.takeChanged(this.nodes) ?? []) this.#routes?.markStale(node);
+    for (const update of this.#routes?.reports(this.#receivedNs) ?? []) {
+      this.#context.report({ type: 'routes', ...update });
+    }
+  }
+
+  watchRoutes(epoll: Epoll): void {
+    if (this.#routes === undefined) {
+      this.#routes = new RouteMonitor(this.#context.now);
+      this.#listener.join(NETWORK_GROUPS);
+      this.#filters = new FilterListener();
+      for (const fd of this.#filters.fds) epoll.add(fd, EPOLL.IN);
+    }
+    for (const node of this.nodes.all()) this.#routes.markStale(node);
+    this.drain();
+  }
+
+  message(nsid: number, message: NetlinkMessage): void {
+    const node = this.nodes.byNsid(nsid);
+    if (node !== undefined) this.#routes?.handleMessage(node, message);
+  }
+
+  close(): void {
+    this.#listener.close();
+    this.#filters?.close();
+  }
+
+  link(nsid: number, message: LinkMessage): void {
+    const change = this.interfaces.apply(nsid, message);
+    if (change !== undefined) this.#reportInterface(nsid, change);
+  }
+
+  dumpBegan(nsid: number, kind: DumpKind): void {
+    // A dump follows a new namespace or lost events.
+    const node = this.nodes.byNsid(nsid);
+    if (node !== undefined) this.#routes?.markStale(node);
+    if (kind === 'links') this.interfaces.dumpBegan(nsid);
+    else this.#addresses.dumpBegan(nsid);
+  }
+
+  dumpEnded(nsid: number, kind: DumpKind): void {
+    if (kind === 'links') {
+      for (const change of this.interfaces.dumpEnded(nsid)) this.#reportInterface(nsid, change);
+    } else {
+      for (const state of this.#addresses.dumpEnded(nsid)) this.#reportAddress(nsid, state, false);
+    }
+  }
+
+  address(nsid: number, message: AddressMessage): void {
+    if (this.nodes.byNsid(nsid) === undefined) return;
+    const name = this.interfaces.get(nsid, message.index)?.name ?? `if${String(message.index)}`;
+    const state = this.#addresses.apply(nsid, message, name);
+    if (state !== undefined) this.#reportAddress(nsid, state, message.present);
+  }
+
+  #reportAddress(nsid: number, state: AddressState, present: boolean): void {
+    const node = this.nodes.byNsid(nsid)?.name;
+    if (node === undefined) return;
+    this.#context.report({ type: 'address', tNs: this.#receivedNs, node, ...state, present });
+  }
+
+  lost(): void {
+    const { now, report } = this.#context;
+    report({ type: 'gap', source: 'netlink', lost: 1, sinceNs: this.#receivedNs, tNs: now() });
+  }
+
+  #reportInterface(nsid: number, change: InterfaceChange): void {
+    this.#context.onInterface(nsid, change);
+    const node = this.nodes.byNsid(nsid);
+    if (node === undefined) return;
+    this.#context.report(this.interfaces.toReport(this.#receivedNs, node.name, nsid, change));
+  }
+}

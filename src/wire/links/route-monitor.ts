@@ -1,0 +1,173 @@
+import { SystemCallError } from '../../linux/syscall/libc.ts';
+import { inNetns } from '../../linux/syscall/namespaces.ts';
+import type { NetlinkMessage } from '../../linux/netlink/message.ts';
+import { NetlinkError, withNetlink, type NetlinkSocket } from '../../linux/netlink/socket.ts';
+import {
+  partsChangedBy,
+  readNetworkSettings,
+  type NetworkPart,
+} from '../../linux/rtnetlink/network-settings.ts';
+import { readDevices } from '../../linux/rtnetlink/device.ts';
+import { awaitLinkChanges } from '../../linux/rtnetlink/link.ts';
+import {
+  decodeRoute,
+  hasRouteExceptions,
+  LIFETIME_TICK_NS,
+  readRoutes,
+  type KernelRoute,
+} from '../../linux/rtnetlink/route.ts';
+import { readRoutingRules } from '../../linux/rtnetlink/rule.ts';
+import type { NodeNetwork, RoutingRule } from '../../net/node-network.ts';
+import { ROUTE_TABLE, type RoutesReport } from '../../net/route.ts';
+import { NODE_RULES } from '../rules/rule-location.ts';
+import type { WatchedNode } from './watched-nodes.ts';
+import { RouteMirror } from './route-mirror.ts';
+
+const ALL_PARTS: readonly NetworkPart[] = ['routes', 'devices', 'settings'];
+/** A router advertisement changes a lifetime without an event, so routes with a lifetime are polled. */
+const LIFETIME_POLL_NS = 1e9;
+/** The poll interval around the moment of expiry. */
+const EXPIRY_POLL_NS = 2e6;
+
+/** The kernel does not announce ICMP redirects or changes to legacy iptables and some sysctls, so one node after another is polled. */
+const SETTINGS_POLL_NS = 250e6;
+
+interface NodeRoutingState {
+  readonly mirror: RouteMirror;
+  /** The parts for which events do not describe the current state. */
+  readonly stale: Set<NetworkPart>;
+  network: NodeNetwork | undefined;
+  state: RoutesReport['state'] | undefined;
+  /** Until this time, a route may be in the tick of its expiry, where it looks like a permanent route. */
+  expiringUntilNs: number;
+  hasRedirects: boolean;
+}
+
+/**
+ * The routing tables and network configuration of every node. The kernel removes IPv4 routes without an event when their
+ * link, address or next hop goes. Its rules for that are not copied here: the tables are read again after such an event.
+ */
+export class RouteMonitor {
+  /** When `reports` must be called again, even without an event. */
+  dueNs: number = Infinity;
+  readonly #now: () => number;
+  readonly #nodes = new Map<WatchedNode, NodeRoutingState>();
+  readonly #touched = new Set<WatchedNode>();
+  readonly #pollAtNs = new Map<WatchedNode, number>();
+
+  #settingsDueNs: number;
+  #settingsPolls = 0;
+
+  constructor(now: () => number) {
+    this.#now = now;
+    this.#settingsDueNs = now() + SETTINGS_POLL_NS;
+  }
+
+  markStale(node: WatchedNode, parts: readonly NetworkPart[] = ALL_PARTS): void {
+    for (const part of parts) this.#touch(node).stale.add(part);
+  }
+
+  handleMessage(node: WatchedNode, message: NetlinkMessage): void {
+    this.markStale(node, partsChangedBy(message.type));
+    const route = decodeRoute(message);
+    if (route === undefined) return;
+    const { stale, mirror } = this.#touch(node);
+    if (!stale.has('routes') && !mirror.apply(route, message)) stale.add('routes');
+  }
+
+  /** The changes since the last call. */
+  *reports(tNs: number): Generator<RoutesReport> {
+    for (const [node, atNs] of this.#pollAtNs) if (atNs <= tNs) this.markStale(node, ['routes']);
+    if (this.#settingsDueNs <= tNs) this.#pollSettings(tNs);
+    for (const node of [...this.#touched]) {
+      const routing = this.#touch(node);
+      const before = routing.network;
+      const state = routing.stale.size > 0 ? this.#read(node, routing) : 'read';
+      const changes = routing.mirror.takeChanges();
+      const isSame =
+        routing.network === before || JSON.stringify(routing.network) === JSON.stringify(before);
+      const network = isSame ? undefined : routing.network;
+      if (changes.length > 0 || network !== undefined || state !== routing.state) {
+        yield { tNs, node: node.name, state, changes, ...(network && { network }) };
+      }
+      routing.state = state;
+    }
+    this.#touched.clear();
+    this.dueNs = Math.min(this.#settingsDueNs, ...this.#pollAtNs.values());
+  }
+
+  #pollSettings(tNs: number): void {
+    this.#settingsDueNs = tNs + SETTINGS_POLL_NS;
+    const nodes = [...this.#nodes.keys()];
+    const node = nodes[this.#settingsPolls++ % nodes.length];
+    if (node !== undefined) this.markStale(node, ['devices', 'settings']);
+  }
+
+  #touch(node: WatchedNode): NodeRoutingState {
+    const routing = this.#nodes.get(node) ?? {
+      ...{ mirror: new RouteMirror(), stale: new Set(ALL_PARTS) },
+      ...{ network: undefined, state: undefined, expiringUntilNs: -Infinity, hasRedirects: false },
+    };
+    this.#nodes.set(node, routing);
+    this.#touched.add(node);
+    return routing;
+  }
+
+  #read(node: WatchedNode, routing: NodeRoutingState): RoutesReport['state'] {
+    const readStale = (socket: NetlinkSocket): NodeNetwork => {
+      // The kernel announces that a link is down before it removes the routes over it.
+      socket.request([awaitLinkChanges()]);
+      if (routing.stale.has('settings') && (routing.hasRedirects || hasRouteExceptions(socket)))
+        routing.stale.add('routes');
+      const cached = (part: NetworkPart): NodeNetwork | undefined =>
+        routing.stale.has(part) ? undefined : routing.network;
+      return {
+        rules: cached('routes')?.rules ?? this.#readTables(socket, node, routing),
+        devices: cached('devices')?.devices ?? readDevices(socket),
+        settings: cached('settings')?.settings ?? readNetworkSettings(socket, NODE_RULES.table),
+      };
+    };
+    try {
+      routing.network = inNetns(node.netnsFd, () => withNetlink(readStale));
+      routing.stale.clear();
+      return 'read';
+    } catch (error) {
+      this.#pollAtNs.delete(node);
+      // The node is stopping or restarting.
+      if (error instanceof SystemCallError || error instanceof NetlinkError) return 'unreadable';
+      throw error;
+    }
+  }
+
+  #readTables(
+    socket: NetlinkSocket,
+    node: WatchedNode,
+    routing: NodeRoutingState,
+  ): readonly RoutingRule[] {
+    const [routes, rules] = [readRoutes(socket), readRoutingRules(socket)];
+    routing.mirror.replaceAll([...routes, ...rules.flatMap(ruleToRoutes)]);
+    routing.hasRedirects = routes.some(({ isRedirect }) => isRedirect);
+    const nowNs = this.#now();
+    const shortestNs = routes.reduce(
+      (min, { lifetimeNs }) => (lifetimeNs > 0 ? Math.min(min, lifetimeNs) : min),
+      Infinity,
+    );
+    if (shortestNs <= 3 * LIFETIME_TICK_NS)
+      routing.expiringUntilNs = nowNs + shortestNs + 3 * LIFETIME_TICK_NS;
+    // An advertisement can also renew a route that has expired but is still listed.
+    const hasLifetimes = routes.some(({ lifetimeNs }) => lifetimeNs !== 0);
+    const waitNs = Math.min(LIFETIME_POLL_NS, shortestNs - 2 * LIFETIME_TICK_NS);
+    if (nowNs < routing.expiringUntilNs) this.#pollAtNs.set(node, nowNs + EXPIRY_POLL_NS);
+    else if (hasLifetimes) this.#pollAtNs.set(node, nowNs + waitNs);
+    else this.#pollAtNs.delete(node);
+    return rules;
+  }
+}
+
+/** A rule for a prefix changes the fate of that prefix, as a more specific route does. */
+function ruleToRoutes({ prefix, action, unsupported }: RoutingRule): readonly KernelRoute[] {
+  const denies = action === 'discard' && unsupported === undefined;
+  if (!denies && prefix.endsWith('/0')) return [];
+  const key = { table: ROUTE_TABLE.RULES, prefix, metric: 0, isConditional: false, lifetimeNs: 0 };
+  return [{ ...key, action: denies ? 'deny' : 'other', hops: [] }];
+}

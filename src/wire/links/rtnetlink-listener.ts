@@ -1,0 +1,184 @@
+import { DatagramReceiver } from '../../linux/socket/datagram-receiver.ts';
+import { ERRNO, lastErrno, libc } from '../../linux/syscall/libc.ts';
+import {
+  NLMSG,
+  decodeMessages,
+  encodeMessage,
+  type NetlinkMessage,
+} from '../../linux/netlink/message.ts';
+import {
+  NETLINK_FAMILY,
+  NETLINK_OPTION,
+  NetlinkError,
+  decodeNetlinkError,
+  openNetlink,
+  setNetlinkOption,
+} from '../../linux/netlink/socket.ts';
+import {
+  RTM_ADDRESS,
+  decodeAddress,
+  dumpAddresses,
+  type AddressMessage,
+} from '../../linux/rtnetlink/address.ts';
+import { RTM_LINK, decodeLink, dumpLinks, type LinkMessage } from '../../linux/rtnetlink/link.ts';
+import { SOL, setReceiveBuffer } from '../../linux/socket/socket-options.ts';
+
+/** The room's own namespace, where one is asked for by id: it has none. */
+export const LOCAL_NSID = -1;
+
+const NLM_F_DUMP_INTR = 0x10;
+/** RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR */
+const GROUPS = [1, 5, 9];
+const BUFFER_BYTES = 8 << 20;
+const BATCH = 8;
+/** the kernel makes dump messages of at most 32 kB */
+const MESSAGE_BYTES = 32768;
+
+export interface RtnetlinkHandler {
+  link(nsid: number, link: LinkMessage): void;
+  address(nsid: number, address: AddressMessage): void;
+  /** whatever it is about */
+  message?(nsid: number, message: NetlinkMessage): void;
+  /** a dump of this namespace begins: what it does not name by `dumpEnded` is gone */
+  dumpBegan(nsid: number, kind: DumpKind): void;
+  dumpEnded(nsid: number, kind: DumpKind): void;
+  /** the socket had no room: an unknown number of events is lost; dumps follow */
+  lost(): void;
+}
+
+export type DumpKind = 'links' | 'addresses';
+
+interface PendingDump {
+  readonly nsid: number;
+  readonly kind: DumpKind;
+  readonly done: () => void;
+}
+
+/**
+ * One rtnetlink socket hears all namespaces that have an id here. Dumps go through the same socket, so that what they
+ * say and what the events say comes in one order.
+ */
+export class RtnetlinkListener {
+  readonly fd: number;
+  readonly #handler: RtnetlinkHandler;
+  readonly #watched = new Set<number>([LOCAL_NSID]);
+  readonly #dumps: PendingDump[] = [];
+  /** an event carries the sequence number of the request that caused it: stay clear of everybody's first thousands */
+  #sequence = 0x5a00_0000;
+  #interrupted = false;
+  readonly #receiver = new DatagramReceiver({
+    batch: BATCH,
+    dataBytes: MESSAGE_BYTES,
+    nameBytes: 0,
+  });
+
+  constructor(handler: RtnetlinkHandler, bufferBytes: number = BUFFER_BYTES) {
+    this.#handler = handler;
+    this.fd = openNetlink(NETLINK_FAMILY.ROUTE);
+    setReceiveBuffer(this.fd, bufferBytes);
+    setNetlinkOption(this.fd, NETLINK_OPTION.LISTEN_ALL_NSID, 1);
+    setNetlinkOption(this.fd, NETLINK_OPTION.GET_STRICT_CHK, 1);
+    this.join(GROUPS);
+  }
+
+  join(groups: readonly number[]): void {
+    for (const group of groups) setNetlinkOption(this.fd, NETLINK_OPTION.ADD_MEMBERSHIP, group);
+  }
+
+  /** Report a namespace from now on; `done` is called when what was there has been reported. */
+  watch(nsid: number, done: () => void): void {
+    this.#watched.add(nsid);
+    this.#dump({ nsid, kind: 'links', done: () => undefined });
+    this.#dump({ nsid, kind: 'addresses', done });
+  }
+
+  /** Take in everything that has come. */
+  drain(): void {
+    for (;;) {
+      const count = this.#receiver.receive(this.fd);
+      if (count < 0) {
+        if (lastErrno() !== ERRNO.ENOBUFS) return;
+        this.#resynchronize();
+        continue;
+      }
+      for (let k = 0; k < count; k++) this.#handleDatagram(k);
+    }
+  }
+
+  close(): void {
+    libc.close(this.fd);
+  }
+
+  #handleDatagram(k: number): void {
+    const { data, control } = this.#receiver;
+    const start = this.#receiver.dataOffset(k);
+    const length = this.#receiver.length(k);
+    const at = this.#receiver.controlOffset(k, SOL.NETLINK, NETLINK_OPTION.LISTEN_ALL_NSID);
+    const eventNsid = at < 0 ? LOCAL_NSID : control.readInt32LE(at);
+    for (const message of decodeMessages(data.subarray(start, start + length), length)) {
+      const dump = this.#dumps[0];
+      const isDumpReply = dump !== undefined && message.sequence === this.#sequence;
+      if (isDumpReply && message.flags & NLM_F_DUMP_INTR) this.#interrupted = true;
+      if (isDumpReply && (message.type === NLMSG.DONE || message.type === NLMSG.ERROR)) {
+        this.#dumpEnded(dump, message);
+      } else {
+        this.#dispatch(isDumpReply ? dump.nsid : eventNsid, message);
+      }
+    }
+  }
+
+  #dispatch(nsid: number, message: NetlinkMessage): void {
+    if (!this.#watched.has(nsid)) return;
+    this.#handler.message?.(nsid, message);
+    if (message.type === RTM_LINK.NEW || message.type === RTM_LINK.DEL) {
+      this.#handler.link(nsid, decodeLink(message));
+    } else if (message.type === RTM_ADDRESS.NEW || message.type === RTM_ADDRESS.DEL) {
+      this.#handler.address(nsid, decodeAddress(message));
+    }
+  }
+
+  /** The kernel does one dump at a time on a socket. */
+  #dump(dump: PendingDump): void {
+    this.#dumps.push(dump);
+    if (this.#dumps.length === 1) this.#sendDump(dump);
+  }
+
+  #sendDump(dump: PendingDump): void {
+    const nsid = dump.nsid === LOCAL_NSID ? undefined : dump.nsid;
+    this.#handler.dumpBegan(dump.nsid, dump.kind);
+    this.#interrupted = false;
+    const request = dump.kind === 'links' ? dumpLinks(nsid) : dumpAddresses(nsid);
+    const data = encodeMessage(request, ++this.#sequence);
+    libc.send(this.fd, data, data.length, 0);
+  }
+
+  #dumpEnded(dump: PendingDump, message: NetlinkMessage): void {
+    const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
+    if (errno === 0 && this.#interrupted) {
+      this.#sendDump(dump);
+      return;
+    }
+    this.#dumps.shift();
+    try {
+      if (errno !== 0) this.#handleDumpError(dump, errno, kernelMessage);
+      this.#handler.dumpEnded(dump.nsid, dump.kind);
+      dump.done();
+    } finally {
+      const next = this.#dumps[0];
+      if (next !== undefined) this.#sendDump(next);
+    }
+  }
+
+  /** A namespace that has gone meanwhile has no id any more: there is nothing in it, and nothing to hear of it. */
+  #handleDumpError({ nsid, kind }: PendingDump, errno: number, kernelMessage: string): void {
+    if (errno === ERRNO.EINVAL && nsid !== LOCAL_NSID) this.#watched.delete(nsid);
+    else
+      throw new NetlinkError(`list the ${kind} of namespace ${String(nsid)}`, errno, kernelMessage);
+  }
+
+  #resynchronize(): void {
+    this.#handler.lost();
+    // dumps are never lost (the kernel goes on with one when there is room), only events: ask for all again
+    for (const nsid of this.#watched) this.watch(nsid, () => undefined);
+  }
+}

@@ -1,0 +1,168 @@
+import { readNftCounters } from '../../linux/nftables/counters.ts';
+import { directionKey } from '../../desired-state/direction-state.ts';
+import { flattenCounterNames } from '../rules/fault-counters.ts';
+import type { SteeredState } from '../../desired-state/steering.ts';
+import { listFaultCounters } from '../rules/fault-counters.ts';
+import type { DirectionQueue } from '../queue/direction-queue.ts';
+import type { NetemDrops } from '../queue/netem-drops.ts';
+import { entryEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import type { VerificationReport } from '../link-namespace.ts';
+import { frameClassKey } from '../../desired-state/frame-class-key.ts';
+
+/** What a netem dropped while a fault had a part in it. */
+interface NetemDropTally {
+  dropped: number;
+  /** the netem's counter when it was last looked at */
+  lastCount: number;
+}
+
+/**
+ * What faults really did, from the counters of the rules and of the netems. Rules count per fault. A netem counts
+ * for all faults that share it: each is told what the netem dropped while it was in force.
+ */
+export class CounterVerification {
+  readonly #wires: WireSet;
+  /** by direction and fault */
+  readonly #netems = new Map<string, NetemDropTally>();
+  /** of rules whose ratio changes, by direction and fault: frames that they met, and of them those that were to be hit */
+  readonly #expected = new Map<string, { seen: number; hits: number }>();
+  /** frames thrown away with a carrier, by direction and fault */
+  readonly #flushed = new Map<string, number>();
+
+  constructor(wires: WireSet) {
+    this.#wires = wires;
+  }
+
+  /** To be called when a direction goes from one state to another: settle what the netems did in the first. */
+  onStateChange(
+    direction: DirectionQueue,
+    before: SteeredState | undefined,
+    after: SteeredState | undefined,
+  ): void {
+    if (before !== undefined) this.#updateExpectedLoss(before);
+    if ((before?.impairs.length ?? 0) + (after?.impairs.length ?? 0) === 0) return;
+    const drops = direction.netemDrops();
+    if (before !== undefined) this.#updateNetemDrops(before, drops);
+    for (const { fault, match } of after?.impairs ?? []) {
+      const tally = this.#tally(tallyKey(direction, fault));
+      tally.lastCount = dropsForClass(drops, after, frameClassKey(match));
+    }
+  }
+
+  #updateExpectedLoss(state: SteeredState): void {
+    const rules = state.drops.filter(({ changes }) => changes === true);
+    if (rules.length === 0) return;
+    const { device, netns } = entryEnd(this.#wires.get(state.link), state.direction);
+    const faultCounterNames = listFaultCounters(state, device).filter(
+      ({ quantity }) => quantity === 'loss',
+    );
+    for (const { fault, ratio } of rules) {
+      const name = faultCounterNames.find((each) => each.fault === fault)?.seen;
+      if (name === undefined) continue;
+      const counted = readNftCounters(netns.filter, netns.rules.table, [name]);
+      const seen = counted.get(name) ?? 0;
+      const key = tallyKey(state, fault);
+      const tally = this.#expected.get(key) ?? { seen: 0, hits: 0 };
+      tally.hits += (seen - tally.seen) * ratio;
+      tally.seen = seen;
+      this.#expected.set(key, tally);
+    }
+  }
+
+  #updateNetemDrops(state: SteeredState, drops: NetemDrops): void {
+    for (const { fault, match } of state.impairs) {
+      const tally = this.#tally(tallyKey(state, fault));
+      const dropped = dropsForClass(drops, state, frameClassKey(match));
+      // a new device counts from 0
+      tally.dropped += dropped - (dropped < tally.lastCount ? 0 : tally.lastCount);
+      tally.lastCount = dropped;
+    }
+  }
+
+  #tally(key: string): NetemDropTally {
+    const tally = this.#netems.get(key) ?? { dropped: 0, lastCount: 0 };
+    this.#netems.set(key, tally);
+    return tally;
+  }
+
+  /** Frames that waited on the way to an end whose carrier goes: the kernel throws them away. */
+  flushed(state: SteeredState, frames: number): void {
+    for (const fault of state.carrier) {
+      const key = tallyKey(state, fault);
+      this.#flushed.set(key, (this.#flushed.get(key) ?? 0) + frames);
+    }
+  }
+
+  /** The doses so far of the faults of these states that `wanted` names. */
+  read(
+    states: Iterable<SteeredState>,
+    isSelected: (fault: string) => boolean,
+  ): VerificationReport[] {
+    return [...states].flatMap((state) => [
+      ...this.#carrierReports(state, isSelected),
+      ...this.#counterReports(state, isSelected),
+    ]);
+  }
+
+  #carrierReports(
+    state: SteeredState,
+    isSelected: (fault: string) => boolean,
+  ): VerificationReport[] {
+    return state.carrier.filter(isSelected).map((fault) => {
+      const hit = this.#flushed.get(tallyKey(state, fault)) ?? 0;
+      return { ...reportHeader(state), fault, quantity: 'carrier', seen: hit, hit };
+    });
+  }
+
+  #counterReports(
+    state: SteeredState,
+    isSelected: (fault: string) => boolean,
+  ): VerificationReport[] {
+    const { device, netns } = entryEnd(this.#wires.get(state.link), state.direction);
+    const faultCounterNames = listFaultCounters(state, device).filter(({ fault }) =>
+      isSelected(fault),
+    );
+    const names = faultCounterNames.flatMap(flattenCounterNames);
+    const counters = readNftCounters(netns.filter, netns.rules.table, [...new Set(names)]);
+    return faultCounterNames.map(({ fault, quantity, seen, hit, near }) => {
+      const key = tallyKey(state, fault);
+      const dropped = this.#netems.get(key)?.dropped ?? 0;
+      const expected = quantity === 'loss' ? this.#expected.get(key) : undefined;
+      return {
+        ...reportHeader(state),
+        fault,
+        quantity,
+        seen: counters.get(seen) ?? 0,
+        hit: hit === null ? dropped : (counters.get(hit) ?? 0),
+        ...(near !== undefined && { near: counters.get(near) ?? 0 }),
+        ...(expected !== undefined &&
+          expected.seen > 0 && { asked: expected.hits / expected.seen }),
+      };
+    });
+  }
+}
+
+function reportHeader({
+  link,
+  direction,
+}: SteeredState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
+  return { type: 'dose', link, direction };
+}
+
+function tallyKey(at: Parameters<typeof directionKey>[0], fault: string): string {
+  return `${directionKey(at)} ${fault}`;
+}
+
+/** The drops of the netems that frames of a class pass for its sake: the whole direction's, or its bands'. */
+function dropsForClass(
+  drops: NetemDrops,
+  state: SteeredState | undefined,
+  classKey: string,
+): number {
+  const steered = state?.steered.find(({ key }) => key === classKey);
+  if (steered === undefined) return drops.whole;
+  let sum = 0;
+  for (const [mark, dropped] of drops.bands) if ((mark & (1 << steered.bit)) !== 0) sum += dropped;
+  return sum;
+}

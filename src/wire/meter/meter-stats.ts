@@ -1,0 +1,100 @@
+import { directionKey } from '../../desired-state/direction-state.ts';
+import type { FaultTiming } from './expected-transit.ts';
+import { DelayEstimator, RateEstimator, type TimingEstimate } from './estimators.ts';
+import type { MeterSink } from './meter-window.ts';
+import type { VerificationReport } from '../link-namespace.ts';
+import type { ExpectedEffect, WireDirection } from '../../desired-state/desired-effect.ts';
+
+interface FaultMeterStats {
+  readonly at: WireDirection;
+  readonly fault: string;
+  readonly delay: DelayEstimator;
+  readonly rate: RateEstimator;
+  /** it has asked for it at some time */
+  hasDelay: boolean;
+  hasJitter: boolean;
+  hasRate: boolean;
+}
+
+/** What was read of every fault on every direction. */
+export class MeterStats {
+  readonly #stats = new Map<string, FaultMeterStats>();
+
+  /** The fault is in force: it is accounted for, whether a frame meets it or not. */
+  register(at: WireDirection, part: FaultTiming): void {
+    const stats = this.#statsFor(at, part);
+    stats.hasDelay ||= part.delayNs > 0;
+    stats.hasJitter ||= part.jitterNs > 0;
+    stats.hasRate ||= part.rateBitPerSec > 0;
+  }
+
+  #statsFor(at: WireDirection, { fault }: FaultTiming): FaultMeterStats {
+    const key = `${directionKey(at)} ${fault}`;
+    let stats = this.#stats.get(key);
+    if (stats === undefined) {
+      const estimators = { delay: new DelayEstimator(), rate: new RateEstimator() };
+      const flags = { hasDelay: false, hasJitter: false, hasRate: false };
+      stats = { at, fault, ...estimators, ...flags };
+      this.#stats.set(key, stats);
+    }
+    return stats;
+  }
+
+  createSink(at: WireDirection): MeterSink {
+    return {
+      countFrame: (part) => {
+        const { delay, rate } = this.#statsFor(at, part);
+        delay.countFrame();
+        rate.countFrame();
+      },
+      delay: (part, residualNs, varianceNs2, weight) => {
+        this.#statsFor(at, part).delay.addSample(part, residualNs, varianceNs2, weight);
+      },
+      rate: (part, bytes, ns) => {
+        this.#statsFor(at, part).rate.addSample(part, bytes, ns);
+      },
+      close: () => {
+        for (const stats of this.#stats.values()) {
+          if (directionKey(stats.at) === directionKey(at)) stats.rate.endWindow();
+        }
+      },
+    };
+  }
+
+  has(isSelected: (fault: string, at: WireDirection) => boolean): boolean {
+    return [...this.#stats.values()].some(({ fault, at }) => isSelected(fault, at));
+  }
+
+  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+    return [...this.#stats.values()]
+      .filter(({ fault, at }) => isSelected(fault, at))
+      .flatMap((stats) => {
+        const {
+          delay,
+          rate,
+          hasDelay: asksDelay,
+          hasJitter: asksJitter,
+          hasRate: asksRate,
+        } = stats;
+        return [
+          ...(asksDelay ? [toReport(stats, 'delay', delay.delay())] : []),
+          ...(asksJitter ? [toReport(stats, 'jitter', delay.jitter())] : []),
+          ...(asksRate ? [toReport(stats, 'rate', rate.rate())] : []),
+        ];
+      });
+  }
+}
+
+function toReport(
+  { at, fault }: FaultMeterStats,
+  quantity: ExpectedEffect['quantity'],
+  { asked, measured, interval, seen, used }: TimingEstimate,
+): VerificationReport {
+  return {
+    type: 'dose',
+    ...at,
+    ...{ fault, quantity, seen, hit: used, measured },
+    ...(used > 0 && { asked }),
+    ...(interval !== null && { interval }),
+  };
+}

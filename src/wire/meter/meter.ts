@@ -1,0 +1,216 @@
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import { FrameTap } from '../../linux/packet/frame-tap.ts';
+import { directionKey } from '../../desired-state/direction-state.ts';
+import { expectedTransit, type ExpectedTransit } from './expected-transit.ts';
+import { MeterStats } from './meter-stats.ts';
+import { MeterWindow, type TransitEpoch } from './meter-window.ts';
+import { burstBytes } from '../queue/qdisc-tree.ts';
+import { entryEnd, isDirect, exitEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import type { VerificationReport } from '../link-namespace.ts';
+import type { SteeredState } from '../../desired-state/steering.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+
+/** for so long frames are sampled at a time, at first */
+const INITIAL_WINDOW_NS = 500e6;
+const MIN_WINDOW_NS = 10e6;
+/** what may hold a frame up beside its impairments, in a link that is not overloaded */
+const MARGIN_NS = 50e6;
+const MAX_TRANSIT_NS = 10e9;
+/** no more frames than this are watched, on average: what they cost does not show */
+const NS_PER_FRAME = 10e6;
+/** so many windows follow each other at once, so that a short fault is measured too; then they rest for a while */
+const FIRST_WINDOWS = 4;
+const REST_NS = 1.5e9;
+
+interface MeteredDirection {
+  readonly at: WireDirection;
+  /** in order of time; the last one is in force */
+  epochs: readonly TransitEpoch[];
+}
+
+/** An interval in which frames are watched: sampled until `tailNs`, followed to where they leave until `endNs`. */
+interface OpenWindow {
+  readonly openedNs: number;
+  readonly byDirection: ReadonlyMap<string, MeterWindow>;
+  readonly devices: ReadonlyMap<number, { readonly in?: MeterWindow; readonly out?: MeterWindow }>;
+  readonly tailNs: number;
+  /** known when the tail begins */
+  endNs: number;
+}
+
+export interface MeterContext {
+  readonly clock: TimestampConverter;
+  readonly wires: WireSet;
+  readonly now: () => number;
+}
+
+/**
+ * What delay, jitter and rate really are, read from the users' own frames: the kernel stamps each where it enters a wire
+ * and where it leaves it, so nothing has to be sent, and nodes see nothing of it. Only directions with such a fault are
+ * watched, now and then.
+ */
+export class TimingMeter {
+  readonly #context: MeterContext;
+  readonly #directions = new Map<string, MeteredDirection>();
+  readonly #stats = new MeterStats();
+  #tap: FrameTap | undefined;
+  #window: OpenWindow | undefined;
+  #windows = 0;
+  #windowNs = INITIAL_WINDOW_NS;
+  /** when to act; Infinity: nothing is watched */
+  dueNs: number = Infinity;
+
+  constructor(context: MeterContext) {
+    this.#context = context;
+  }
+
+  /** An edge has been applied within this interval: these directions are in these states now. */
+  update(
+    touched: Iterable<WireDirection>,
+    states: ReadonlyMap<string, SteeredState>,
+    fromNs: number,
+    toNs: number,
+  ): void {
+    let selectionChanged = false;
+    for (const at of touched) {
+      const key = directionKey(at);
+      const state = states.get(key);
+      const expected = state === undefined ? undefined : this.#expected(state);
+      const before = this.#directions.get(key);
+      const current = before?.epochs.at(-1)?.expected;
+      if (current?.key === expected?.key) continue;
+      if ((current === undefined) !== (expected === undefined)) selectionChanged = true;
+      const direction = before ?? { at: { link: at.link, direction: at.direction }, epochs: [] };
+      const epochs = direction.epochs.map((epoch) =>
+        epoch.untilNs === Infinity ? { ...epoch, untilNs: fromNs } : epoch,
+      );
+      direction.epochs = [...epochs, { fromNs: toNs, untilNs: Infinity, expected }];
+      this.#directions.set(key, direction);
+      for (const part of expected?.parts ?? []) this.#stats.register(direction.at, part);
+    }
+    if (!selectionChanged) return;
+    this.#finish(toNs);
+    this.#windows = 0;
+    if (this.#metered().length > 0) this.#open(toNs);
+    else this.dueNs = Infinity;
+  }
+
+  #expected(state: SteeredState): ExpectedTransit | undefined {
+    const wire = this.#context.wires.get(state.link);
+    // where frames enter a direct wire they bear no stamp
+    if (isDirect(wire)) return undefined;
+    const { rateBitPerSec: linkRate } = wire.spec;
+    const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, linkRate);
+    const { mtu } = exitEnd(wire, state.direction).spec;
+    return expectedTransit(state, { rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu) });
+  }
+
+  /** Directions that are to be watched now; of more than the tap can hear the first ones. */
+  #metered(): readonly (readonly [string, MeteredDirection])[] {
+    return [...this.#directions]
+      .filter(([, { epochs }]) => epochs.at(-1)?.expected !== undefined)
+      .slice(0, FrameTap.maxInterfaces / 2);
+  }
+
+  tick(nowNs: number): void {
+    if (this.#window === undefined) this.#open(nowNs);
+    else if (this.#window.endNs === Infinity) this.#beginTail(this.#window, nowNs);
+    else this.#finish(nowNs);
+  }
+
+  #open(nowNs: number): void {
+    this.#tap ??= new FrameTap(this.#context.clock);
+    const { wires } = this.#context;
+    const metered = this.#metered();
+    // frames that entered before the window must have left before samples count: a twin would be taken for its other
+    const waitNs = Math.max(
+      0,
+      ...metered.map(([, { epochs }]) => maxTransitNs(epochsStartedBefore(epochs, nowNs))),
+    );
+    const byDirection = new Map<string, MeterWindow>();
+    const devices = new Map<number, { in?: MeterWindow; out?: MeterWindow }>();
+    const put = (device: number, end: { in?: MeterWindow; out?: MeterWindow }): number => {
+      devices.set(device, { ...devices.get(device), ...end });
+      return device;
+    };
+    const [entryDevices, exitDevices]: [number[], number[]] = [[], []];
+    for (const [key, { at }] of metered) {
+      const wire = wires.get(at.link);
+      const window = new MeterWindow(nowNs + waitNs);
+      byDirection.set(key, window);
+      entryDevices.push(put(entryEnd(wire, at.direction).deviceIndex, { in: window }));
+      exitDevices.push(put(exitEnd(wire, at.direction).deviceIndex, { out: window }));
+    }
+    this.#tap.listen({ entering: entryDevices, leaving: exitDevices });
+    const tailNs = nowNs + waitNs + this.#windowNs;
+    this.#window = { openedNs: nowNs, byDirection, devices, tailNs, endNs: Infinity };
+    this.dueNs = tailNs;
+  }
+
+  /** Frames that are on their way are followed to where they leave. */
+  #beginTail(window: OpenWindow, nowNs: number): void {
+    const exitDevices = [...window.devices].flatMap(([device, end]) =>
+      end.out === undefined ? [] : [device],
+    );
+    this.#tap?.listen({ entering: [], leaving: exitDevices });
+    const expected = this.#metered().flatMap(([, { epochs }]) => epochs);
+    window.endNs = nowNs + maxTransitNs(expected);
+    this.dueNs = window.endNs;
+  }
+
+  /** What the window has shown goes to the accounts. */
+  #finish(nowNs: number): void {
+    const window = this.#window;
+    if (window === undefined || this.#tap === undefined) return;
+    this.#window = undefined;
+    this.#tap.listen({ entering: [], leaving: [] });
+    let frames = 0;
+    this.#tap.take(({ tNs, ifindex, isOutgoing, bytes, mark, key }) => {
+      frames++;
+      const device = window.devices.get(ifindex);
+      if (isOutgoing) device?.out?.left({ tNs, key, bytes, mark });
+      else device?.in?.entered(tNs, key);
+    });
+    const isComplete = this.#tap.takeDrops() === 0;
+    for (const [key, meterWindow] of window.byDirection) {
+      const direction = this.#directions.get(key);
+      if (direction === undefined) continue;
+      if (isComplete) meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.at));
+      direction.epochs = direction.epochs.slice(-2);
+    }
+    // with frames missing nobody knows which of the others were held up
+    if (!isComplete) this.#windowNs = Math.max(MIN_WINDOW_NS, this.#windowNs / 2);
+    this.#windows++;
+    const earliestNs = this.#windows < FIRST_WINDOWS ? nowNs : nowNs + REST_NS;
+    this.dueNs = Math.max(earliestNs, window.openedNs + frames * NS_PER_FRAME);
+  }
+
+  /** What these faults have come to so far. */
+  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+    if (!this.#stats.has(isSelected)) return [];
+    if (this.#window !== undefined) this.#finish(this.#context.now());
+    if (this.#metered().length === 0) this.dueNs = Infinity;
+    return this.#stats.verifications(isSelected);
+  }
+
+  close(): void {
+    this.#tap?.close();
+  }
+}
+
+/** For how long a frame may be on its way. */
+function maxTransitNs(epochs: readonly TransitEpoch[]): number {
+  const maxDelays = epochs.flatMap(({ expected }) =>
+    [...(expected?.byMark.values() ?? [])].map(({ delay }) => delay.maxNs),
+  );
+  return maxDelays.length === 0 ? 0 : Math.min(MAX_TRANSIT_NS, Math.max(...maxDelays) + MARGIN_NS);
+}
+
+/** The epochs of frames that are in the room now; of one that begins now there is none yet. */
+function epochsStartedBefore(
+  epochs: readonly TransitEpoch[],
+  nowNs: number,
+): readonly TransitEpoch[] {
+  return epochs.filter(({ fromNs }) => fromNs < nowNs);
+}

@@ -1,0 +1,119 @@
+import { partitionPoint } from '../../collections/partition-point.ts';
+import { TABLE_SCALE, type JitterPart } from '../../desired-state/delay-table.ts';
+import type { NetemSettings } from '../../desired-state/direction-state.ts';
+import { jitterTable } from '../queue/netem-options.ts';
+
+/** For how long a netem holds a frame that nothing else holds up: what the distribution of it is expected to be. */
+export interface NetemDelay {
+  readonly meanNs: number;
+  readonly varianceNs2: number;
+  /** all but one frame in a thousand are held for longer */
+  readonly minNs: number;
+  readonly maxNs: number;
+}
+
+const TAIL_PROBABILITY = 0.001;
+
+/** netem's table is a list of quantiles; a delay below zero is none (sch_netem.c). */
+export function expectedNetemDelay({
+  delayNs,
+  jitters,
+}: Pick<NetemSettings, 'delayNs' | 'jitters'>): NetemDelay {
+  const { jitterNs, table } = jitterTable(jitters);
+  if (table.length === 0) {
+    return { meanNs: delayNs, varianceNs2: 0, minNs: delayNs, maxNs: delayNs };
+  }
+  let sum = 0;
+  let squares = 0;
+  for (const t of table) {
+    const ns = Math.max(0, delayNs + (jitterNs * t) / TABLE_SCALE);
+    sum += ns - delayNs;
+    squares += (ns - delayNs) ** 2;
+  }
+  const mean = sum / table.length;
+  const delayAtRank = (rank: number): number =>
+    Math.max(0, delayNs + (jitterNs * (table[Math.floor(rank)] ?? 0)) / TABLE_SCALE);
+  return {
+    meanNs: delayNs + mean,
+    varianceNs2: squares / table.length - mean ** 2,
+    minNs: delayAtRank(table.length * TAIL_PROBABILITY),
+    maxNs: delayAtRank(table.length - 1),
+  };
+}
+
+/** The delay of a frame that leaves no earlier than the one before it. */
+export interface BlockedDelay {
+  readonly meanNs: number;
+  readonly varianceNs2: number;
+  /** with this probability it leaves by its own time: by so much a delay that is longer shows */
+  readonly unblockedProbability: number;
+}
+
+/** What is expected of a frame that cannot leave before `heldNs` after it has entered. */
+export function expectedBlockedDelay(
+  netem: Pick<NetemSettings, 'delayNs' | 'jitters'>,
+  blockedNs: number,
+): BlockedDelay {
+  const { delayNs, jitters } = netem;
+  const { jitterNs, table } = jitterTable(jitters);
+  if (table.length === 0) {
+    return {
+      meanNs: Math.max(delayNs, blockedNs),
+      varianceNs2: 0,
+      unblockedProbability: delayNs > blockedNs ? 1 : 0,
+    };
+  }
+  const n = table.length;
+  // a frame's own delay is longer by a + b t, where it is longer: from one place of the table (quantiles) to its end
+  const [a, b] = [delayNs - blockedNs, jitterNs / TABLE_SCALE];
+  const first = partitionPoint(table, (quantile) => a + b * quantile > 0);
+  const free = n - first;
+  const { values: ofValues, squares: ofSquares } = suffixSums(table);
+  const [values, squares] = [ofValues[first] ?? 0, ofSquares[first] ?? 0];
+  const mean = (free * a + b * values) / n;
+  const meanOfSquares = (free * a ** 2 + 2 * a * b * values + b ** 2 * squares) / n;
+  return {
+    meanNs: blockedNs + mean,
+    varianceNs2: meanOfSquares - mean ** 2,
+    unblockedProbability: free / n,
+  };
+}
+
+interface SuffixSums {
+  readonly values: Float64Array;
+  readonly squares: Float64Array;
+}
+
+const suffixSumsCache = new WeakMap<Int16Array, SuffixSums>();
+
+/** From each place of a table to its end. */
+function suffixSums(table: Int16Array): SuffixSums {
+  let sums = suffixSumsCache.get(table);
+  if (sums !== undefined) return sums;
+  sums = {
+    values: new Float64Array(table.length + 1),
+    squares: new Float64Array(table.length + 1),
+  };
+  for (let k = table.length - 1; k >= 0; k--) {
+    const t = table[k] ?? 0;
+    sums.values[k] = t + (sums.values[k + 1] ?? 0);
+    sums.squares[k] = t ** 2 + (sums.squares[k + 1] ?? 0);
+  }
+  suffixSumsCache.set(table, sums);
+  return sums;
+}
+
+/** One after the other, independent of each other. */
+export function addDelays(a: NetemDelay, b: NetemDelay): NetemDelay {
+  return {
+    meanNs: a.meanNs + b.meanNs,
+    varianceNs2: a.varianceNs2 + b.varianceNs2,
+    minNs: a.minNs + b.minNs,
+    maxNs: a.maxNs + b.maxNs,
+  };
+}
+
+/** What one source of jitter adds to the variance. */
+export function jitterVariance(part: JitterPart): number {
+  return expectedNetemDelay({ delayNs: 1e15, jitters: [part] }).varianceNs2;
+}

@@ -1,0 +1,220 @@
+import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
+import { ChaosError } from '../../errors/chaos-error.ts';
+import { openEventFd, signalEventFd } from '../../linux/syscall/epoll.ts';
+import { libc } from '../../linux/syscall/libc.ts';
+import { startWorker } from '../../linux/process/start-worker.ts';
+import type {
+  StreamSpec,
+  LinkNamespace,
+  QdiscSupport,
+  ScheduledBoundary,
+  LinkNamespaceOptions,
+  LinkNamespaceReport,
+  WatchedLogs,
+  WireSpec,
+} from '../link-namespace.ts';
+import type {
+  LinkWorkerCall,
+  LinkWorkerCommand,
+  LinkWorkerMessage,
+  LinkWorkerData,
+} from './protocol.ts';
+import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
+
+/**
+ * Start the room's worker in the network namespace that this thread is in: call it before the first node is raised
+ * (a thread is born where its parent is). What is asked of it waits until it has started, so nodes can be raised
+ * meanwhile. `origin` is the CLOCK_MONOTONIC time (process.hrtime.bigint()) that is lab ns 0.
+ */
+export function startLinkNamespace(origin: bigint, options: LinkNamespaceOptions): LinkNamespace {
+  return new LinkNamespaceClient(Number(origin), options);
+}
+
+type WithoutCall<C> = C extends LinkWorkerCall ? Omit<C, 'call'> : never;
+
+interface PendingCall {
+  readonly resolve: () => void;
+  readonly reject: (error: Error) => void;
+}
+
+class LinkNamespaceClient implements LinkNamespace {
+  readonly started: Promise<QdiscSupport>;
+  readonly #originNs: number;
+  readonly #worker: Worker;
+  readonly #port: MessagePort;
+  readonly #eventFd: number;
+  readonly #stop = new SharedArrayBuffer(4);
+  readonly #calls = new Map<number, PendingCall>();
+  readonly #listeners: ((reports: readonly LinkNamespaceReport[]) => void)[] = [];
+  #resolveStarted!: (qdiscSupport: QdiscSupport) => void;
+  #rejectStarted!: (error: Error) => void;
+  #failure: Error | undefined;
+  #lastCallId = 0;
+  #closed = false;
+
+  constructor(originNs: number, options: LinkNamespaceOptions) {
+    this.#originNs = originNs;
+    this.#eventFd = openEventFd();
+    const { port1, port2 } = new MessageChannel();
+    this.#port = port1;
+    const start: LinkWorkerData = { originNs, eventFd: this.#eventFd, stop: this.#stop, options };
+    this.#worker = startWorker('./worker', import.meta.url, {
+      workerData: { start, port: port2 },
+      transferList: [port2],
+    });
+    this.started = new Promise((resolve, reject) => {
+      this.#resolveStarted = resolve;
+      this.#rejectStarted = reject;
+    });
+    // who does not wait for it is told at the first call
+    this.started.catch(() => undefined);
+    port1.on('message', (message: LinkWorkerMessage) => {
+      this.#receive(message);
+    });
+    this.#worker.on('error', (error) => {
+      this.#fail(error instanceof Error ? error : new Error(String(error)));
+    });
+    this.#worker.on('exit', () => {
+      if (!this.#closed) this.#fail(new Error('the worker thread exited unexpectedly'));
+    });
+    process.on('exit', this.#onProcessExit);
+  }
+
+  now(): number {
+    const [seconds, ns] = process.hrtime();
+    return seconds * 1e9 + ns - this.#originNs;
+  }
+
+  watchNode(node: string, netnsFd: number): Promise<void> {
+    return this.#call({ type: 'watch-node', node, netnsFd });
+  }
+
+  addWires(wires: readonly WireSpec[]): Promise<void> {
+    return this.#call({ type: 'add-wires', wires });
+  }
+
+  setNodeAlive(node: string, alive: boolean): void {
+    this.#send({ type: 'set-node-alive', node, alive });
+  }
+
+  schedule(boundary: ScheduledBoundary): void {
+    this.#send({ type: 'schedule', edge: boundary });
+  }
+
+  replaceBoundaries(boundaries: readonly ScheduledBoundary[]): void {
+    this.#send({ type: 'replace-edges', edges: boundaries });
+  }
+
+  warmUp(effects: readonly DesiredEffect[]): void {
+    this.#send({ type: 'warm-up', wants: effects });
+  }
+
+  startStream(stream: StreamSpec): void {
+    this.#send({ type: 'start-stream', stream });
+  }
+
+  stopStream(id: string): void {
+    this.#send({ type: 'stop-stream', id });
+  }
+
+  watchTraffic(everyNs: number): void {
+    this.#send({ type: 'watch-traffic', everyNs });
+  }
+
+  watchRoutes(): Promise<void> {
+    return this.#call({ type: 'watch-routes' });
+  }
+
+  watchLogs(logs: WatchedLogs): void {
+    this.#send({ type: 'watch-logs', ...logs });
+  }
+
+  watchNetlink(id: string, fd: number): void {
+    this.#send({ type: 'watch-netlink', id, fd });
+  }
+
+  drainNetlink(fd: number): Promise<void> {
+    return this.#call({ type: 'drain-netlink', fd });
+  }
+
+  closeNetlink(fd: number): void {
+    this.#send({ type: 'close-netlink', fd });
+  }
+
+  onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  async close(): Promise<void> {
+    if (this.#closed) return;
+    const exited = new Promise((resolve) => this.#worker.once('exit', resolve));
+    const replied = this.#call({ type: 'close' });
+    this.#closed = true;
+    await replied;
+    await exited;
+    process.off('exit', this.#onProcessExit);
+    this.#port.close();
+    libc.close(this.#eventFd);
+  }
+
+  /** The process waits for its threads when it ends, and this one sleeps in a system call: wake it. */
+  readonly #onProcessExit = (): void => {
+    Atomics.store(new Int32Array(this.#stop), 0, 1);
+    signalEventFd(this.#eventFd);
+  };
+
+  #call(command: WithoutCall<LinkWorkerCommand>): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const call = ++this.#lastCallId;
+    return new Promise((resolve, reject) => {
+      this.#calls.set(call, { resolve, reject });
+      this.#send({ ...command, call });
+    });
+  }
+
+  #send(command: LinkWorkerCommand): void {
+    if (this.#closed) return;
+    this.#port.postMessage(command);
+    signalEventFd(this.#eventFd);
+  }
+
+  #receive(message: LinkWorkerMessage): void {
+    switch (message.type) {
+      case 'started':
+        this.#resolveStarted(message.abilities);
+        return;
+      case 'reports':
+        for (const listener of this.#listeners) listener(message.reports);
+        return;
+      case 'returned':
+        this.#takePendingCall(message.call)?.resolve();
+        return;
+      case 'failed': {
+        const cause = new Error(message.stack);
+        const error = new ChaosError('lab-failed', `link namespace: ${message.message}`, { cause });
+        this.#takePendingCall(message.call)?.reject(error);
+        return;
+      }
+      default:
+        message satisfies never;
+    }
+  }
+
+  #takePendingCall(call: number): PendingCall | undefined {
+    const pending = this.#calls.get(call);
+    this.#calls.delete(call);
+    return pending;
+  }
+
+  /** Nothing more will come from the worker. */
+  #fail(cause: Error): void {
+    const error = new ChaosError('bug', `link namespace: ${cause.message}`, { cause });
+    this.#failure = error;
+    this.#rejectStarted(error);
+    const waiting = [...this.#calls.values()];
+    this.#calls.clear();
+    for (const call of waiting) call.reject(error);
+    const report: LinkNamespaceReport = { type: 'error', message: error.message };
+    for (const listener of this.#listeners) listener([report]);
+  }
+}

@@ -1,0 +1,127 @@
+import type { Epoll } from '../../linux/syscall/epoll.ts';
+import type { LinkNamespaceComponents } from './components.ts';
+import type { LinkNamespaceReport, WireSpec } from '../link-namespace.ts';
+import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
+
+/** What is near is made ready when a list comes; what is added to it, when it comes. */
+const WARM_AHEAD = 8;
+
+export interface LinkCommandContext {
+  readonly parts: LinkNamespaceComponents;
+  readonly epoll: Epoll;
+  readonly now: () => number;
+  readonly report: (report: LinkNamespaceReport) => void;
+  /** to the main thread, after the reports that wait */
+  readonly post: (message: LinkWorkerMessage) => void;
+  readonly close: () => void;
+}
+
+/** What the main thread tells the room, done. */
+export class LinkCommandHandler {
+  readonly #context: LinkCommandContext;
+
+  constructor(context: LinkCommandContext) {
+    this.#context = context;
+  }
+
+  /** A call that fails is answered so; a failed order is thrown. */
+  handle(command: LinkWorkerCommand): void {
+    if (!('call' in command)) {
+      this.#handleOneWay(command);
+      return;
+    }
+    try {
+      this.#handleCall(command);
+    } catch (error) {
+      const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
+      this.#context.post({ type: 'failed', call: command.call, message, stack });
+    }
+  }
+
+  #handleOneWay(command: Exclude<LinkWorkerCommand, LinkWorkerCall>): void {
+    const { parts, now, report } = this.#context;
+    switch (command.type) {
+      case 'set-node-alive':
+        parts.network.nodes.setAlive(command.node, command.alive);
+        parts.wires.nodeChanged(command.node);
+        return;
+      case 'schedule':
+        parts.applier.warmUp(command.edge.wants);
+        parts.boundaries.add(command.edge);
+        return;
+      case 'replace-edges':
+        parts.boundaries.replace(command.edges, now());
+        for (const { wants: effects } of parts.boundaries.peek(WARM_AHEAD))
+          parts.applier.warmUp(effects);
+        return;
+      case 'warm-up':
+        parts.applier.warmUp(command.wants);
+        return;
+      case 'start-stream':
+        parts.streams.start(command.stream, now());
+        return;
+      case 'watch-traffic':
+        parts.traffic.watch(command.everyNs, now());
+        return;
+      case 'watch-logs':
+        parts.logTimes.start(command);
+        return;
+      case 'watch-netlink':
+        parts.subscriptions.add(command.id, command.fd);
+        return;
+      case 'close-netlink':
+        parts.subscriptions.remove(command.fd);
+        return;
+      case 'stop-stream':
+        parts.streams.stop(command.id, now(), report);
+        return;
+      default:
+        command satisfies never;
+    }
+  }
+
+  #handleCall(command: LinkWorkerCall): void {
+    const { parts, post, close } = this.#context;
+    const { call } = command;
+    const done = (failure?: string): void => {
+      if (failure === undefined) post({ type: 'returned', call });
+      else post({ type: 'failed', call, message: failure, stack: '' });
+    };
+    switch (command.type) {
+      case 'watch-node':
+        parts.network.watch(command.node, command.netnsFd, done);
+        return;
+      case 'add-wires':
+        this.#addWires(command.wires, done);
+        return;
+      case 'watch-routes':
+        parts.network.watchRoutes(this.#context.epoll);
+        done();
+        return;
+      case 'drain-netlink':
+        parts.subscriptions.drain(command.fd);
+        done();
+        return;
+      case 'close':
+        close();
+        done();
+        return;
+      default:
+        command satisfies never;
+    }
+  }
+
+  #addWires(specs: readonly WireSpec[], done: (failure?: string) => void): void {
+    const { parts, now } = this.#context;
+    const { network, wires, carrierWait } = parts;
+    for (const end of specs.flatMap(({ a, b }) => [a, b])) {
+      network.ensureWatched(end.node, end.netnsFd);
+    }
+    // what happened before is to be known before: an end that went away, say
+    network.drain();
+    const added = wires.add(specs, () => {
+      network.drain();
+    });
+    carrierWait.add(added, now(), done);
+  }
+}

@@ -1,0 +1,136 @@
+import { closeSync, openSync } from 'node:fs';
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import type { Epoll } from '../../linux/syscall/epoll.ts';
+import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
+import { encodeNetemOptions } from '../queue/netem-options.ts';
+import { detectQdiscSupport } from './detect-qdisc-support.ts';
+import { StateApplier } from './state-applier.ts';
+import { LogTimeRecorder } from '../logs/log-time-recorder.ts';
+import { StreamScheduler } from '../stream/stream-scheduler.ts';
+import { PacketTracer } from '../stream/packet-tracer.ts';
+import { WireBuilder } from '../links/wire-builder.ts';
+import { ControlCapture } from '../capture/control-capture.ts';
+import { FullCapture } from '../capture/full-capture.ts';
+import { CarrierWait } from '../links/carrier-wait.ts';
+import { BoundaryQueue } from './boundary-queue.ts';
+import { TimingMeter } from '../meter/meter.ts';
+import { NetworkMonitor } from '../links/network-monitor.ts';
+import { Rejecter } from '../send/rejecter.ts';
+import { FrameInjector } from '../send/frame-injector.ts';
+import { NetnsHandles } from '../links/netns-handle.ts';
+import { NetlinkSubscriptions } from '../links/subscriptions.ts';
+import { TrafficCounter } from '../meter/traffic-counter.ts';
+import { bothEnds } from '../links/wire.ts';
+import { WireSet } from '../links/wire-set.ts';
+import type { QdiscSupport, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
+
+/** All that the room's thread works with, in the network namespace that it was born in. */
+export interface LinkNamespaceComponents {
+  readonly qdiscSupport: QdiscSupport;
+  readonly network: NetworkMonitor;
+  readonly subscriptions: NetlinkSubscriptions;
+  readonly wires: WireSet;
+  readonly carrierWait: CarrierWait;
+  readonly boundaries: BoundaryQueue;
+  readonly applier: StateApplier;
+  readonly capture: ControlCapture;
+  readonly streams: StreamScheduler;
+  readonly senders: FrameInjector;
+  readonly rejecter: Rejecter;
+  readonly traffic: TrafficCounter;
+  readonly meter: TimingMeter;
+  readonly logTimes: LogTimeRecorder;
+  readonly fullCapture: FullCapture | undefined;
+  close(): void;
+}
+
+export interface ComponentsContext {
+  readonly clock: TimestampConverter;
+  readonly epoll: Epoll;
+  /** CLOCK_MONOTONIC ns of lab ns 0 */
+  readonly originNs: number;
+  /** lab ns */
+  readonly now: () => number;
+  readonly report: (report: LinkNamespaceReport) => void;
+  readonly options: LinkNamespaceOptions;
+}
+
+export function createComponents(context: ComponentsContext): LinkNamespaceComponents {
+  const { clock, now, report } = context;
+  const namespaces = new NetnsHandles();
+  const { linkNamespace } = namespaces;
+  const { socket } = linkNamespace;
+  const linkNetnsFd = openSync('/proc/thread-self/ns/net', 'r');
+  const qdiscSupport = detectQdiscSupport(socket, linkNetnsFd);
+  const neutralNetem = encodeNetemOptions(NEUTRAL_NETEM);
+  const builder = new WireBuilder({ linkNamespace, qdiscSupport, linkNetnsFd, neutralNetem });
+  const network = new NetworkMonitor({
+    socket,
+    now,
+    report,
+    onInterface: (nsid, change) => {
+      wires.interfaceChanged(nsid, change);
+    },
+  });
+  const { nodes, interfaces } = network;
+  const wires = new WireSet({
+    socket,
+    namespaces,
+    builder,
+    nodes,
+    interfaces,
+    onBuilt: (wire) => {
+      capture.registerWire(wire);
+      fullCapture?.registerWire(wire);
+      applier.onWireBuilt(wire);
+      traffic.onWireBuilt(bothEnds(wire).map(({ device }) => device));
+    },
+  });
+  const traffic = new TrafficCounter({ linkNamespace, wires, qdiscSupport });
+  const senders = new FrameInjector({ wires, traffic, now, report });
+  const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
+  const meter = new TimingMeter({ clock, wires, now });
+  const applier = new StateApplier({ wires, qdiscSupport, now, senders, rejecter, meter });
+  const capture = new ControlCapture(clock, context.epoll);
+  const { frames } = context.options;
+  if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
+  const fullCapture = frames?.by === 'room' ? new FullCapture(clock, frames.path) : undefined;
+  const tracer = new PacketTracer(clock, now, (frame) => capture.locateFrame(frame));
+  const streams = new StreamScheduler({ ...context, tracer });
+  const logTimes = new LogTimeRecorder(now);
+  const subscriptions = new NetlinkSubscriptions(context);
+  return {
+    qdiscSupport,
+    network,
+    subscriptions,
+    wires,
+    carrierWait: new CarrierWait(wires),
+    boundaries: new BoundaryQueue(),
+    applier,
+    capture,
+    streams,
+    senders,
+    rejecter,
+    traffic,
+    meter,
+    logTimes,
+    fullCapture,
+    close: () => {
+      fullCapture?.close(now());
+      const closables = [
+        streams,
+        tracer,
+        senders,
+        rejecter,
+        meter,
+        capture,
+        logTimes,
+        network,
+        subscriptions,
+        namespaces,
+      ];
+      for (const component of closables) component.close();
+      closeSync(linkNetnsFd);
+    },
+  };
+}

@@ -1,0 +1,44 @@
+import { NetlinkError, type NetlinkSocket } from '../../linux/netlink/socket.ts';
+import {
+  TC_ROOT,
+  addQdisc,
+  classId,
+  priorityBands,
+  type QdiscSpec,
+} from '../../linux/rtnetlink/qdisc.ts';
+import { createVeth, deleteLink } from '../../linux/rtnetlink/link.ts';
+import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
+import { encodeNetemOptions } from '../queue/netem-options.ts';
+import type { QdiscSupport } from '../link-namespace.ts';
+
+/** Below the indexes of wires. */
+const TEST_PAIR = { index: 998, peerIndex: 999, name: 'w0a', peerName: 'w0b', mtu: 1500 } as const;
+
+/** What the kernel can do, found by doing it to a veth pair of its own. */
+export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): QdiscSupport {
+  const { index, peerIndex, name, peerName, mtu } = TEST_PAIR;
+  const pair = { netnsFd, mtu };
+  socket.request([
+    createVeth({ ...pair, name, index }, { ...pair, name: peerName, index: peerIndex }),
+  ]);
+  try {
+    const netem = acceptsQdisc(socket, index, {
+      kind: 'netem',
+      options: encodeNetemOptions(NEUTRAL_NETEM),
+    });
+    // a class of frames is impaired by a netem in a band: one without the other is of no use
+    return { netem, bands: netem && acceptsQdisc(socket, peerIndex, priorityBands(16)) };
+  } finally {
+    socket.request([deleteLink(index, name)]);
+  }
+}
+
+function acceptsQdisc(socket: NetlinkSocket, device: number, qdisc: QdiscSpec): boolean {
+  try {
+    socket.request([addQdisc({ device, handle: classId(1, 0), parent: TC_ROOT }, qdisc)]);
+    return true;
+  } catch (error) {
+    if (error instanceof NetlinkError && error.code === 'ENOENT') return false;
+    throw error;
+  }
+}

@@ -1,0 +1,222 @@
+import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
+import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import { TimestampConverter, monotonicNs } from '../../linux/syscall/clock.ts';
+import { DeadlineTimer, EPOLL, Epoll, clearEventFd } from '../../linux/syscall/epoll.ts';
+import { libc, SystemCallError } from '../../linux/syscall/libc.ts';
+import { transferableBuffers } from '../stream/stream-state.ts';
+import { LinkCommandHandler } from './command-handler.ts';
+import { createComponents, type LinkNamespaceComponents } from './components.ts';
+import type { LinkNamespaceReport } from '../link-namespace.ts';
+import type { LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './protocol.ts';
+
+const PR_SET_TIMERSLACK = 29;
+const SCHED_FIFO = 1;
+/** how often the distance between the two clocks is measured again */
+const CLOCK_SYNC_INTERVAL_NS = 10e9;
+
+/**
+ * The room's thread: one epoll over the commands, the links of all namespaces, the capture, and one timer for edges,
+ * streams and everything else that has its time. All of it is synchronous.
+ */
+export class LinkNamespaceLoop {
+  readonly #start: LinkWorkerData;
+  readonly #port: MessagePort;
+  readonly #stop: Int32Array;
+  readonly #epoll = new Epoll();
+  readonly #timer = new DeadlineTimer();
+  readonly #clock: TimestampConverter;
+  readonly #parts: LinkNamespaceComponents;
+  readonly #commands: LinkCommandHandler;
+  #reports: LinkNamespaceReport[] = [];
+  #nextClockSyncNs: number;
+  /** when the timer fires; Infinity: it is not set */
+  #armedNs = Infinity;
+  #open = true;
+
+  constructor(start: LinkWorkerData, port: MessagePort) {
+    this.#start = start;
+    this.#port = port;
+    this.#stop = new Int32Array(start.stop);
+    this.#clock = new TimestampConverter(start.originNs);
+    this.#nextClockSyncNs = this.#now() + CLOCK_SYNC_INTERVAL_NS;
+    const report = this.#report;
+    this.#parts = createComponents({
+      clock: this.#clock,
+      now: this.#now,
+      report,
+      epoll: this.#epoll,
+      originNs: start.originNs,
+      options: start.options,
+    });
+    this.#commands = new LinkCommandHandler({
+      parts: this.#parts,
+      epoll: this.#epoll,
+      now: this.#now,
+      report,
+      post: this.#post,
+      close: () => {
+        this.#open = false;
+        this.#drainCapture(this.#now());
+      },
+    });
+    raiseThreadPriority();
+    this.#post({ type: 'started', abilities: this.#parts.qdiscSupport });
+  }
+
+  /** Until the room is closed or the process ends. */
+  run(): void {
+    const { network, streams, logTimes } = this.#parts;
+    this.#epoll.add(this.#start.eventFd, EPOLL.IN);
+    this.#epoll.add(network.fd, EPOLL.IN);
+    if (logTimes.fd !== undefined) this.#epoll.add(logTimes.fd, EPOLL.IN + EPOLL.EDGE);
+    this.#epoll.add(this.#timer.fd, EPOLL.IN + EPOLL.EDGE);
+    while (this.#open && Atomics.load(this.#stop, 0) === 0) {
+      this.#arm();
+      (streams.sendChain ?? this.#epoll).wait(this.#onReady);
+      this.#guarded(this.#runDueWork);
+      this.#flush();
+    }
+    this.#parts.close();
+    this.#timer.close();
+    this.#epoll.close();
+  }
+
+  readonly #now = (): number => monotonicNs() - this.#start.originNs;
+
+  readonly #report = (report: LinkNamespaceReport): void => {
+    this.#reports.push(report);
+  };
+
+  /** A failure of ours or the kernel's is a report: the room goes on, the engine decides. */
+  #guarded(body: () => void): void {
+    try {
+      body();
+    } catch (error) {
+      const { code, hint } = error instanceof ChaosError ? error : {};
+      const message = [errorMessage(error), ...(hint === undefined ? [] : [hint])].join('\n');
+      this.#report({ type: 'error', message, isLimit: code === 'cannot-run-here' });
+    }
+  }
+
+  readonly #onReady = (fd: number): void => {
+    const { network, capture, rejecter, logTimes, subscriptions } = this.#parts;
+    if (fd === this.#timer.fd) this.#armedNs = Infinity;
+    else if (capture.has(fd)) capture.onReadable(this.#now());
+    else if (rejecter.has(fd)) this.#guarded(this.#sendRejectReplies);
+    else if (network.has(fd)) this.#guarded(this.#drainNetworkEvents);
+    else if (subscriptions.has(fd)) subscriptions.drain(fd);
+    else if (fd === logTimes.fd) logTimes.onReadable(this.#now());
+    else if (fd === this.#start.eventFd) this.#drainCommands();
+  };
+
+  readonly #drainNetworkEvents = (): void => {
+    this.#parts.network.drain();
+    this.#parts.carrierWait.poll(this.#now());
+  };
+
+  readonly #sendRejectReplies = (): void => {
+    this.#parts.rejecter.sendReplies();
+  };
+
+  /** Everything whose time has come. */
+  readonly #runDueWork = (): void => {
+    const { boundaries, applier, streams, capture, carrierWait, senders, traffic, meter } =
+      this.#parts;
+    const { logTimes, fullCapture, network } = this.#parts;
+    let nowNs = this.#now();
+    for (;;) {
+      const boundary = boundaries.takeDue(nowNs);
+      if (boundary === undefined) break;
+      this.#reports.push(...applier.apply(boundary));
+      nowNs = this.#now();
+    }
+    if (network.dueNs <= nowNs) network.drain();
+    if (senders.dueNs <= nowNs) senders.tick(nowNs);
+    if (traffic.dueNs <= nowNs) traffic.tick(nowNs, this.#report);
+    if (streams.isDue(nowNs)) streams.tick(nowNs, this.#report);
+    if (applier.dueNs <= nowNs) applier.cleanUpDrained();
+    if (meter.dueNs <= nowNs) meter.tick(nowNs);
+    if (capture.dueNs <= nowNs) this.#drainCapture(nowNs);
+    if (carrierWait.dueNs <= nowNs) carrierWait.poll(nowNs);
+    if (logTimes.dueNs <= nowNs) logTimes.poll();
+    fullCapture?.drainIfDue(nowNs);
+    if (this.#nextClockSyncNs <= nowNs) {
+      this.#clock.synchronize();
+      this.#nextClockSyncNs = nowNs + CLOCK_SYNC_INTERVAL_NS;
+    }
+  };
+
+  #drainCapture(nowNs: number): void {
+    this.#parts.capture.drain(nowNs, this.#report);
+  }
+
+  #arm(): void {
+    const {
+      boundaries,
+      applier,
+      streams,
+      capture,
+      carrierWait,
+      senders,
+      traffic,
+      meter,
+      logTimes,
+    } = this.#parts;
+    const at = Math.min(
+      streams.nextNs,
+      boundaries.nextNs,
+      applier.dueNs,
+      capture.dueNs,
+      carrierWait.dueNs,
+      senders.dueNs,
+      traffic.dueNs,
+      meter.dueNs,
+      logTimes.dueNs,
+      this.#parts.network.dueNs,
+    );
+    if (this.#armedNs === at) return;
+    this.#armedNs = at;
+    if (at === Infinity) this.#timer.disarm();
+    else this.#timer.arm(at + this.#start.originNs);
+  }
+
+  #drainCommands(): void {
+    clearEventFd(this.#start.eventFd);
+    for (;;) {
+      const received = receiveMessageOnPort(this.#port) as
+        { message: LinkWorkerCommand } | undefined;
+      if (received === undefined) return;
+      this.#guarded(() => {
+        this.#commands.handle(received.message);
+      });
+    }
+  }
+
+  #flush(): void {
+    if (this.#reports.length === 0) return;
+    const reports = this.#reports;
+    this.#reports = [];
+    const message: LinkWorkerMessage = { type: 'reports', reports };
+    this.#port.postMessage(message, transferableBuffers(reports));
+  }
+
+  /** Reports that wait go first: whoever gets an answer has heard what led to it. */
+  readonly #post = (message: LinkWorkerMessage): void => {
+    this.#flush();
+    this.#port.postMessage(message);
+  };
+}
+
+/**
+ * This thread mostly sleeps, and is to run when its time comes: a sleep is late by 50 us otherwise, or by as long as the
+ * engine's own thread goes on (8 ms were seen in the warp clock). Without the right to it, it is late now and then.
+ */
+function raiseThreadPriority(): void {
+  libc.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
+  const lowestPriority = Buffer.from([1, 0, 0, 0]);
+  try {
+    libc.sched_setscheduler(0, SCHED_FIFO, lowestPriority);
+  } catch (error) {
+    if (!(error instanceof SystemCallError) || error.code !== 'EPERM') throw error;
+  }
+}

@@ -1,0 +1,282 @@
+import type { NetlinkRequest } from '../../linux/netlink/message.ts';
+import { queuedPackets } from '../../linux/rtnetlink/qdisc.ts';
+import { composeStates } from '../../desired-state/compose.ts';
+import { findObstacles } from '../../desired-state/obstacle.ts';
+import {
+  directionKey,
+  neutralState,
+  type DirectionState,
+} from '../../desired-state/direction-state.ts';
+import type { WireDevices } from '../rules/nft-commands.ts';
+import { DirectionQueue } from '../queue/direction-queue.ts';
+import { CounterVerification } from '../meter/counter-verification.ts';
+import { FaultRules } from '../rules/fault-rules.ts';
+import type { Rejecter } from '../send/rejecter.ts';
+import type { FrameInjector } from '../send/frame-injector.ts';
+import type { TimingMeter } from '../meter/meter.ts';
+import { rateLocation } from '../queue/qdisc-tree.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import { groupByNetns } from '../links/netns-handle.ts';
+import { entryEnd, isDirect, exitEnd, type Wire } from '../links/wire.ts';
+import { assignClassBits, type SteeredState } from '../../desired-state/steering.ts';
+import type {
+  VerificationReport,
+  QdiscSupport,
+  ScheduledBoundary,
+  LinkNamespaceReport,
+} from '../link-namespace.ts';
+import type {
+  Direction,
+  WireDirection,
+  DesiredEffect,
+} from '../../desired-state/desired-effect.ts';
+
+/** How often it is asked whether a healed delay has run dry. */
+const DRAIN_POLL_NS = 50e6;
+
+export interface StateApplierContext {
+  readonly wires: WireSet;
+  readonly qdiscSupport: QdiscSupport;
+  readonly now: () => number;
+  readonly senders: FrameInjector;
+  readonly rejecter: Rejecter;
+  readonly meter: TimingMeter;
+}
+
+type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+
+/** Fewer than the chains that are kept (rules/rules.ts): what is warm is still there. */
+const MAX_WARM_STATES = 100;
+
+/** What is asked of the kernel for the tree of a direction. */
+interface QueueRequest {
+  readonly queue: DirectionQueue;
+  readonly request: NetlinkRequest;
+}
+
+/** Everything that one edge does, worked out before its moment. */
+interface StateTransition {
+  readonly states: ReadonlyMap<string, SteeredState>;
+  readonly requests: readonly QueueRequest[];
+  readonly touched: readonly DirectionQueue[];
+}
+
+/** Brings the room to what the faults in force want: one transaction of rules and one netem change per touched direction. */
+export class StateApplier {
+  readonly #context: StateApplierContext;
+  readonly #verification: CounterVerification;
+  readonly #rules: FaultRules;
+  readonly #directions = new Map<string, DirectionQueue>();
+  /** bursts want the same two states a thousand times */
+  readonly #warmKeys = new Set<string>();
+  #desired: ReadonlyMap<string, DirectionState> = new Map();
+  #states: ReadonlyMap<string, SteeredState> = new Map();
+  /** when to look whether netems have run dry; Infinity: none is asked for */
+  dueNs: number = Infinity;
+
+  constructor(context: StateApplierContext) {
+    this.#context = context;
+    const { wires } = context;
+    this.#verification = new CounterVerification(wires);
+    this.#rules = new FaultRules(
+      ({ link, direction }) => entryEnd(wires.get(link), direction).netns,
+      (link, direction) => wireDevices(wires.get(link), direction),
+    );
+  }
+
+  /** Work that need not be done at the edge: tables of delay distributions take up to 50 ms to make, rules up to 5. */
+  warmUp(effects: readonly DesiredEffect[]): void {
+    const key = JSON.stringify(effects);
+    if (this.#warmKeys.has(key)) return;
+    if (this.#warmKeys.size >= MAX_WARM_STATES) this.#warmKeys.clear();
+    this.#warmKeys.add(key);
+    const states = [...composeStates(effects).values()];
+    for (const state of states) DirectionQueue.warmUp(state);
+    this.#rules.warmUp(states.map((state) => ({ ...state, steered: assignClassBits([], state) })));
+    this.#context.senders.warmUp(states);
+    this.#context.rejecter.prepare(states.map((state) => ({ ...state, steered: [] })));
+  }
+
+  /** The doses of the faults that it ends, then the edge itself. */
+  apply(boundary: ScheduledBoundary): readonly (VerificationReport | BoundaryReport)[] {
+    const { now, wires } = this.#context;
+    this.#desired = composeStates(boundary.wants);
+    const transition = this.#prepare(this.#desired);
+    const fromNs = now();
+    this.#context.rejecter.prepare(transition.states.values());
+    sendRequests(transition.requests);
+    this.#rules.change(this.#states, transition.states);
+    this.#setCarrier(transition);
+    this.#context.senders.update(transition.states, boundary.atNs);
+    const toNs = now();
+    const before = this.#states;
+    this.#states = transition.states;
+    this.#scheduleDrainPoll(toNs);
+    this.#context.meter.update(transition.touched, this.#states, fromNs, toNs);
+    const inForce = transition.touched
+      .filter(
+        (at) => !hasSameFaults(before.get(directionKey(at)), this.#states.get(directionKey(at))),
+      )
+      .map((at) => ({
+        link: at.link,
+        direction: at.direction,
+        readBack: [at.readBack(this.#rules, wires), this.#context.senders.readBack(at)]
+          .filter((text) => text !== '')
+          .join('; '),
+      }));
+    const obstacles = [...this.#states.values()].flatMap(findObstacles);
+    const { id, atNs: scheduledNs } = boundary;
+    return [
+      ...this.#reportEndedFaults(before, transition),
+      { type: 'edge', id, scheduledNs, fromNs, toNs, obstacles, inForce },
+    ];
+  }
+
+  #reportEndedFaults(
+    before: ReadonlyMap<string, SteeredState>,
+    { touched, states }: StateTransition,
+  ): VerificationReport[] {
+    const reports: VerificationReport[] = [];
+    for (const at of touched) {
+      const key = directionKey(at);
+      const old = before.get(key);
+      const current = states.get(key);
+      this.#verification.onStateChange(at, old, current);
+      const stillActive = activeFaults(current);
+      const ended = [...activeFaults(old)].filter((fault) => !stillActive.has(fault));
+      if (old !== undefined && ended.length > 0) {
+        reports.push(...this.#verification.read([old], (fault) => ended.includes(fault)));
+        const isEnded = (fault: string, where: WireDirection): boolean =>
+          ended.includes(fault) && key === directionKey(where);
+        const { senders, rejecter, meter } = this.#context;
+        for (const part of [senders, rejecter, meter]) reports.push(...part.verifications(isEnded));
+      }
+    }
+    return reports;
+  }
+
+  /** Frames of a healed delay have left: netems become bare again, classes are no longer steered. */
+  cleanUpDrained(): void {
+    const { now } = this.#context;
+    sendRequests(
+      [...this.#directions.values()].flatMap((queue) => toQueueRequests(queue, queue.relax())),
+    );
+    const { states } = this.#prepare(this.#desired);
+    this.#rules.change(this.#states, states);
+    this.#states = states;
+    this.#scheduleDrainPoll(now());
+  }
+
+  /** While frames wait in a netem that nobody wants any more, or a class is steered that nobody impairs. */
+  #scheduleDrainPoll(nowNs: number): void {
+    const draining = [...this.#directions.values()].some((direction) => direction.draining);
+    const lingering = [...this.#states.values()].some(
+      ({ steered, classes }) => steered.length > classes.length,
+    );
+    this.dueNs = draining || lingering ? nowNs + DRAIN_POLL_NS : Infinity;
+  }
+
+  /** A wire's devices are new: what its netems did is to be done again. The rules are still there. */
+  onWireBuilt(wire: Wire): void {
+    const group = [...this.#directions.values()].filter((each) => each.link === wire.link);
+    sendRequests(group.flatMap((queue) => toQueueRequests(queue, queue.reapply())));
+  }
+
+  /** The states in force, and the directions that have any. */
+  get states(): ReadonlyMap<string, SteeredState> {
+    return this.#states;
+  }
+
+  #prepare(desired: ReadonlyMap<string, DirectionState>): StateTransition {
+    const states = new Map<string, SteeredState>();
+    const requests: QueueRequest[] = [];
+    const touched: DirectionQueue[] = [];
+    const keys = new Set([...desired.keys(), ...this.#states.keys()]);
+    for (const key of [...keys].sort()) {
+      const before = this.#states.get(key);
+      const at = desired.get(key) ?? before;
+      if (at === undefined) continue;
+      const state = desired.get(key) ?? neutralState(at.link, at.direction);
+      const direction = this.#queueFor(key, state);
+      const steered = assignClassBits(before?.steered ?? [], state, (bit) =>
+        direction.isDrained(bit),
+      );
+      const after = { ...state, steered };
+      if (desired.has(key) || steered.length > 0) states.set(key, after);
+      const changes = direction.changes(after);
+      requests.push(...toQueueRequests(direction, changes));
+      if (changes.length > 0 || !isSameState(before, after)) touched.push(direction);
+    }
+    return { states, requests, touched };
+  }
+
+  #queueFor(key: string, state: DirectionState): DirectionQueue {
+    let direction = this.#directions.get(key);
+    if (direction === undefined) {
+      const wire = this.#context.wires.get(state.link);
+      direction = new DirectionQueue(wire, state.direction, this.#context.qdiscSupport);
+      this.#directions.set(key, direction);
+    }
+    return direction;
+  }
+
+  #setCarrier({ touched, states }: StateTransition): void {
+    const { wires } = this.#context;
+    const changed = touched.flatMap((at) => {
+      const wire = wires.get(at.link);
+      const state = states.get(directionKey(at));
+      const end = entryEnd(wire, at.direction);
+      const lost = (state?.carrier.length ?? 0) > 0;
+      if (end.carrierLost === lost) return [];
+      end.carrierLost = lost;
+      // the queue to this end goes with its carrier
+      if (lost && state !== undefined) {
+        const location = rateLocation(end.deviceIndex);
+        this.#verification.flushed(state, queuedPackets(end.netns.socket, location));
+      }
+      return [wire];
+    });
+    wires.syncAdminState(changed);
+  }
+}
+
+/** Copies go to where the direction leaves; on a direct wire they leave the node as what they are copies of. */
+function wireDevices(wire: Wire, direction: Direction): WireDevices {
+  const { device, deviceIndex, netns } = entryEnd(wire, direction);
+  const leaves = isDirect(wire) ? String(deviceIndex) : `"${exitEnd(wire, direction).device}"`;
+  return { enters: device, leaves, location: netns.rules };
+}
+
+/** As many requests, each with what it is about. */
+function toQueueRequests(
+  queue: DirectionQueue,
+  requests: readonly NetlinkRequest[],
+): QueueRequest[] {
+  return requests.map((each) => ({ queue, request: each }));
+}
+
+/** Ask the kernel for all of it, each where its tree stands. */
+function sendRequests(all: readonly QueueRequest[]): void {
+  for (const [netns, group] of groupByNetns(all, ({ queue }) => queue.netns))
+    netns.socket.request(group.map((each) => each.request));
+}
+
+/** The names of all faults that have a part in a state. */
+function activeFaults(state: SteeredState | undefined): ReadonlySet<string> {
+  if (state === undefined) return new Set();
+  const { carrier, cut, drops, duplicates, impairs, joins, sends } = state;
+  const rules = [...drops, ...duplicates, ...impairs, ...joins, ...sends].map(({ fault }) => fault);
+  return new Set([...carrier, ...cut, ...rules]);
+}
+
+/** Equal as values: both are made of plain data in a fixed order. */
+function isSameState(before: SteeredState | undefined, after: SteeredState): boolean {
+  const neutral = { ...neutralState(after.link, after.direction), steered: [] };
+  return JSON.stringify(before ?? neutral) === JSON.stringify(after);
+}
+
+/** Faults that stay and only begin or end a burst come hundreds of times: the kernel's yes is enough for those. */
+function hasSameFaults(before: SteeredState | undefined, after: SteeredState | undefined): boolean {
+  const [old, current] = [activeFaults(before), activeFaults(after)];
+  return old.size === current.size && [...old].every((fault) => current.has(fault));
+}

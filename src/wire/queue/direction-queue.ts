@@ -1,0 +1,256 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { NetlinkRequest } from '../../linux/netlink/message.ts';
+import { describeNetem } from '../../linux/rtnetlink/describe-netem.ts';
+import {
+  changeQdisc,
+  decodeQdisc,
+  deleteQdisc,
+  getQdisc,
+  packetFifo,
+  queuedPackets,
+  tokenBucket,
+} from '../../linux/rtnetlink/qdisc.ts';
+import { setQueueLength } from '../../linux/rtnetlink/link.ts';
+import { composeNetem } from '../../desired-state/compose.ts';
+import { NEUTRAL_NETEM, type DirectionState } from '../../desired-state/direction-state.ts';
+import { encodeNetemOptions } from './netem-options.ts';
+import type { FaultRules } from '../rules/fault-rules.ts';
+import { NetemQdisc } from './netem-qdisc.ts';
+import { readNetemDrops, type NetemDrops } from './netem-drops.ts';
+import {
+  bandNetemLocation,
+  bandsLocation,
+  burstBytes,
+  installQdiscTree,
+  queueLocation,
+  rateLocation,
+  wholeNetemLocation,
+} from './qdisc-tree.ts';
+import type { NetnsHandle } from '../links/netns-handle.ts';
+import { entryEnd, isDirect, queueEnd, type Wire } from '../links/wire.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import {
+  BAND_MASK,
+  markToBand,
+  bandNetems,
+  type SteeredState,
+} from '../../desired-state/steering.ts';
+import type { QdiscSupport } from '../link-namespace.ts';
+import type { Direction } from '../../desired-state/desired-effect.ts';
+
+/**
+ * The queueing tree of one direction of one wire, on the device where its frames leave the room; of a direct wire on the
+ * node's own interface, where it is planted when a fault needs it and taken away when none does.
+ */
+export class DirectionQueue {
+  readonly link: string;
+  readonly direction: Direction;
+  readonly #wire: Wire;
+  readonly #qdiscSupport: QdiscSupport;
+  #whole: NetemQdisc | undefined;
+  readonly #bands = new Map<number, NetemQdisc>();
+  #rateBitPerSec: number;
+  #limitPackets: number;
+  #isInstalled: boolean;
+  /** some fault in force needs the tree */
+  #isNeeded = false;
+
+  constructor(wire: Wire, direction: Direction, qdiscSupport: QdiscSupport) {
+    this.#wire = wire;
+    this.link = wire.link;
+    this.direction = direction;
+    this.#qdiscSupport = qdiscSupport;
+    this.#whole = this.#createWholeNetem();
+    this.#rateBitPerSec = wire.spec.rateBitPerSec;
+    this.#limitPackets = wire.spec.queueLimitPackets;
+    this.#isInstalled = !isDirect(wire);
+  }
+
+  #createWholeNetem(): NetemQdisc | undefined {
+    if (!this.#qdiscSupport.netem) return undefined;
+    return new NetemQdisc(() => wholeNetemLocation(this.#device), true);
+  }
+
+  /** Make the tables of delay distributions that this state needs. */
+  static warmUp(state: DirectionState): void {
+    encodeNetemOptions(state.whole);
+    for (const { impairments } of state.classes) encodeNetemOptions(composeNetem(impairments));
+  }
+
+  get #device(): number {
+    return queueEnd(this.#wire, this.direction).deviceIndex;
+  }
+
+  /** Where the tree stands. */
+  get netns(): NetnsHandle {
+    return queueEnd(this.#wire, this.direction).netns;
+  }
+
+  /** The requests that bring the tree to `state`; none where it is there already. */
+  changes(state: SteeredState): NetlinkRequest[] {
+    this.#isNeeded = needsTree(state);
+    if (!this.#isInstalled && !this.#isNeeded) return [];
+    const requests = this.#isInstalled ? [] : this.#install();
+    requests.push(...this.#linkChanges(state));
+    if (this.#whole !== undefined) pushIfDefined(requests, this.#whole.change(state.whole));
+    const netems = bandNetems(state.steered);
+    // a netem that nobody wants any more stays where it is: nothing is steered there
+    for (const [band, netem] of netems) pushIfDefined(requests, this.#band(band).change(netem));
+    return requests;
+  }
+
+  #install(): NetlinkRequest[] {
+    this.#isInstalled = true;
+    const { rateBitPerSec, queueLimitPackets } = this.#wire.spec;
+    const { mtu } = queueEnd(this.#wire, this.direction).spec;
+    const tree = { device: this.#device, rateBitPerSec, queueLimitPackets, mtu };
+    return installQdiscTree(tree, this.#qdiscSupport, encodeNetemOptions(NEUTRAL_NETEM));
+  }
+
+  /** The node's interface is as it was before; what waited in the tree has left. */
+  #uninstall(): NetlinkRequest[] {
+    this.#isInstalled = false;
+    this.#whole = this.#createWholeNetem();
+    this.#bands.clear();
+    this.#rateBitPerSec = this.#wire.spec.rateBitPerSec;
+    this.#limitPackets = this.#wire.spec.queueLimitPackets;
+    const { device, queueLength } = queueEnd(this.#wire, this.direction);
+    return [
+      deleteQdisc(rateLocation(this.#device)),
+      setQueueLength(this.#device, queueLength, device),
+    ];
+  }
+
+  *#linkChanges(state: SteeredState): Generator<NetlinkRequest> {
+    const { spec } = this.#wire;
+    // a fault makes a link slower, never faster
+    const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, spec.rateBitPerSec);
+    const limitPackets = state.limitPackets || spec.queueLimitPackets;
+    if (rateBitPerSec !== this.#rateBitPerSec) {
+      this.#rateBitPerSec = rateBitPerSec;
+      yield this.#rateRequest();
+    }
+    if (limitPackets !== this.#limitPackets) {
+      this.#limitPackets = limitPackets;
+      yield changeQdisc(queueLocation(this.#device, this.#qdiscSupport), packetFifo(limitPackets));
+    }
+  }
+
+  #rateRequest(): NetlinkRequest {
+    const rateBitPerSec = this.#rateBitPerSec;
+    const { mtu } = queueEnd(this.#wire, this.direction).spec;
+    return changeQdisc(
+      rateLocation(this.#device),
+      tokenBucket({
+        rateBitPerSec,
+        burstBytes: burstBytes(rateBitPerSec, mtu),
+        // the bucket passes it on to a fifo right below it
+        queueBytes: this.#qdiscSupport.netem ? 0 : this.#limitPackets,
+      }),
+    );
+  }
+
+  #band(band: number): NetemQdisc {
+    let netem = this.#bands.get(band);
+    if (netem === undefined) {
+      netem = new NetemQdisc(() => bandNetemLocation(this.#device, band), false);
+      this.#bands.set(band, netem);
+    }
+    return netem;
+  }
+
+  /** Frames of an earlier delay may still be in one of its netems; or the tree is no longer needed where it stands. */
+  get draining(): boolean {
+    return this.#isUnused || [...this.#netems()].some((netem) => netem.draining);
+  }
+
+  get #isUnused(): boolean {
+    return isDirect(this.#wire) && this.#isInstalled && !this.#isNeeded;
+  }
+
+  *#netems(): Generator<NetemQdisc> {
+    if (this.#whole !== undefined) yield this.#whole;
+    yield* this.#bands.values();
+  }
+
+  /** Nothing waits in any band of the class with this bit. */
+  isDrained(bit: number): boolean {
+    const { socket } = this.netns;
+    for (let mark = 1; mark <= BAND_MASK; mark++) {
+      const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bands.get(markToBand(mark));
+      if (netem !== undefined && (netem.draining || queuedPackets(socket, netem.location) > 0))
+        return false;
+    }
+    return true;
+  }
+
+  /** The requests that make netems bare in which nothing waits any more. */
+  relax(): NetlinkRequest[] {
+    const { socket } = this.netns;
+    const requests: NetlinkRequest[] = [];
+    if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0)
+      return this.#uninstall();
+    for (const netem of this.#netems()) {
+      if (netem.draining && queuedPackets(socket, netem.location) === 0)
+        pushIfDefined(requests, netem.relax());
+    }
+    return requests;
+  }
+
+  /** Frames that its netems have dropped themselves: a parent's counter includes its children's. */
+  netemDrops(): NetemDrops {
+    if (this.#whole === undefined || !this.#isInstalled) return { whole: 0, bands: new Map() };
+    const below = this.#qdiscSupport.bands
+      ? bandsLocation(this.#device)
+      : queueLocation(this.#device, this.#qdiscSupport);
+    const installed = [...this.#bands].filter(([, netem]) => netem.isInstalled);
+    const bands = installed.map(([band, { location }]) => [band, location] as const);
+    return readNetemDrops(this.netns.socket, { whole: this.#whole.location, below, bands });
+  }
+
+  /** The device is new and has the tree of a new wire. */
+  reapply(): NetlinkRequest[] {
+    const requests: NetlinkRequest[] = [];
+    const { spec } = this.#wire;
+    if (this.#rateBitPerSec !== spec.rateBitPerSec) requests.push(this.#rateRequest());
+    if (this.#limitPackets !== spec.queueLimitPackets) {
+      const location = queueLocation(this.#device, this.#qdiscSupport);
+      requests.push(changeQdisc(location, packetFifo(this.#limitPackets)));
+    }
+    for (const netem of this.#netems())
+      pushIfDefined(requests, netem.reapply(netem === this.#whole));
+    return requests;
+  }
+
+  /** What the kernel says that this direction does: rules, netems, carrier. 'no faults' for nothing. */
+  readBack(rules: FaultRules, wires: WireSet): string {
+    const wire = wires.get(this.link);
+    const entry = entryEnd(wire, this.direction);
+    const { socket } = this.netns;
+    const netems = this.#isInstalled
+      ? [...this.#netems()].filter((netem) => netem.isInstalled)
+      : [];
+    const options = socket.get(
+      netems.map((netem) => getQdisc(netem.location)),
+      (message) => describeNetem(decodeQdisc(message).options),
+    );
+    const parts = [
+      ...(entry.carrierLost ? [`${entry.device} down`] : []),
+      ...rules.readBack(this),
+      ...options.filter((text) => text !== '').map((text) => `netem ${text}`),
+      ...(this.#rateBitPerSec === wire.spec.rateBitPerSec
+        ? []
+        : [`rate ${String(this.#rateBitPerSec)}bit`]),
+    ];
+    return parts.length === 0 ? 'no faults' : parts.join('; ');
+  }
+}
+
+function needsTree({ whole, steered, rateBitPerSec, limitPackets }: SteeredState): boolean {
+  if (rateBitPerSec > 0 || limitPackets > 0 || steered.length > 0) return true;
+  return !isDeepStrictEqual(whole, NEUTRAL_NETEM);
+}
+
+function pushIfDefined(requests: NetlinkRequest[], request: NetlinkRequest | undefined): void {
+  if (request !== undefined) requests.push(request);
+}

@@ -1,0 +1,260 @@
+import {
+  isArp,
+  type FlowClass,
+  type FrameClass,
+  type ProtocolClass,
+} from '../../desired-state/desired-effect.ts';
+
+/**
+ * Frames with two VLAN tags (802.1ad, or 802.1Q twice). The kernel takes one tag out, and what the names of nft(8) find behind
+ * the other depends on it: nothing in Linux 6.18; in 7.3 IP, but only after some rule has asked for a protocol, and ARP
+ * in the wrong place. So these frames are known by their bytes, and matched by where fields are.
+ *
+ * The types of both tags: of the first the bits that 0x8100 and 0x88a8 share, so that one comparison says it either way.
+ */
+const TAG_TYPES = `${field(12, 6)} & 0xf6570000ffff`;
+export const TWO_TAGS = `${TAG_TYPES} == 0x800000008100`;
+export const FEWER_TAGS = `${TAG_TYPES} != 0x800000008100`;
+
+/** Where BPDUs are sent to, whatever tags they have. */
+export const BPDU_DESTINATIONS = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';
+export const PVST = 'ether daddr 01:00:0c:cc:cc:cd';
+
+/** The LLC header of OSI protocols, and the protocol identifier of IS-IS (ISO 10589). */
+export const ISIS_HEADER = '0xfefe0383';
+
+/** Bytes from the first of the Ethernet header, both tags counted. */
+const ETHER_TYPE_OFFSET = 20;
+const NETWORK_OFFSET = 22;
+
+interface IpHeaderLayout {
+  readonly etherType: string;
+  readonly protocolOffset: number;
+  readonly source: number;
+  readonly destination: number;
+  readonly addressBytes: number;
+  /** no options: what follows is where it is looked for */
+  readonly noOptions: string;
+  readonly transportOffset: number;
+}
+
+const IPV4: IpHeaderLayout = {
+  ...{ etherType: '0x0800', protocolOffset: 9, source: 12, destination: 16, addressBytes: 4 },
+  ...{ noOptions: ` ${field(NETWORK_OFFSET, 1)} 0x45`, transportOffset: 20 },
+};
+const IPV6: IpHeaderLayout = {
+  ...{ etherType: '0x86dd', protocolOffset: 6, source: 8, destination: 24, addressBytes: 16 },
+  ...{ noOptions: '', transportOffset: 40 },
+};
+const ARP = { etherType: '0x0806', operationAt: 6, source: 14, destination: 24 } as const;
+
+/** What stands at a place of the transport header, in this many bytes: [0, 2, '53'] */
+type FieldMatch = readonly [offset: number, bytes: number, match: string];
+
+interface InnerMatch {
+  /** of IP */
+  readonly protocol?: number;
+  readonly has?: readonly FieldMatch[];
+}
+
+const SOURCE_PORT = 0;
+const DESTINATION_PORT = 2;
+const TCP = 6;
+const UDP = 17;
+const ICMPV6 = 58;
+const NDP = '133-137';
+
+const toPort = (protocol: number, port: string): InnerMatch => ({
+  protocol,
+  has: [[DESTINATION_PORT, 2, port]],
+});
+
+/** Either side may be the server; no frame is in both. */
+const eitherDirection = (protocol: number, port: string): readonly InnerMatch[] => [
+  toPort(protocol, port),
+  { protocol, has: [[SOURCE_PORT, 2, port], [DESTINATION_PORT, 2, `!= ${port}`]] },
+]; // prettier-ignore
+
+const BFD = ['3784', '3785', '4784', '6784', '7784'];
+
+/** The same classes as selector.ts has. null: their frames are known by other things than what is behind tags. */
+const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
+  bpdu: null,
+  lacp: null,
+  isis: null,
+  vrrp: [{ protocol: 112 }, { protocol: 51, has: [[0, 1, '112']] }],
+  ospf: [{ protocol: 89 }],
+  'ospf-hello': [{ protocol: 89, has: [[1, 1, '1']] }],
+  bfd: [
+    ...BFD.map((port) => toPort(UDP, port)),
+    {
+      protocol: UDP,
+      has: [
+        [SOURCE_PORT, 2, '7784'],
+        ...BFD.map((port): FieldMatch => [DESTINATION_PORT, 2, `!= ${port}`]),
+      ],
+    },
+  ],
+  bgp: eitherDirection(TCP, '179'),
+  arp: null,
+  'arp-request': null,
+  'arp-reply': null,
+  garp: null,
+  igmp: [{ protocol: 2 }],
+  // behind the hop-by-hop header that they always have
+  mld: ['130-132', '143'].map((type) => ({ protocol: 0, has: [[0, 1, '58'], [8, 1, type]] })), // prettier-ignore
+  ndp: [{ protocol: ICMPV6, has: [[0, 1, NDP]] }],
+  corosync: [toPort(UDP, '5404-5412')],
+  icmp: [
+    { protocol: 1 },
+    { protocol: ICMPV6, has: [[0, 1, `!= ${NDP}`]] },
+    // MLD
+    { protocol: 0, has: [[0, 1, '58']] },
+  ],
+  dns: [...eitherDirection(UDP, '53'), ...eitherDirection(TCP, '53')],
+  dhcp: ['67-68', '546-547'].map((ports) => toPort(UDP, ports)),
+  vxlan: [toPort(UDP, '4789'), toPort(UDP, '8472')],
+  esp: [
+    { protocol: 50 },
+    { protocol: 51, has: [[0, 1, '50']] },
+    ...eitherDirection(UDP, '4500').map(({ has = [] }): InnerMatch => ({
+      protocol: UDP,
+      has: [...has, [4, 2, '> 9'], [8, 4, '!= 0']],
+    })),
+  ],
+  tcp: [{ protocol: TCP }],
+  udp: [{ protocol: UDP }],
+  ipv4: [{}],
+  ipv6: [{}],
+  broadcast: null,
+  multicast: null,
+};
+
+const ETHER_TYPE = field(ETHER_TYPE_OFFSET, 2);
+
+/** Classes that are neither IP nor ARP. LLC frames have a length in place of a type. */
+const LINK_LAYER: Readonly<Partial<Record<ProtocolClass, readonly string[]>>> = {
+  bpdu: [`${BPDU_DESTINATIONS} ${ETHER_TYPE} < 0x0600`, PVST],
+  lacp: [`${ETHER_TYPE} 0x8809 ${field(NETWORK_OFFSET, 1)} 1`],
+  isis: ['< 0x0600', '0x8870'].map(
+    (type) => `${ETHER_TYPE} ${type} ${field(NETWORK_OFFSET, 4)} ${ISIS_HEADER}`,
+  ),
+};
+
+/** SYN without ACK */
+const TCP_SYN: InnerMatch = { protocol: TCP, has: [[13, 1, '& 0x12 == 0x02']] };
+
+const FLOW_PROTOCOLS = { tcp: INNER.tcp, udp: INNER.udp, icmp: INNER.icmp } as const;
+
+/** The beginnings of rules for those frames of a class that have a second tag; none where the others find them as well. */
+export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): readonly string[] {
+  if (isArp(protocol)) return doubleTaggedArpMatches(protocol, flow);
+  const linkLayer = protocol === undefined ? undefined : LINK_LAYER[protocol];
+  if (linkLayer !== undefined) return linkLayer.map((match) => `${TWO_TAGS} ${match}`);
+  const inner = protocol === undefined ? null : INNER[protocol];
+  if (inner === null && flow === undefined && opens === undefined) return [];
+  const flowProtocol = flow?.ipProtocol === undefined ? null : FLOW_PROTOCOLS[flow.ipProtocol];
+  const addresses = [flow?.source, flow?.destination].filter((each) => each !== undefined);
+  return [IPV4, IPV6].flatMap((family) => {
+    if (protocol === 'ipv4' && family !== IPV4) return [];
+    if (protocol === 'ipv6' && family !== IPV6) return [];
+    if (addresses.some((each) => each.includes(':') !== (family === IPV6))) return [];
+    const isType = `${TWO_TAGS} ${field(ETHER_TYPE_OFFSET, 2)} ${family.etherType}`;
+    return (inner ?? [{}]).flatMap((classMatch) =>
+      (flowProtocol ?? [{}]).map((flowMatch) =>
+        [
+          isType,
+          ...innerMatches(classMatch, family),
+          ...innerMatches(flowMatch, family),
+          ...flowMatches(flow ?? {}, family),
+          ...(opens === true ? innerMatches(TCP_SYN, family) : []),
+        ].join(' '),
+      ),
+    );
+  });
+}
+
+function innerMatches(
+  { protocol, has = [] }: InnerMatch,
+  family: IpHeaderLayout,
+): readonly string[] {
+  if (protocol === undefined) return [];
+  const isProtocol = `${field(NETWORK_OFFSET + family.protocolOffset, 1)} ${String(protocol)}`;
+  if (has.length === 0) return [isProtocol];
+  const transport = NETWORK_OFFSET + family.transportOffset;
+  return [
+    `${isProtocol}${family.noOptions}`,
+    ...has.map(([offset, bytes, match]) => `${field(transport + offset, bytes)} ${match}`),
+  ];
+}
+
+function flowMatches(flow: FlowClass, family: IpHeaderLayout): readonly string[] {
+  const { source, destination, sourcePort, destinationPort } = flow;
+  const transport = NETWORK_OFFSET + family.transportOffset;
+  const address = (at: number, text: string): string =>
+    addressMatch(NETWORK_OFFSET + at, family.addressBytes, text);
+  return [
+    ...(source === undefined ? [] : [address(family.source, source)]),
+    ...(destination === undefined ? [] : [address(family.destination, destination)]),
+    ...(sourcePort === undefined ? [] : [`${field(transport, 2)} ${String(sourcePort)}`]),
+    ...(destinationPort === undefined
+      ? []
+      : [`${field(transport + DESTINATION_PORT, 2)} ${String(destinationPort)}`]),
+  ];
+}
+
+/** Gratuitous ARP compares two fields, which nft can do with names only. */
+function doubleTaggedArpMatches(
+  protocol: ProtocolClass | undefined,
+  flow: FlowClass = {},
+): readonly string[] {
+  if (protocol === 'garp') return [];
+  const operation = { 'arp-request': '1', 'arp-reply': '2' }[protocol as string];
+  const { source, destination } = flow;
+  return [
+    [
+      `${TWO_TAGS} ${field(ETHER_TYPE_OFFSET, 2)} ${ARP.etherType}`,
+      ...(operation === undefined
+        ? []
+        : [`${field(NETWORK_OFFSET + ARP.operationAt, 2)} ${operation}`]),
+      ...(source === undefined ? [] : [addressMatch(NETWORK_OFFSET + ARP.source, 4, source)]),
+      ...(destination === undefined
+        ? []
+        : [addressMatch(NETWORK_OFFSET + ARP.destination, 4, destination)]),
+    ].join(' '),
+  ];
+}
+
+/** Of the link layer's header, in bits: '@ll,160,16' */
+function field(offsetBytes: number, bytes: number): string {
+  return `@ll,${String(8 * offsetBytes)},${String(8 * bytes)}`;
+}
+
+/** '10.0.0.1', '10.0.0.0/8', 'fd00::2/64' */
+function addressMatch(offsetBytes: number, bytes: number, text: string): string {
+  const [address = '', length = String(8 * bytes)] = text.split('/');
+  const bits = 8n * BigInt(bytes);
+  const mask = ((1n << BigInt(length)) - 1n) << (bits - BigInt(length));
+  const value = addressToBigInt(address) & mask;
+  return `${field(offsetBytes, bytes)} & 0x${mask.toString(16)} == 0x${value.toString(16)}`;
+}
+
+function addressToBigInt(address: string): bigint {
+  if (!address.includes(':')) {
+    return address.split('.').reduce((sum, part) => (sum << 8n) | BigInt(part), 0n);
+  }
+  // the last four bytes may be written as IPv4
+  const text = address.replace(/[\d.]+\.[\d.]+$/u, (ipv4) => {
+    const value = addressToBigInt(ipv4);
+    return `${(value >> 16n).toString(16)}:${(value & 0xffffn).toString(16)}`;
+  });
+  const splitGroups = (part = ''): readonly string[] =>
+    part.split(':').filter((group) => group !== '');
+  const [head, tail] = text.split('::');
+  const [before, after] = [splitGroups(head), splitGroups(tail)];
+  const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
+  return [...before, ...zeros, ...after].reduce(
+    (sum, group) => (sum << 16n) | BigInt(`0x${group}`),
+    0n,
+  );
+}

@@ -1,0 +1,162 @@
+import type { ChainSwitch } from '../../linux/nftables/switch-chains.ts';
+import { neutralState } from '../../desired-state/direction-state.ts';
+import type { SteeredState } from '../../desired-state/steering.ts';
+import { stateCounterNames } from './fault-counters.ts';
+import {
+  addChainCommands,
+  deleteChainCommand,
+  hookRules,
+  hasSameRules,
+  type WireDevicesLookup,
+  type HookRules,
+} from './nft-commands.ts';
+import { groupByNetns, type NetnsHandle } from '../links/netns-handle.ts';
+import type { WireDirection } from '../../desired-state/desired-effect.ts';
+
+type SteeredStates = ReadonlyMap<string, SteeredState>;
+
+/** More sets of rules for one hook than this, and those that have not been in force for the longest time go. */
+const MAX_CHAINS_PER_HOOK = 256;
+
+/** What both hooks of a direction are to do, worked out once. */
+interface DesiredRules {
+  readonly state: SteeredState;
+  readonly hooks: readonly HookRules[];
+}
+
+/** The chains made for one hook, by the rules in them, the one used last at the end. */
+interface HookState {
+  readonly chains: Map<string, string>;
+  chainCount: number;
+  /** rules in force, null: none */
+  activeRules: string | null;
+}
+
+/**
+ * The nftables rules of faults. Each set of rules is created ahead of time, in a separate chain. Starting or ending a fault only
+ * changes the jump targets of the hooks, in one netlink transaction (one per node in an existing lab). Using libnftables at that
+ * moment would cost 2.7 ms, because it reads the whole ruleset for each transaction.
+ */
+export class FaultRules {
+  readonly #getNetns: (at: WireDirection) => NetnsHandle;
+  readonly #lookUpDevices: WireDevicesLookup;
+  readonly #hooks = new Map<string, HookState>();
+  readonly #counters = new Set<string>();
+
+  constructor(getNetns: (at: WireDirection) => NetnsHandle, lookUpDevices: WireDevicesLookup) {
+    this.#getNetns = getNetns;
+    this.#lookUpDevices = lookUpDevices;
+  }
+
+  /** Makes the chains that these states need and that are not there yet. No frame is touched. */
+  warmUp(states: Iterable<SteeredState>): void {
+    this.#createChains(
+      [...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })),
+    );
+  }
+
+  #createChains(desired: readonly DesiredRules[]): void {
+    for (const [netns, group] of groupByNetns(desired, ({ state }) => this.#getNetns(state))) {
+      // nothing leads to them yet
+      const parts = group.map((each) => this.#missingChainCommands(each, netns.rules.table));
+      netns.nft.runInParts(parts.filter((part) => part !== ''));
+    }
+  }
+
+  /** From one state of the room to another. Directions that stay the same are not touched. */
+  change(before: SteeredStates, after: SteeredStates): void {
+    const changed = changedStates(before, after).map((state) => ({
+      state,
+      hooks: hookRules(state, this.#lookUpDevices),
+    }));
+    this.#createChains(changed);
+    for (const [netns, group] of groupByNetns(changed, ({ state }) => this.#getNetns(state))) {
+      const switches = group.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switch(each)));
+      if (switches.length > 0) netns.switchChains(switches);
+    }
+  }
+
+  #switch({ hook: from, rules }: HookRules): ChainSwitch[] {
+    const hook = this.#hook(from);
+    const desired = rules.length === 0 ? null : rules.join('\n');
+    if (desired === hook.activeRules) return [];
+    hook.activeRules = desired;
+    if (desired === null) return [{ from, to: null }];
+    const to = touchChain(hook, desired);
+    if (to === undefined) throw new Error(`no chain was created for ${from}`);
+    return [{ from, to }];
+  }
+
+  #missingChainCommands({ state, hooks }: DesiredRules, table: string): string {
+    const { enters } = this.#lookUpDevices(state.link, state.direction);
+    return hooks
+      .map(({ hook: name, rules }) => {
+        const hook = this.#hook(name);
+        const key = rules.join('\n');
+        if (rules.length === 0 || touchChain(hook, key) !== undefined) return '';
+        const chain = `${name}_${String(++hook.chainCount)}`;
+        hook.chains.set(key, chain);
+        const newCounters = stateCounterNames(state, enters).filter(
+          (each) => !this.#counters.has(each),
+        );
+        for (const each of newCounters) this.#counters.add(each);
+        return `${addChainCommands(table, chain, rules, newCounters)}${this.#evictOldest(hook, table)}`;
+      })
+      .join('');
+  }
+
+  #evictOldest(hook: HookState, table: string): string {
+    if (hook.chains.size <= MAX_CHAINS_PER_HOOK) return '';
+    const oldest = [...hook.chains].find(([rules]) => rules !== hook.activeRules);
+    if (oldest === undefined) return '';
+    hook.chains.delete(oldest[0]);
+    return deleteChainCommand(table, oldest[1]);
+  }
+
+  #hook(name: string): HookState {
+    const hook = this.#hooks.get(name) ?? {
+      chains: new Map<string, string>(),
+      chainCount: 0,
+      activeRules: null,
+    };
+    this.#hooks.set(name, hook);
+    return hook;
+  }
+
+  /** What the kernel lists for a direction, one text a rule. */
+  readBack(at: WireDirection): string[] {
+    const netns = this.#getNetns(at);
+    const { enters } = this.#lookUpDevices(at.link, at.direction);
+    return [`f_${enters}`, `d_${enters}`].flatMap((hook) => {
+      const [jump] = this.#list(netns, hook);
+      return jump === undefined ? [] : this.#list(netns, jump.replace(/^jump /u, ''));
+    });
+  }
+
+  #list({ nft, rules }: NetnsHandle, chain: string): string[] {
+    const listed = nft.run(`list chain netdev ${rules.table} ${chain}`);
+    const lines = listed.split('\n').map((line) => line.trim());
+    const start = lines.findIndex((line) => line.startsWith(`chain ${chain} `));
+    return lines.slice(start + 1, lines.indexOf('}', start)).filter((line) => line !== '');
+  }
+}
+
+function touchChain({ chains }: HookState, rules: string): string | undefined {
+  const chain = chains.get(rules);
+  if (chain === undefined) return undefined;
+  chains.delete(rules);
+  chains.set(rules, chain);
+  return chain;
+}
+
+/** Where rules may have changed; a direction that nobody wants any more goes back to neutral. */
+function changedStates(before: SteeredStates, after: SteeredStates): SteeredState[] {
+  const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
+  return keys.flatMap((key) => {
+    const [old, desired] = [before.get(key), after.get(key)];
+    if (old !== undefined && desired !== undefined && hasSameRules(old, desired)) return [];
+    const at = desired ?? old;
+    if (at === undefined) return [];
+    return [desired ?? { ...neutralState(at.link, at.direction), steered: [] }];
+  });
+}

@@ -1,0 +1,186 @@
+import type { RejectReply } from '../../desired-state/desired-effect.ts';
+
+/** What a host, a firewall or a router in the way says of a packet that it refuses: RFC 9293 3.10.7.1, 792, 1812, 4443. */
+
+const ETHERNET_BYTES = 14;
+const TAG_BYTES = 4;
+const TAGS: readonly number[] = [0x8100, 0x88a8];
+const ETHER_TYPE = { ipv4: 0x0800, ipv6: 0x86dd } as const;
+const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
+const FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
+const TTL = 64;
+const MIN_FRAME_BYTES = 60;
+/** of the refused packet, behind the header of ICMP: its own header, ports and sequence number */
+const QUOTED_BYTES = 128;
+
+/** Codes of "destination unreachable": of ICMP (type 3) and of ICMPv6 (type 1). */
+const CODES: Readonly<Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>> = {
+  'port-unreachable': [3, 4],
+  'host-unreachable': [1, 3],
+  'net-unreachable': [0, 0],
+  prohibited: [13, 1],
+};
+
+/** ICMP messages that are errors themselves: nobody answers those (RFC 1122 3.2.2). */
+const ICMP_ERROR_TYPES: readonly number[] = [3, 4, 5, 11, 12];
+
+interface RejectedPacket {
+  readonly version: 4 | 6;
+  readonly protocol: number;
+  readonly source: Buffer;
+  readonly destination: Buffer;
+  /** from the IP header on, as far as it was copied */
+  readonly bytes: Buffer;
+  /** where the header after that of IP begins */
+  readonly transportOffset: number;
+  /** of what follows the IP header, whatever was copied of it */
+  readonly transportBytes: number;
+}
+
+/**
+ * The frame that tells the sender of another one that it was refused; null where nobody may answer: what is no IP packet, is
+ * for many, is a later fragment, or is a refusal itself.
+ *
+ * @param frame from the Ethernet header on; it may be truncated after its transport header
+ */
+export function buildRejectReply(frame: Buffer, answer: RejectReply): Buffer | null {
+  if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
+  let typeOffset = 12;
+  while (typeOffset + 2 <= frame.length && TAGS.includes(frame.readUInt16BE(typeOffset))) {
+    typeOffset += TAG_BYTES;
+  }
+  const networkOffset = typeOffset + 2;
+  if (networkOffset + 20 > frame.length) return null;
+  const packet = parsePacket(frame.readUInt16BE(typeOffset), frame.subarray(networkOffset));
+  if (packet === null) return null;
+  const payload = buildPayload(packet, answer);
+  if (payload === null) return null;
+  const reply = Buffer.concat([
+    frame.subarray(6, 12),
+    frame.subarray(0, 6),
+    frame.subarray(12, networkOffset),
+    ipHeader(packet, payload),
+    payload.bytes,
+  ]);
+  const padding = Buffer.alloc(Math.max(0, MIN_FRAME_BYTES - reply.length));
+  return Buffer.concat([reply, padding]);
+}
+
+function parsePacket(etherType: number, bytes: Buffer): RejectedPacket | null {
+  if (etherType === ETHER_TYPE.ipv4) {
+    const transportOffset = ((bytes[0] ?? 0) & 0x0f) * 4;
+    const isLaterFragment = (bytes.readUInt16BE(6) & 0x1fff) !== 0;
+    const [source, destination] = [bytes.subarray(12, 16), bytes.subarray(16, 20)];
+    // to several, or from nobody
+    if (isLaterFragment || (destination[0] ?? 0) >= 224 || source[0] === 0) return null;
+    return {
+      ...{ version: 4, protocol: bytes[9] ?? 0, source, destination, bytes, transportOffset },
+      transportBytes: bytes.readUInt16BE(2) - transportOffset,
+    };
+  }
+  if (etherType !== ETHER_TYPE.ipv6 || bytes.length < 40) return null;
+  const [source, destination] = [bytes.subarray(8, 24), bytes.subarray(24, 40)];
+  if (destination[0] === 0xff || source.every((byte) => byte === 0)) return null;
+  return {
+    ...{ version: 6, protocol: bytes[6] ?? 0, source, destination, bytes, transportOffset: 40 },
+    transportBytes: bytes.readUInt16BE(4),
+  };
+}
+
+interface ReplyPayload {
+  readonly protocol: number;
+  readonly bytes: Buffer;
+}
+
+function buildPayload(packet: RejectedPacket, answer: RejectReply): ReplyPayload | null {
+  const { protocol, bytes, transportOffset, version } = packet;
+  if (protocol === PROTOCOL.tcp) {
+    if (transportOffset + 20 > bytes.length) return null;
+    // a reset is never answered, by nothing
+    if (((bytes[transportOffset + 13] ?? 0) & FLAG.RST) !== 0) return null;
+    if (answer === 'reset') return buildTcpReset(packet);
+  }
+  const type = bytes[transportOffset] ?? 0;
+  if (protocol === PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
+  // errors are below 128; neighbour discovery and MLD are no packets of users
+  if (protocol === PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
+  const code = CODES[answer === 'reset' ? 'port-unreachable' : answer];
+  const quoted = bytes.subarray(0, QUOTED_BYTES);
+  const head = Buffer.alloc(8);
+  head.writeUInt8(version === 4 ? 3 : 1, 0);
+  head.writeUInt8(version === 4 ? code[0] : code[1], 1);
+  const message = Buffer.concat([head, quoted]);
+  const icmpProtocol = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
+  const pseudo =
+    version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
+  message.writeUInt16BE(checksum(pseudo, message), 2);
+  return { protocol: icmpProtocol, bytes: message };
+}
+
+/** As from a host that has no such connection, and nobody who listens. */
+function buildTcpReset(packet: RejectedPacket): ReplyPayload {
+  const { bytes, transportOffset: at, transportBytes } = packet;
+  const flags = bytes[at + 13] ?? 0;
+  const dataBytes = transportBytes - ((bytes[at + 12] ?? 0) >>> 4) * 4;
+  const has = (flag: number): number => ((flags & flag) === 0 ? 0 : 1);
+  const segment = Buffer.alloc(20);
+  bytes.copy(segment, 0, at + 2, at + 4);
+  bytes.copy(segment, 2, at, at + 2);
+  if (has(FLAG.ACK) === 1) {
+    bytes.copy(segment, 4, at + 8, at + 12);
+    segment.writeUInt8(FLAG.RST, 13);
+  } else {
+    const next = bytes.readUInt32BE(at + 4) + dataBytes + has(FLAG.SYN) + has(FLAG.FIN);
+    segment.writeUInt32BE(next % 2 ** 32, 8);
+    segment.writeUInt8(FLAG.RST | FLAG.ACK, 13);
+  }
+  segment.writeUInt8(0x50, 12);
+  segment.writeUInt16BE(checksum(pseudoHeader(packet, PROTOCOL.tcp, 20), segment), 16);
+  return { protocol: PROTOCOL.tcp, bytes: segment };
+}
+
+/** From the one who was spoken to: whoever refuses in the way does not show itself. */
+function ipHeader({ version, source, destination }: RejectedPacket, payload: ReplyPayload): Buffer {
+  const { protocol, bytes } = payload;
+  if (version === 6) {
+    const header = Buffer.alloc(8);
+    header.writeUInt8(0x60, 0);
+    header.writeUInt16BE(bytes.length, 4);
+    header.writeUInt8(protocol, 6);
+    header.writeUInt8(TTL, 7);
+    return Buffer.concat([header, destination, source]);
+  }
+  const header = Buffer.alloc(12);
+  header.writeUInt8(0x45, 0);
+  header.writeUInt16BE(20 + bytes.length, 2);
+  // don't fragment
+  header.writeUInt16BE(0x4000, 6);
+  header.writeUInt8(TTL, 8);
+  header.writeUInt8(protocol, 9);
+  const complete = Buffer.concat([header, destination, source]);
+  complete.writeUInt16BE(checksum(complete), 10);
+  return complete;
+}
+
+/** What checksums of TCP and ICMPv6 are over beside the message, which goes the other way. */
+function pseudoHeader(
+  { source, destination }: RejectedPacket,
+  protocol: number,
+  messageBytes: number,
+): Buffer {
+  const rest = Buffer.alloc(8);
+  rest.writeUInt32BE(messageBytes, 0);
+  rest.writeUInt8(protocol, 7);
+  return Buffer.concat([destination, source, rest]);
+}
+
+/** RFC 1071 */
+function checksum(...parts: readonly Buffer[]): number {
+  const bytes = Buffer.concat(parts);
+  let sum = 0;
+  for (let at = 0; at < bytes.length; at += 2) {
+    sum += ((bytes[at] ?? 0) << 8) | (bytes[at + 1] ?? 0);
+  }
+  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
+  return ~sum & 0xffff;
+}

@@ -1,0 +1,147 @@
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import { EPOLL, type Epoll } from '../../linux/syscall/epoll.ts';
+import { NflogSocket } from '../../linux/nftables/nflog-socket.ts';
+import { libcUnchecked, libc } from '../../linux/syscall/libc.ts';
+import { inNetns } from '../../linux/syscall/namespaces.ts';
+import { openPacketSender } from '../../linux/packet/packet-sender.ts';
+import type { SteeredState } from '../../desired-state/steering.ts';
+import {
+  oppositeDirection,
+  REJECT_REPLIES,
+  type WireDirection,
+} from '../../desired-state/desired-effect.ts';
+import { SEND_FLAGS } from '../stream/stream-state.ts';
+import { entryEnd, isDirect, queueEnd, type WireEnd } from '../links/wire.ts';
+import type { WireSet } from '../links/wire-set.ts';
+import { buildRejectReply } from './reject-reply.ts';
+import type { VerificationReport } from '../link-namespace.ts';
+import type { NetnsHandle } from '../links/netns-handle.ts';
+import { DUPLICATED_MARK } from '../rules/nft-commands.ts';
+import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/reject-log.ts';
+
+/** What a fault has refused on a direction. */
+interface RejectTally {
+  readonly at: WireDirection;
+  readonly fault: string;
+  /** packets that may be answered */
+  seen: number;
+  /** answers that the wire took */
+  replied: number;
+}
+
+export interface RejecterContext {
+  readonly clock: TimestampConverter;
+  readonly epoll: Epoll;
+  readonly wires: WireSet;
+  readonly now: () => number;
+}
+
+/**
+ * Answers what faults refuse: rules hand such a frame to the room before they drop it, and the room tells its sender, on the
+ * way back of the same wire, whose queue and delay hold for the answer.
+ */
+export class Rejecter {
+  readonly #context: RejecterContext;
+  readonly #loggers = new Map<NetnsHandle, NflogSocket>();
+  readonly #fds = new Map<number, NetnsHandle>();
+  /** by direction and mark of the fault */
+  readonly #tallies = new Map<string, RejectTally>();
+  /** by the device that they send on */
+  readonly #sockets = new Map<string, number>();
+
+  constructor(context: RejecterContext) {
+    this.#context = context;
+  }
+
+  /** To be called before the rules of these states are in force: nothing is refused that nobody would answer. */
+  prepare(states: Iterable<SteeredState>): void {
+    for (const { link, direction, drops } of states) {
+      for (const { fault, answer } of drops) {
+        if (answer === undefined) continue;
+        const key = `${link} ${direction} ${faultHash(fault)}`;
+        if (this.#tallies.has(key)) continue;
+        this.#tallies.set(key, { at: { link, direction }, fault, seen: 0, replied: 0 });
+        this.#listen(entryEnd(this.#context.wires.get(link), direction));
+      }
+    }
+  }
+
+  #listen({ netns, spec }: WireEnd): void {
+    if (this.#loggers.has(netns)) return;
+    const { clock, epoll } = this.#context;
+    const openLogger = (): NflogSocket =>
+      new NflogSocket(clock, REJECT_LOG_GROUP, REJECT_SNAP_BYTES);
+    const logger = netns.node === null ? openLogger() : inNetns(spec.netnsFd, openLogger);
+    this.#loggers.set(netns, logger);
+    this.#fds.set(logger.fd, netns);
+    epoll.add(logger.fd, EPOLL.IN);
+  }
+
+  /** One of its sockets? */
+  has(fd: number): boolean {
+    return this.#fds.has(fd);
+  }
+
+  /** Tell the senders of all that was refused so far. */
+  sendReplies(): void {
+    for (const [netns, logger] of this.#loggers) {
+      logger.drain(this.#context.now(), ({ ifindex, prefix, bytes }) => {
+        const [answerName, mark = ''] = prefix.split(' ');
+        const answer = REJECT_REPLIES.find((each) => each === answerName);
+        const tally = this.#findTally(netns, ifindex, mark);
+        if (tally === undefined || answer === undefined) return;
+        const frame = buildRejectReply(bytes, answer);
+        if (frame === null) return;
+        tally.seen++;
+        if (this.#send(tally.at, frame)) tally.replied++;
+      });
+      // whose they were nobody knows
+      const lost = logger.takeLosses();
+      for (const tally of lost === 0 ? [] : this.#tallies.values()) tally.seen += lost;
+    }
+  }
+
+  #findTally(netns: NetnsHandle, ifindex: number, mark: string): RejectTally | undefined {
+    for (const [key, tally] of this.#tallies) {
+      if (!key.endsWith(` ${mark}`)) continue;
+      const { link, direction } = tally.at;
+      const end = entryEnd(this.#context.wires.get(link), direction);
+      if (end.netns === netns && end.deviceIndex === ifindex) return tally;
+    }
+    return undefined;
+  }
+
+  /** False where the wire did not take it. */
+  #send({ link, direction }: WireDirection, frame: Buffer): boolean {
+    const wire = this.#context.wires.get(link);
+    const end = queueEnd(wire, oppositeDirection(direction));
+    const key = `${end.device} ${String(end.deviceIndex)}`;
+    let fd = this.#sockets.get(key);
+    if (fd === undefined) {
+      // of a direct wire the answer leaves the far node, past the faults that act there
+      fd = isDirect(wire)
+        ? inNetns(end.spec.netnsFd, () =>
+            openPacketSender(end.deviceIndex, Number(DUPLICATED_MARK)),
+          )
+        : openPacketSender(end.deviceIndex);
+      this.#sockets.set(key, fd);
+    }
+    return libcUnchecked.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
+  }
+
+  /** What these faults have refused so far. */
+  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+    if (this.#tallies.size === 0) return [];
+    this.sendReplies();
+    return [...this.#tallies.values()]
+      .filter(({ fault, at }) => isSelected(fault, at))
+      .map(({ at, fault, seen, replied }) => ({
+        ...{ type: 'dose', ...at, fault, quantity: 'refused', seen, hit: replied },
+      }));
+  }
+
+  close(): void {
+    for (const logger of this.#loggers.values()) logger.close();
+    for (const fd of this.#sockets.values()) libc.close(fd);
+  }
+}

@@ -1,0 +1,129 @@
+import type { TimestampConverter } from '../../linux/syscall/clock.ts';
+import type { Epoll } from '../../linux/syscall/epoll.ts';
+import { libcUnchecked, lastErrno } from '../../linux/syscall/libc.ts';
+import { StreamReceiver, StreamState, SEND_FLAGS } from './stream-state.ts';
+import type { PacketTracer } from './packet-tracer.ts';
+import { SendChain } from './send-chain.ts';
+import type { StreamSpec, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
+
+/** how far ahead; a stream that starts or stops waits for the end of it */
+const SEND_AHEAD_NS = 100e6;
+
+export interface StreamSchedulerContext {
+  readonly clock: TimestampConverter;
+  readonly now: () => number;
+  readonly epoll: Epoll;
+  readonly originNs: number;
+  readonly options: LinkNamespaceOptions;
+  readonly tracer: PacketTracer;
+}
+
+/** Probe packets: sent at absolute deadlines, received lazily; the kernel's time stamps make that harmless. */
+export class StreamScheduler {
+  readonly #now: () => number;
+  readonly #receiver: StreamReceiver;
+  readonly #tracer: PacketTracer;
+  readonly #sendChain: SendChain | undefined;
+  #streams: readonly StreamState[] = [];
+  /** when to act; Infinity: not before a train arrives */
+  nextNs: number = Infinity;
+
+  constructor({ clock, now, epoll, originNs, options, tracer }: StreamSchedulerContext) {
+    this.#tracer = tracer;
+    this.#now = now;
+    this.#receiver = new StreamReceiver(clock);
+    if (options.sendAhead) this.#sendChain = tryCreateSendChain(epoll, originNs);
+  }
+
+  /** Waits instead of the epoll that it was given, which it does not miss. undefined: sends are made in `act`. */
+  get sendChain(): SendChain | undefined {
+    return this.#sendChain;
+  }
+
+  /** It is time for `act`. */
+  isDue(nowNs: number): boolean {
+    return this.nextNs <= nowNs || this.#sendChain?.isFinished === true;
+  }
+
+  start(spec: StreamSpec, nowNs: number): void {
+    const stream = new StreamState(spec, nowNs);
+    if (spec.trace !== undefined) this.#tracer.follow(spec.id, stream.packet, spec.trace);
+    this.#streams = [...this.#streams.filter(({ spec: { id } }) => id !== spec.id), stream];
+    this.#plan(nowNs);
+  }
+
+  /** What is on its way is sent and reported, nothing more. */
+  stop(id: string, nowNs: number, report: (report: LinkNamespaceReport) => void): void {
+    for (const stream of this.#streams) if (stream.spec.id === id) stream.stopping = true;
+    this.tick(nowNs, report);
+  }
+
+  /** Send what is due, and take in and report what has been received, where it is time for that. */
+  tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
+    if (this.#sendChain === undefined)
+      for (const stream of this.#streams) this.#sendDue(stream, nowNs);
+    else if (this.#sendChain.isFinished) this.#sendChain.finish(nowNs);
+    this.#plan(nowNs);
+    for (const stream of this.#streams) {
+      const isFinished = stream.stopping && this.#sendChain?.includes(stream) !== true;
+      if (!isFinished && stream.nextDrainNs > nowNs) continue;
+      stream.nextDrainNs += stream.spec.drainEveryNs;
+      this.#drain(stream, report, isFinished);
+      if (isFinished) this.#streams = this.#streams.filter((other) => other !== stream);
+    }
+  }
+
+  /** In a train streams that stop are on board until it is there: what is planned for them can't be called back. */
+  #plan(nowNs: number): void {
+    const active = this.#streams.filter(({ stopping }) => !stopping);
+    const first = Math.min(Infinity, ...active.map(({ nextNs }) => nextNs));
+    this.nextNs = first;
+    if (this.#sendChain === undefined) return;
+    if (this.#sendChain.running) this.nextNs = Infinity;
+    else if (first > nowNs + SEND_AHEAD_NS) this.nextNs = first - SEND_AHEAD_NS / 2;
+    else {
+      this.#sendChain.plan(active, nowNs, first + SEND_AHEAD_NS);
+      this.nextNs = Infinity;
+    }
+  }
+
+  #sendDue(stream: StreamState, nowNs: number): void {
+    const { packet } = stream;
+    const { sendOffset, sendFd } = stream.spec;
+    while (stream.nextNs <= nowNs && !stream.stopping) {
+      const dueNs = stream.nextNs;
+      const sequence = stream.takeSequence();
+      packet.writeUInt32BE(sequence, sendOffset);
+      const atNs = this.#now();
+      if (libcUnchecked.send(sendFd, packet, packet.length, SEND_FLAGS) < 0) {
+        stream.recordSendError(sequence, lastErrno());
+      }
+      stream.recordSent(atNs, atNs - dueNs);
+    }
+  }
+
+  /** A train that runs has packets of which it is not yet known that they were sent: complete up to its start only. */
+  #drain(
+    stream: StreamState,
+    report: (report: LinkNamespaceReport) => void,
+    isLast: boolean,
+  ): void {
+    const completeToNs = Math.min(this.#now(), this.#sendChain?.completeToNs ?? Infinity);
+    this.#receiver.receive(stream);
+    const trace = this.#tracer.take(stream.spec.id);
+    report({ ...stream.report(completeToNs, isLast), ...(trace && { trace }) });
+  }
+
+  close(): void {
+    this.#sendChain?.close();
+  }
+}
+
+/** A kernel may lack io_uring or forbid it; then each packet costs its system call. */
+function tryCreateSendChain(epoll: Epoll, originNs: number): SendChain | undefined {
+  try {
+    return new SendChain(epoll, originNs);
+  } catch {
+    return undefined;
+  }
+}

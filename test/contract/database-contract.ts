@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { connect, type Socket } from 'node:net';
+import type { DatabaseAdapter, DatabaseSession } from '../../src/database/database.ts';
+
+/** What every adapter of a store keeps. `refuse` brings the store to refuse writes surely, where a test can. */
+export function itIsAStore(
+  adapter: () => DatabaseAdapter,
+  port: () => number,
+  makeReadOnly?: (session: DatabaseSession) => Promise<void>,
+): void {
+  const sockets: Socket[] = [];
+  const open = async (ledger: string): Promise<DatabaseSession> => {
+    const socket = connect(port(), '127.0.0.1');
+    socket.on('error', () => undefined);
+    sockets.push(socket);
+    await new Promise((resolve) => socket.once('connect', resolve));
+    return adapter().open(socket, ledger);
+  };
+
+  afterEach(() => {
+    for (const socket of sockets.splice(0)) socket.destroy();
+  });
+
+  it("returns one ledger's records in order, including duplicates", async () => {
+    const [one, other] = [await open('orders'), await open('bills')];
+    const written = [
+      { client: 'client-a', record: 1 },
+      { client: 'client-b', record: 1 },
+      { client: 'client-a', record: 2 },
+    ];
+    for (const record of written) await one.append(record);
+    await other.append({ client: 'client-a', record: 9 });
+    assert.deepEqual(await one.records(), written);
+    await one.append({ client: 'client-a', record: 2 });
+    const twice = (await one.records()).filter(({ record }) => record === 2);
+    assert.equal(twice.length, 2);
+    assert.deepEqual(await other.records(), [{ client: 'client-a', record: 9 }]);
+  });
+
+  it('reads null from a new register, and then the last written value', async () => {
+    const [one, other] = [await open('registers'), await open('registers')];
+    assert.equal(await one.read('r1'), null);
+    await one.write('r1', 'client-a/1');
+    await one.write('r1', 'client-a/2');
+    assert.equal(await other.read('r1'), 'client-a/2');
+    assert.equal(await other.read('r2'), null);
+  });
+
+  it("deletes only one ledger's data, even if it has none", async () => {
+    const [one, other] = [await open('gone'), await open('kept')];
+    await one.removeData();
+    for (const session of [one, other]) {
+      await session.append({ client: 'c', record: 1 });
+      await session.write('r1', 'c/1');
+    }
+    await one.removeData();
+    assert.deepEqual([await one.records(), await one.read('r1')], [[], null]);
+    assert.deepEqual([(await other.records()).length, await other.read('r1')], [1, 'c/1']);
+    await other.removeData();
+    assert.deepEqual(await other.records(), []);
+  });
+
+  it('does not classify errors that do not come from the database', async () => {
+    assert.equal(adapter().classifyError(new Error('x')), undefined);
+    const session = await open('orders');
+    sockets.at(-1)?.destroy();
+    const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore
+    assert.ok(error instanceof Error);
+    assert.equal(adapter().classifyError(error), undefined);
+  });
+
+  if (makeReadOnly === undefined) return;
+  it('classifies a rejected write as failed, and keeps the connection usable', async () => {
+    const session = await open('refused');
+    await makeReadOnly(session);
+    const error: unknown = await session.append({ client: 'c', record: 1 }).then(() => null, (e: unknown) => e); // prettier-ignore
+    assert.equal(adapter().classifyError(error)?.told, 'failed');
+    assert.deepEqual(await session.records(), []);
+  });
+}

@@ -1,0 +1,32 @@
+import type { AddressInfo } from 'node:net';
+import type { DatabaseAdapter } from '../../src/database/database.ts';
+import { readDocExamples, importWithExamples } from '../unit/docs/examples.ts';
+import { itIsAStore } from './database-contract.ts';
+import { toyStore } from './toy-database.ts';
+
+const PAGE = 'docs/contributing/writing-a-store.md';
+
+describe(`the database adapter in ${PAGE}`, () => {
+  const store = toyStore();
+  let adapter: DatabaseAdapter;
+
+  before(async () => {
+    const [path = ''] = [...readDocExamples()].find(([, { page }]) => page === PAGE) ?? [];
+    const { lines } = await importWithExamples<{ lines: DatabaseAdapter }>(
+      `export * from '${path}'`,
+    );
+    adapter = lines;
+    await new Promise<void>((resolve) => store.server.listen(0, '127.0.0.1', resolve));
+  });
+
+  after(() => store.server.close());
+
+  itIsAStore(
+    () => adapter,
+    () => (store.server.address() as AddressInfo).port,
+    () => {
+      store.setReadOnly(true);
+      return Promise.resolve();
+    },
+  );
+});

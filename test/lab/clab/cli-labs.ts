@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
+import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+const main = join(root, 'dist/cli/main.js');
+
+export interface LabCommandOutput {
+  readonly code: number | null;
+  readonly out: string;
+  readonly err: string;
+}
+
+/** Labs brought up by the built CLI on the host kernel, each in the background. */
+export class CliLabs {
+  readonly #runtime = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
+  readonly #up = new Set<string>();
+
+  /** why the host can't run labs; in CI that is a failure */
+  static missing(): string | undefined {
+    const lacks = findMissingHostFeatures({ netem: false }, detectHostFeatures());
+    if (lacks.length === 0) return undefined;
+    assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host cannot run labs');
+    return 'the host runs no labs';
+  }
+
+  chaos(...argv: readonly string[]): LabCommandOutput {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
+      encoding: 'utf8',
+      env: { ...process.env, XDG_RUNTIME_DIR: this.#runtime },
+    });
+    return { code: status, out: stdout, err: stderr };
+  }
+
+  up(file: string, name: string): LabCommandOutput {
+    const result = this.chaos('lab', 'up', '-d', '--name', name, join(root, file));
+    assert.equal(result.code, 0, result.err);
+    this.#up.add(name);
+    return result;
+  }
+
+  exec(lab: string, node: string, ...argv: readonly string[]): LabCommandOutput {
+    return this.chaos('lab', 'exec', node, '--lab', lab, '--', ...argv);
+  }
+
+  /** Until a command succeeds; protocols take their time. */
+  async eventually(
+    lab: string,
+    node: string,
+    ...argv: readonly string[]
+  ): Promise<LabCommandOutput> {
+    for (let attempt = 0; ; attempt++) {
+      const result = this.exec(lab, node, ...argv);
+      if (result.code === 0) return result;
+      assert.ok(attempt < 60, `${node}: ${argv.join(' ')}\n${result.out}${result.err}`);
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+    }
+  }
+
+  down(lab: string): void {
+    this.chaos('lab', 'down', lab);
+    this.#up.delete(lab);
+  }
+
+  end(): void {
+    for (const lab of this.#up) this.down(lab);
+    rmSync(this.#runtime, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
+import { readTopology } from '../../../src/lab/clab/read-topology.ts';
+import { planCopies } from '../../../src/lab/clab/plan-copies.ts';
+import { prepareLabImages } from '../../lab-images.ts';
+import { findTestGuestDocker } from './find-guest-docker.ts';
+
+const here = fileURLToPath(new URL('.', import.meta.url));
+
+export interface GuestLabOptions {
+  /** of programs/ */
+  readonly program: string;
+  /** the lab file, from the root of the repository */
+  readonly lab: string;
+  readonly driver: string;
+  /** more files for the run directory */
+  readonly files?: Readonly<Record<string, string>>;
+  /** what the lab file's variables stand for */
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+/** Run a program with a lab in the embedded kernel, on the real clock; what it says, line by line. */
+export async function runLabInGuest(options: GuestLabOptions): Promise<readonly unknown[]> {
+  const directory = mkdtempSync(join(tmpdir(), 'chaos-guest-'));
+  try {
+    const file = join(here, '../../..', options.lab);
+    const environment = options.environment ?? {};
+    const read = (path: string): string | undefined => readFileSync(path, 'utf8');
+    const topology = readTopology(readFileSync(file, 'utf8'), file, {
+      environment,
+      readFile: read,
+    });
+    const planned = planCopies(topology);
+    for (const { from, to } of planned.copies) {
+      mkdirSync(dirname(join(directory, to)), { recursive: true });
+      cpSync(from, join(directory, to), { recursive: true, dereference: true });
+    }
+    const files = { ...options.files, 'topology.json': JSON.stringify(planned.topology) };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+    copyFileSync(join(here, 'programs', options.program), join(directory, options.program));
+    const layers =
+      options.driver === 'netns' ? await prepareLabImages(planned.topology, directory) : [];
+    if (layers.length === 0) writeFileSync(join(directory, 'images.json'), 'null');
+    const docker = findTestGuestDocker();
+    const sandbox = await startSandbox({
+      ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 2048, stallAfterMs: 60_000 },
+      ...{ runDirectory: directory, module: `/run-dir/${options.program}`, args: [options.driver] },
+      ...(docker !== undefined && { docker }),
+      layers,
+    });
+    const lines: unknown[] = [];
+    sandbox.onLine((line) => lines.push(JSON.parse(line)));
+    const { code } = await sandbox.exited;
+    assert.equal(code, 0, sandbox.output());
+    return lines;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,270 @@
+import assert from 'node:assert/strict';
+import type { MeasuredScenario } from './measured-scenario.ts';
+import {
+  getBridgeField,
+  countCaptured,
+  parseFping,
+  assertNear,
+  nstat,
+  matchNumber,
+  getPortState,
+  assertRatio,
+} from './tool-output.ts';
+
+const UP = /^eth\d@\S+ +UP .*LOWER_UP/;
+const NO_CARRIER = /^eth\d@\S+ +DOWN .*NO-CARRIER/;
+const VIP = /10\.0\.0\.254\/24/;
+const ROGUE = '02:ca:06:00:00:01';
+
+/** Faults on wires, measured by fping, ping, iperf3, tcpdump, ip, bridge, nstat and ss. */
+export const linkFaults: MeasuredScenario = {
+  name: 'wires',
+  scenario: 'wires.yml',
+  measures: [
+    {
+      kind: 'impair',
+      about: 'delay: fping measures 20 ms in each direction',
+      check: (run) => {
+        const { sent, received, min, max } = parseFping(run, 'late-fping');
+        assert.deepEqual([sent, received], [50, 50]);
+        assert.ok(min >= 40 && max < 41, `${min} to ${max} ms`);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'normal jitter: ping measures the mean and standard deviation, without loss',
+      check: (run) => {
+        const rtt = /rtt min\/avg\/max\/mdev = [\d.]+\/([\d.]+)\/[\d.]+\/([\d.]+) ms/;
+        const [, mean, deviation] = rtt.exec(run.actionOutput('uneven-ping')) ?? [];
+        assert.match(run.actionOutput('uneven-ping'), /360 received, 0% packet loss/);
+        // five standard errors of 360
+        assert.ok(Math.abs(Number(mean) - 30) < (5 * 5) / Math.sqrt(360), mean);
+        assert.ok(Math.abs(Number(deviation) - 5) < (5 * 5) / Math.sqrt(2 * 360), deviation);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'loss: fping loses the configured fraction',
+      check: (run) => {
+        const { sent, received } = parseFping(run, 'lost-fping');
+        assert.equal(sent, 1000);
+        assertRatio(sent - received, sent, 0.3);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'duplicate: ping receives the configured fraction of replies twice',
+      check: (run) => {
+        assert.match(run.actionOutput('twice-ping'), /150 received/);
+        assertRatio(matchNumber(run, 'twice-ping', /\+(\d+) duplicates/), 150, 0.2);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'corrupt: fping loses the configured fraction, and nstat counts checksum errors',
+      check: (run) => {
+        const lost = 300 - parseFping(run, 'damaged-fping').received;
+        assertRatio(lost, 300, 0.2);
+        const wrong = nstat(run, 'damaged-nstat', 'IcmpInCsumErrors');
+        // a flipped bit may also hit the header of Ethernet or IP (of 92 bytes that matter 64 are of ICMP): such a
+        // frame is nobody's
+        assertRatio(wrong, lost, 64 / 92);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'reorder: iperf3 receives all datagrams, some out of order',
+      check: (run) => {
+        // late are those that are delayed and whose next one is not; five standard deviations, neighbours are not both late
+        const late = matchNumber(run, 'overtaken-iperf3', /(\d+) datagrams received out-of-order/);
+        const ratio = 0.75 * 0.25;
+        const deviation = Math.sqrt(200 * ratio * (1 - 3 * ratio));
+        assert.ok(Math.abs(late - 200 * ratio) < 5 * deviation, String(late));
+        assert.match(run.actionOutput('overtaken-iperf3'), / 0\/\d+ \(0%\) +receiver/);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'rate and limit: iperf3 measures 1 Mbit/s, and fping waits for a full queue',
+      check: (run) => {
+        // 958 bytes of data in frames of 1000, which the rate counts
+        const rate = matchNumber(run, 'narrow-iperf3', /([\d.]+) Kbits\/sec .*receiver/);
+        assertNear(rate, 1000 * 0.958, 0.03);
+        const { max } = parseFping(run, 'narrow-fping');
+        assert.ok(max > (18 * 8000) / 1000 && max < (22 * 8000) / 1000, `${max} ms`);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'slot: fping waits half a slot on average',
+      check: (run) => {
+        const { received, average, max } = parseFping(run, 'slotted-fping');
+        assert.equal(received, 150);
+        assert.ok(max <= 51 && average > 20 && average < 35, `${average}, at most ${max} ms`);
+      },
+    },
+    {
+      kind: 'impair',
+      about: 'loss with TCP: each drop causes one retransmission and no local error',
+      check: (run) => {
+        const { seen, hit } = run.dose('tcp');
+        const increase = (counter: string): number =>
+          nstat(run, 'tcp-after', counter) - nstat(run, 'tcp-before', counter);
+        const retransmitted = increase('TcpRetransSegs');
+        // 2 % of 3450, less five standard deviations
+        assert.ok(hit > 27, `${hit} of ${seen}`);
+        // one loss is one: a super-packet of forty segments would be forty; a lost probe for a tail is one too many
+        assert.ok(Math.abs(retransmitted - hit) <= 0.1 * hit, `${retransmitted} for ${hit}`);
+        assert.equal(increase('IpOutDiscards'), 0);
+        assert.equal(countCaptured(run, 'tcp-larger'), 0, 'frames larger than the MTU');
+        // what it carried, in segments of 1448: the rule met segments and not super-packets
+        const megabytes = matchNumber(run, 'tcp-iperf3', /([\d.]+) MBytes .*sender/);
+        assertNear(seen, (megabytes * 2 ** 20) / 1448, 0.05);
+        assert.match(run.actionOutput('tcp-ss'), /mss:1448 .*bytes_retrans:\d+/);
+      },
+    },
+    {
+      kind: 'refuse',
+      about: 'new connections: bash is refused immediately, while iperf3 keeps its connection',
+      check: (run) => {
+        assert.match(run.actionOutput('refused-bash'), /Connection refused/);
+        assertNear(matchNumber(run, 'old-iperf3', /([\d.]+) Mbits\/sec +receiver/), 1, 0.1);
+      },
+    },
+    {
+      kind: 'drop',
+      about: 'new connections: bash gets no response',
+      check: (run) => {
+        assert.equal(run.actionOutput('unopened-bash'), '');
+      },
+    },
+    {
+      kind: 'drop',
+      about: 'large packets only: an 84-byte fping passes, and a 1228-byte fping does not',
+      check: (run) => {
+        assert.equal(parseFping(run, 'mtu-small').received, 5);
+        assert.equal(parseFping(run, 'mtu-large').received, 0);
+      },
+    },
+    {
+      kind: 'black-hole',
+      about: 'fping gets no replies, and ip shows carrier at both ends',
+      check: (run) => {
+        const { sent, received } = parseFping(run, 'hole-fping');
+        assert.deepEqual([sent, received], [10, 0]);
+        for (const step of ['hole-h1', 'hole-sw-a']) assert.match(run.actionOutput(step), UP);
+      },
+    },
+    {
+      kind: 'carrier-loss',
+      about: 'ip shows no carrier at either end, and carrier again afterwards',
+      check: (run) => {
+        for (const step of ['pulled-h1', 'pulled-sw-a'])
+          assert.match(run.actionOutput(step), NO_CARRIER);
+        assert.match(run.actionOutput('plugged-h1'), UP);
+      },
+    },
+    {
+      kind: 'admin-down',
+      about: 'ip shows the interface down, no carrier at the peer, and the address afterwards',
+      check: (run) => {
+        assert.match(run.actionOutput('shut-h1'), /^eth1@\S+ +DOWN .*<BROADCAST,MULTICAST>/);
+        assert.match(run.actionOutput('shut-sw-a'), NO_CARRIER);
+        assert.match(run.actionOutput('open-h1'), /^eth1@\S+ +UP +10\.0\.0\.11\/24/);
+      },
+    },
+    {
+      kind: 'partition',
+      about: 'fping reaches only its own side',
+      check: (run) => {
+        const reached = (step: string, ...last: readonly number[]): readonly number[] =>
+          last.filter((byte) => parseFping(run, step, `10.0.0.${byte}`).received === 5);
+        assert.deepEqual(reached('sides-h1', 1, 2, 12), [1]);
+        assert.deepEqual(reached('sides-h2', 1, 2, 11), [2]);
+      },
+    },
+    {
+      kind: 'storm',
+      about: 'tcpdump behind two switches counts every frame of three storm types',
+      check: (run) => {
+        for (const step of ['flood', 'asking', 'unknown']) {
+          assert.equal(countCaptured(run, `${step}-tcpdump`), 500, step);
+        }
+      },
+    },
+    {
+      kind: 'superior-bpdu',
+      about: 'tcpdump behind two switches sees the rogue root, and the real root afterwards',
+      check: (run) => {
+        const root = (step: string): string | undefined =>
+          /root-id (\S+),/.exec(run.actionOutput(step))?.[1];
+        assert.equal(root('superior-tcpdump'), `0000.${ROGUE}`);
+        assert.match(root('root-before') ?? '', /^1000\.aa:c1:ab/);
+        assert.equal(root('root-after'), root('root-before'));
+      },
+    },
+    {
+      kind: 'topology-change',
+      about: "ip shows the root's topology change flag only during the fault",
+      check: (run) => {
+        const steps = ['changing-before', 'changing-sw-a', 'changing-after'];
+        const changes = steps.map((step) => getBridgeField(run, step, 'topology_change'));
+        assert.deepEqual(changes, [0, 1, 0]);
+      },
+    },
+    {
+      kind: 'rogue-vrrp',
+      about: 'neither keepalived has the virtual address, and fping gets no reply from it',
+      check: (run) => {
+        for (const step of ['rogue-r1', 'rogue-r2'])
+          assert.doesNotMatch(run.actionOutput(step), VIP);
+        assert.equal(parseFping(run, 'rogue-fping', '10.0.0.254').received, 0);
+        assert.match(run.actionOutput('rogue-over'), VIP);
+        const log = run.logs.get('r1/keepalived') ?? '';
+        assert.match(
+          log,
+          /\(first\) Master received advert from 10\.0\.0\.9 with higher priority 255/,
+        );
+      },
+    },
+    {
+      kind: 'duplicate-ip',
+      about: 'ip shows the rogue neighbor, and fping gets replies only afterwards',
+      check: (run) => {
+        assert.match(run.actionOutput('twin-r1'), new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE}`));
+        assert.equal(parseFping(run, 'twin-fping').received, 0);
+        assert.equal(parseFping(run, 'known-again').received, 1);
+      },
+    },
+    {
+      kind: 'mac-flapping',
+      about: 'bridge shows the address on another port, and fping gets no reply',
+      check: (run) => {
+        const port = (step: string, mac: string): string | undefined =>
+          new RegExp(`^${mac} dev (\\S+) `, 'm').exec(run.actionOutput(step))?.[1];
+        const before = [...run.actionOutput('place-before').matchAll(/^(aa\S+) dev eth1 /gm)];
+        const moved = before.filter(([, mac]) => port('moving-sw-a', mac ?? '') === 'eth3');
+        assert.equal(moved.length, 1, run.actionOutput('moving-sw-a'));
+        assert.equal(parseFping(run, 'moving-fping').received, 0);
+      },
+    },
+    {
+      kind: 'loop',
+      about: 'joined ports: bridge shows that spanning tree blocks the better port',
+      check: (run) => {
+        assert.equal(getPortState(run, 'ports', 'eth3'), 'forwarding');
+        assert.equal(getPortState(run, 'cable-ports', 'eth3'), 'blocking');
+      },
+    },
+    {
+      kind: 'loop',
+      about: 'deaf port: bridge shows it forwarding, and tcpdump sees looping frames',
+      check: (run) => {
+        assert.equal(getPortState(run, 'ports', 'eth2'), 'blocking');
+        assert.equal(getPortState(run, 'deaf-ports', 'eth2'), 'forwarding');
+        // BPDUs and adverts alone are five a second
+        assert.ok(countCaptured(run, 'deaf-tcpdump') > 50);
+      },
+    },
+  ],
+};

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { faultKinds } from '../../../src/fault/registry.ts';
+import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
+import { CLASS_CASES, frameClasses } from './frame-classes.ts';
+import { processes } from './processes.ts';
+import { PROTOCOL_WORDS, protocols } from './protocols/protocols.ts';
+import { RunEvents } from './run-events.ts';
+import { services } from './services.ts';
+import { linkFaults } from './link-faults.ts';
+
+const scenarios = [linkFaults, frameClasses, protocols, processes, services];
+
+/** What faults really do, in the embedded kernel, as tools see it that are not ours. */
+describe('fault effects measured by independent tools', function () {
+  this.timeout(600_000);
+  const injected = new Set<string>();
+
+  for (const { name, scenario, measures } of scenarios) {
+    describe(name, () => {
+      let run: RunEvents;
+      before(() => {
+        run = new RunEvents(scenario);
+        for (const kind of run.injectedKinds()) injected.add(kind);
+      });
+
+      it('completes without errors', () => {
+        run.assertCompleted();
+      });
+
+      it('reports no fault without an effect', () => {
+        assert.deepEqual(run.ineffectiveSteps(), []);
+      });
+
+      for (const { kind, about, check } of measures) {
+        it(`${kind}: ${about}`, () => {
+          check(run);
+        });
+      }
+    });
+  }
+
+  describe('coverage of the fault registry', () => {
+    const measured = new Set(scenarios.flatMap(({ measures }) => measures.map(({ kind }) => kind)));
+    for (const kind of Object.keys(faultKinds)) {
+      it(kind, () => {
+        assert.ok(measured.has(kind), `no independent tool measures ${kind}`);
+        assert.ok(injected.has(kind), `${kind} was not injected in any of these runs`);
+      });
+    }
+
+    it('covers every frame class', () => {
+      const names = [...CLASS_CASES.map(({ name }) => name), ...Object.keys(PROTOCOL_WORDS)];
+      for (const protocol of PROTOCOL_CLASSES) assert.ok(names.includes(protocol), protocol);
+    });
+  });
+});

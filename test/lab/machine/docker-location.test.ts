@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { useDockerMachine, type MachineWithDocker } from './machine-with-docker.ts';
+import { assertRunPassed } from '../run/assert-run-passed.ts';
+
+const SCENARIO = 'scenarios/two-nodes.yml';
+const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'host'];
+
+interface ReportFields {
+  readonly checks: readonly { readonly name: string; readonly outcome: string }[];
+}
+
+/** The machine's daemon and one of a run's own on the machine's kernel; the embedded kernel plays the machine. */
+describe('the choice of Docker daemon', function () {
+  this.timeout(600_000);
+  const machine = useDockerMachine();
+
+  async function readReport(directory: string): Promise<ReportFields> {
+    return JSON.parse(await machine().read(`${directory}/report.json`)) as ReportFields;
+  }
+
+  it('does not change the result, and leaves nothing behind', async () => {
+    const before = await machine().look();
+    const variants = {
+      netns: ['--kernel', 'host'],
+      own: [...CONTAINERS, '--docker', 'own'],
+      host: CONTAINERS,
+    };
+    const outcomes: Record<string, unknown> = {};
+    for (const [name, argv] of Object.entries(variants)) {
+      const directory = `/tmp/${name}`;
+      const command = ['run', SCENARIO, '--seed', '1', '--out', directory];
+      const run = await machine().chaos(...command, ...argv);
+      const report = await readReport(directory);
+      assertRunPassed(report, run);
+      outcomes[name] = report.checks.map((check) => [check.name, check.outcome]);
+      const { docker } = JSON.parse(await machine().read(`${directory}/run.json`)) as {
+        readonly docker: { readonly place: string; readonly why: string } | null;
+      };
+      assert.equal(docker?.place, name === 'netns' ? undefined : name);
+      // one line says it
+      if (docker !== null) assert.ok(run.stderr.includes(`docker: ${docker.why}\n`), run.stderr);
+      await machine().run('rm', '-r', directory);
+      assert.deepEqual(await machine().look(), before, name);
+    }
+    assert.deepEqual(outcomes['own'], outcomes['netns']);
+    assert.deepEqual(outcomes['host'], outcomes['netns']);
+  });
+
+  it("allows two concurrent runs in the machine's daemon", async () => {
+    const before = await machine().look();
+    const begin = (directory: string): ReturnType<MachineWithDocker['beginRun']> =>
+      machine().beginRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
+    const [one, other] = [begin('/tmp/one'), begin('/tmp/other')];
+    // one may be over before the other is as far
+    const containerNames = await Promise.all(
+      [one, other].map(async (running) => {
+        await running.waitForOutput(/lossy on/);
+        return (await machine().look())['containers'] as readonly string[];
+      }),
+    );
+    // before anything is asserted: a run that goes on would fail the next test too
+    const ended = await Promise.all([one.ended, other.ended]);
+    const names = new Set(containerNames.flat());
+    assert.equal(names.size, 4);
+    for (const name of names)
+      assert.match(name, /^\/clab-chaos-two-nodes-[0-9a-f]{8}-(left|right)$/);
+    assertRunPassed(await readReport('/tmp/one'), ended[0]);
+    assertRunPassed(await readReport('/tmp/other'), ended[1]);
+    await machine().run('rm', '-r', '/tmp/one', '/tmp/other');
+    assert.deepEqual(await machine().look(), before);
+  });
+
+  it('removes the deployed containers when a run is interrupted', async () => {
+    const before = await machine().look();
+    const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
+    await running.waitForOutput(/starting 2 nodes/);
+    // while containerlab is at work
+    for (;;) {
+      const { stdout } = await machine().run('docker', 'ps', '--all', '--quiet');
+      if (stdout !== '') break;
+    }
+    await running.signal('SIGINT');
+    const { code, output } = await running.ended;
+    assert.equal(code, 130, output);
+    await machine().run('rm', '-r', '/tmp/out');
+    assert.deepEqual(await machine().look(), before);
+  });
+});

@@ -1,0 +1,286 @@
+import assert from 'node:assert/strict';
+import { chownSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readArgv, listProcesses } from '../../../src/linux/process/processes.ts';
+import { listBuiltKernels } from '../../../src/kernel/find-kernel.ts';
+import {
+  SharedHost,
+  type HostProcess,
+  type HostCommandResult,
+  type HostUser,
+} from '../machine/shared-host.ts';
+
+const ROOT: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };
+const MAIN = '/mnt/dist/cli/main.js';
+export const PASSWORD = 'correct horse';
+
+/** `labhost` has chaos, kernels and images. `bare` has none of them, and no Node. `old` has a release without --on. */
+export const PORTS = { labhost: 22, jump: 2201, bare: 2202, old: 2203 };
+
+const CONFIG = `
+Host behind
+  HostName 127.0.0.1
+  ProxyJump jump
+${Object.entries(PORTS)
+  .map(([name, port]) => `Host ${name}\n  HostName 127.0.0.1\n  Port ${port}`)
+  .join('\n')}
+Host bare
+  User new
+Host *
+  User lab
+`;
+
+/**
+ * A laptop's user, and real sshds on the loopback of a network that has nothing else. Their users `lab` and `new` can read
+ * nothing of the laptop's.
+ */
+export class SshTestbed {
+  readonly #host: SharedHost;
+  readonly #users: Record<string, HostUser>;
+  readonly #daemons: Record<string, HostProcess> = {};
+  /** where commands of the laptop are run */
+  directory = '/srv/laptop';
+
+  static async start(): Promise<SshTestbed> {
+    // far above the users of a machine and their sub-ids, and of no other rack
+    const firstId = 2_100_000_000 + 3 * process.pid;
+    const users = ['laptop', 'lab', 'new'].map((name, at) => ({
+      name,
+      id: firstId + at,
+      hasRuntimeDirectory: false,
+    }));
+    const testbed = new SshTestbed(await SharedHost.start(users, { hasOwnNetwork: true }), users);
+    await testbed.#setUp();
+    return testbed;
+  }
+
+  private constructor(host: SharedHost, users: readonly HostUser[]) {
+    this.#host = host;
+    this.#users = Object.fromEntries([ROOT, ...users].map((user) => [user.name, user]));
+  }
+
+  async #setUp() {
+    await this.sh('laptop', `mkdir .ssh && ssh-keygen -q -N '' -t ed25519 -f .ssh/id_ed25519`);
+    this.write('/srv/laptop/.ssh/config', CONFIG);
+    await this.sh(
+      'root',
+      `cd /srv && ip link set lo up && mkdir bin && ln -s ${MAIN} bin/chaoslab
+      mkdir -p old/dist/cli old/bin && ln -s /srv/old/dist/cli/main.js old/bin/chaoslab
+      echo '{ "version": "0.0.9" }' >old/package.json && install /dev/null old/dist/cli/main.js
+      install -m 644 laptop/.ssh/id_ed25519.pub authorized_keys
+      for user in lab new; do echo "$user:$(perl -e 'print crypt("${PASSWORD}", q($6$salt$))'):20000::::::"; done >shadow
+      mount --bind shadow /etc/shadow`,
+    );
+    let known = '';
+    for (const [name, port] of Object.entries(PORTS)) {
+      await this.#startDaemon(name, port);
+      // not the kind of key that clients like best
+      known += `${port === 22 ? '127.0.0.1' : `[127.0.0.1]:${port}`} ${this.read(`/srv/${name}-ecdsa.pub`)}`;
+    }
+    this.write('/srv/laptop/.ssh/known_hosts', known);
+    await this.sh('laptop', 'ssh-keygen -H');
+  }
+
+  async #startDaemon(name: string, port: number) {
+    const programs = { old: '/srv/old/bin', bare: '/nowhere' }[name] ?? '/srv/bin';
+    const config = [
+      `ListenAddress 127.0.0.1:${port}`,
+      ...['ed25519', 'ecdsa'].map((type) => `HostKey /srv/${name}-${type}`),
+      ...[
+        'AuthorizedKeysFile /srv/authorized_keys',
+        'PidFile none',
+        'UsePAM no',
+        'KbdInteractiveAuthentication no',
+      ],
+      `SetEnv PATH=${programs}:${dirname(process.execPath)}:/usr/bin:/bin`,
+    ];
+    this.write(`/srv/${name}.conf`, `${config.join('\n')}\n`);
+    const hidden = `for at in /var/cache/chaos /mnt; do mount -t tmpfs none $at; done
+      for node in ${process.execPath} $(which -a node); do mount --bind /dev/null $node; done`;
+    const script = `set -e
+      for type in ed25519 ecdsa; do ssh-keygen -q -N '' -t $type -f /srv/${name}-$type; done
+      mount -t tmpfs -o mode=755 none /run && mkdir -m 755 /run/sshd
+      ${name === 'bare' ? hidden : ''}
+      # since 9.8 it shuts out an address that fails often
+      /usr/sbin/sshd -t -f /srv/${name}.conf -o PerSourcePenalties=no 2>/dev/null && echo PerSourcePenalties no >>/srv/${name}.conf
+      exec setpriv --pdeathsig KILL /usr/sbin/sshd -D -e -f /srv/${name}.conf`;
+    this.#daemons[name] = this.#host.begin(ROOT, ['unshare', '--mount', 'sh', '-c', script]);
+    await this.#daemons[name].says(/listening/);
+  }
+
+  /** A script of a user, which has to succeed; gives its output. That of the laptop runs where its commands do. */
+  async sh(user: string, script: string): Promise<string> {
+    const at = user === 'laptop' ? this.directory : '/';
+    return assertPassed(
+      await this.#host.run(this.#users[user], ['sh', '-ec', `cd ${at}\n${script}`]),
+    ).out;
+  }
+
+  /** A script of root among the mounts of one sshd. */
+  onHost(name: keyof typeof PORTS, script: string): Promise<string> {
+    return this.sh(
+      'root',
+      `nsenter --mount --target ${this.#daemons[name].child.pid} sh -ec '${script}'`,
+    );
+  }
+
+  /** `chaos WORDS` on the laptop, as a shell reads them. */
+  begin(commandLine: string, environment = {}): HostProcess {
+    return this.beginProgram(`${process.execPath} ${MAIN} ${commandLine}`, environment);
+  }
+
+  /** The same in a terminal: keys go to its standard input. */
+  inTerminal(commandLine: string): HostProcess {
+    return this.beginProgram(
+      `script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`,
+    );
+  }
+
+  beginProgram(commandLine: string, environment = {}): HostProcess {
+    return this.#host.begin(
+      this.#users.laptop,
+      ['sh', '-c', `cd ${this.directory} && exec ${commandLine}`],
+      environment,
+    );
+  }
+
+  chaos(commandLine: string, environment = {}): Promise<HostCommandResult> {
+    return this.begin(commandLine, environment).ended;
+  }
+
+  path(path: string): string {
+    return this.#host.path(path.startsWith('/') ? path : `${this.directory}/${path}`);
+  }
+
+  read(path: string): string {
+    return readFileSync(this.path(path), 'utf8');
+  }
+
+  json(path: string) {
+    return JSON.parse(this.read(path));
+  }
+
+  list(path: string): string[] {
+    return existsSync(this.path(path)) ? readdirSync(this.path(path)).sort() : [];
+  }
+
+  /** A file of the laptop's user. */
+  write(path: string, text: string, mode = 0o644) {
+    writeFileSync(this.path(path), text, { mode });
+    chownSync(this.path(path), this.#users.laptop.id, this.#users.laptop.id);
+  }
+
+  processes(user: string): { pid: number; line: string }[] {
+    return listProcesses()
+      .filter(
+        ({ pid }) =>
+          statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === this.#users[user].id,
+      )
+      .map(({ pid }) => ({ pid, line: readArgv(pid).join(' ') }))
+      .filter(({ line }) => line !== '');
+  }
+
+  /** Of either side. sshd's own process stays as long as TCP believes in a connection. */
+  listLeftovers(user = 'lab'): string[] {
+    return [
+      ...[user, 'laptop']
+        .flatMap((name) => this.processes(name))
+        .map(({ line }) => line)
+        .filter((line) => !line.startsWith('sshd')),
+      ...[user, 'laptop'].flatMap((name) => this.list(`/srv/${name}/.local/state/chaos/remote`)),
+      ...this.list(`/tmp/chaos-labs-${this.#users[user].id}`),
+    ];
+  }
+
+  async waitUntilClean(user = 'lab') {
+    await retryUntilPassing(() => assert.deepEqual(this.listLeftovers(user), []));
+  }
+
+  /** Every packet is dropped, and nobody is told. */
+  cut() {
+    return this.sh(
+      'root',
+      `nft 'table inet cut { chain in { type filter hook input priority 0; policy drop; }; }'`,
+    );
+  }
+
+  /** As it was at first, with a new directory that has the files of `chaos init`. */
+  async reset() {
+    this.#endProcesses();
+    this.directory = '/srv/laptop';
+    await this.sh(
+      'root',
+      'nft flush ruleset; rm -rf /srv/laptop/work /srv/lab/reports /srv/*/.local /srv/new/.cache /tmp/chaos-*',
+    );
+    await this.sh(
+      'laptop',
+      `mkdir work; cp /mnt/labs/two-nodes/two-nodes.clab.yml work; sed 's,../labs/two-nodes/,,' /mnt/scenarios/two-nodes.yml >work/two-nodes.yml`,
+    );
+    this.directory = '/srv/laptop/work';
+  }
+
+  #endProcesses() {
+    for (const { pid } of ['laptop', 'lab', 'new'].flatMap((user) => this.processes(user))) {
+      try {
+        process.kill(pid, 'SIGKILL');
+      } catch {
+        // it has ended with another
+      }
+    }
+  }
+
+  async remove() {
+    this.#endProcesses();
+    for (const { child } of Object.values(this.#daemons)) child.kill('SIGKILL');
+    await this.#host.remove();
+  }
+}
+
+export function findTestbedProblem(): string | undefined {
+  const isAvailable =
+    process.getuid?.() === 0 && existsSync('/usr/sbin/sshd') && listBuiltKernels().length > 0;
+  return isAvailable
+    ? undefined
+    : 'a lab host needs root, sshd and the embedded kernel: ./setup --tests';
+}
+
+/** In a suite: one rack, reset for each test, which are skipped where none can be had. */
+export function withSshTestbed(onReady: (testbed: SshTestbed) => void) {
+  let testbed: SshTestbed;
+  before(async function () {
+    if (findTestbedProblem() !== undefined) {
+      console.log(findTestbedProblem());
+      this.skip();
+    }
+    onReady((testbed = await SshTestbed.start()));
+  });
+  beforeEach(() => testbed.reset());
+  after(() => testbed?.remove());
+}
+
+export function assertPassed(ended: HostCommandResult): HostCommandResult {
+  assert.equal(ended.code, 0, ended.out + ended.err);
+  return ended;
+}
+
+export function assertFailed(
+  { code, out, err }: HostCommandResult,
+  expected: number,
+  ...patterns: RegExp[]
+) {
+  assert.equal(code, expected, out + err);
+  for (const pattern of patterns) assert.match(err, pattern);
+}
+
+/** Until an assertion holds. The limit is for what hangs. */
+export async function retryUntilPassing(assertion: () => unknown) {
+  for (let remaining = 1200; ; remaining--) {
+    try {
+      return await assertion();
+    } catch (error) {
+      if (remaining === 0) throw error;
+      await sleep(50);
+    }
+  }
+}

@@ -1,0 +1,235 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { libc } from '../../../src/linux/syscall/libc.ts';
+import {
+  closeNamespaces,
+  inNetns,
+  createNamespaces,
+  type NamespaceFds,
+} from '../../../src/linux/syscall/namespaces.ts';
+import { openPacketSender } from '../../../src/linux/packet/packet-sender.ts';
+import { startLinkNamespace } from '../../../src/wire/namespace/client.ts';
+import type {
+  LinkNamespace,
+  LinkNamespaceOptions,
+  LinkNamespaceReport,
+  WireSpec,
+} from '../../../src/wire/link-namespace.ts';
+
+type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
+export type LinkReport = Extract<LinkNamespaceReport, { type: 'link' }>;
+export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+export type VerificationReport = Extract<LinkNamespaceReport, { type: 'dose' }>;
+
+/** a limit for what hangs, not for what a busy machine does slowly */
+const REPORT_TIMEOUT_MS = 60_000;
+const SOL_SOCKET = 1;
+const SO_TIMESTAMPNS = 35;
+const SO_RCVBUFFORCE = 33;
+
+function newNamespace(): NamespaceFds {
+  return createNamespaces({ files: false, pid: false }, () => {
+    for (const which of ['all', 'default']) {
+      writeFileSync(`/proc/sys/net/ipv6/conf/${which}/disable_ipv6`, '1');
+    }
+    return undefined;
+  });
+}
+
+/** A room in a namespace of its own, and nodes. Needs root. */
+export class LinkLab {
+  readonly linkNamespace: LinkNamespace;
+  readonly reports: LinkNamespaceReport[] = [];
+  readonly #linkNamespaceFds: NamespaceFds;
+  readonly #nodes = new Map<string, NamespaceFds>();
+  readonly #sockets: number[] = [];
+  #wakeWaiter: () => void = () => undefined;
+
+  static async start(options: LinkNamespaceOptions = { sendAhead: false }): Promise<LinkLab> {
+    const fds = newNamespace();
+    // the worker's thread is born where this one is
+    const linkNamespace = inNetns(fds.net, () =>
+      startLinkNamespace(process.hrtime.bigint(), options),
+    );
+    await linkNamespace.started;
+    return new LinkLab(linkNamespace, fds);
+  }
+
+  private constructor(linkNamespace: LinkNamespace, fds: NamespaceFds) {
+    this.linkNamespace = linkNamespace;
+    this.#linkNamespaceFds = fds;
+    linkNamespace.onReport((reports) => {
+      this.reports.push(...reports);
+      this.#wakeWaiter();
+    });
+  }
+
+  node(name: string): number {
+    const fds = this.#nodes.get(name) ?? newNamespace();
+    this.#nodes.set(name, fds);
+    return fds.net;
+  }
+
+  /** The node's namespace goes as soon as nothing else holds it. */
+  dropNode(name: string): void {
+    const fds = this.#nodes.get(name);
+    this.#nodes.delete(name);
+    if (fds !== undefined) closeNamespaces(fds);
+  }
+
+  in<T>(name: string, body: () => T): T {
+    return inNetns(this.node(name), body);
+  }
+
+  ip(node: string, ...args: string[]): string {
+    return this.in(node, () => execFileSync('ip', args, { encoding: 'utf8' }));
+  }
+
+  runInLinkNamespace(command: string, ...args: string[]): string {
+    return inNetns(this.#linkNamespaceFds.net, () =>
+      execFileSync(command, args, { encoding: 'utf8' }),
+    );
+  }
+
+  /** n1:eth1 - n2:eth1 and so on */
+  spec(link: string, a: string, b: string): WireSpec {
+    const end = (node: string, octet: string): WireSpec['a'] => {
+      const [name = '', iface = 'eth1'] = node.split(':');
+      const mac = `aa:c1:ab:00:${octet}:0${link.slice(-1)}`;
+      return { node: name, interface: iface, mac, mtu: 1500, netnsFd: this.node(name) };
+    };
+    return {
+      link,
+      rateBitPerSec: 100e6,
+      queueLimitPackets: 1000,
+      a: end(a, '0a'),
+      b: end(b, '0b'),
+    };
+  }
+
+  /** The first report for which `take` gives something, of those that were there or come. */
+  async until<T>(
+    description: string,
+    select: (report: LinkNamespaceReport) => T | undefined,
+    from = 0,
+  ): Promise<T> {
+    const deadline = Date.now() + REPORT_TIMEOUT_MS;
+    for (let at = from; ;) {
+      for (; at < this.reports.length; at++) {
+        const report = this.reports[at];
+        if (report?.type === 'error') throw new Error(report.message);
+        const found = report === undefined ? undefined : select(report);
+        if (found !== undefined) return found;
+      }
+      if (Date.now() > deadline) throw new Error(`no report: ${description}`);
+      await new Promise<void>((resolve) => {
+        const timer = setTimeout(resolve, 100);
+        this.#wakeWaiter = () => {
+          clearTimeout(timer);
+          resolve();
+        };
+      });
+    }
+  }
+
+  /** What the last report said of an interface. */
+  link(node: string, iface = 'eth1'): LinkReport | undefined {
+    return this.reports.findLast(
+      (report): report is LinkReport =>
+        report.type === 'link' && report.node === node && report.interface === iface,
+    );
+  }
+
+  /** Wait until the kernel has told that the node's end has (or lacks) carrier. */
+  async carrier(node: string, expected: boolean, iface = 'eth1'): Promise<void> {
+    const deadline = Date.now() + REPORT_TIMEOUT_MS;
+    while (this.link(node, iface)?.carrier !== expected) {
+      if (Date.now() > deadline)
+        throw new Error(`${node}:${iface}: carrier is not ${String(expected)}`);
+      await new Promise((resolve) => setTimeout(resolve, 5));
+    }
+  }
+
+  /** Bring the room to `wants` now. */
+  async edge(
+    id: string,
+    effects: Parameters<LinkNamespace['schedule']>[0]['wants'],
+  ): Promise<BoundaryReport> {
+    const from = this.reports.length;
+    this.linkNamespace.schedule({ id, atNs: 0, wants: effects });
+    return this.until(
+      `edge ${id}`,
+      (report) => (report.type === 'edge' && report.id === id ? report : undefined),
+      from,
+    );
+  }
+
+  /** Two sockets for a stream of UDP from one node to the other. */
+  udp(from: string, to: string, address: string, port: number): { send: number; receive: number } {
+    const receive = this.in(to, () => {
+      const fd = libc.socket(2, 2 | 0o2004000, 0);
+      libc.setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, int32(8 << 20), 4);
+      libc.setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, int32(1), 4);
+      libc.bind(fd, inet(address, port), 16);
+      return fd;
+    });
+    const send = this.in(from, () => {
+      const fd = libc.socket(2, 2 | 0o2004000, 0);
+      libc.connect(fd, inet(address, port), 16);
+      return fd;
+    });
+    this.#sockets.push(receive, send);
+    return { send, receive };
+  }
+
+  /** Stop a stream and wait for its last report: what is in flight then is not lost, it is just not there yet. */
+  async endOfStream(id: string): Promise<void> {
+    this.linkNamespace.stopStream(id);
+    await this.until(`the end of ${id}`, (report) =>
+      report.type === 'stream' && report.id === id && report.isLast ? true : undefined,
+    );
+  }
+
+  /** One frame out of a node's interface. */
+  sendFrame(node: string, iface: string, frame: Buffer): void {
+    const [link] = JSON.parse(this.ip(node, '-j', 'link', 'show', iface)) as { ifindex: number }[];
+    const fd = this.in(node, () => openPacketSender(link?.ifindex ?? -1));
+    libc.send(fd, frame, frame.length, 0);
+    libc.close(fd);
+  }
+
+  /** All that a stream reported: when each was sent, which arrived. */
+  stream(id: string): { sent: number[]; received: Map<number, number>; order: number[] } {
+    const streamReports = this.reports.filter(
+      (r): r is StreamReport => r.type === 'stream' && r.id === id,
+    );
+    const order = streamReports.flatMap((r) => [...r.receivedSequence]);
+    const received = new Map(
+      streamReports.flatMap((r) =>
+        [...r.receivedSequence].map((s, k) => [s, r.receivedNs[k] ?? 0] as const),
+      ),
+    );
+    return { sent: streamReports.flatMap((r) => [...r.sentNs]), received, order };
+  }
+
+  async close(): Promise<void> {
+    await this.linkNamespace.close();
+    for (const fd of this.#sockets) libc.close(fd);
+    for (const name of [...this.#nodes.keys()]) this.dropNode(name);
+    closeNamespaces(this.#linkNamespaceFds);
+  }
+}
+
+function int32(value: number): Buffer {
+  const out = Buffer.alloc(4);
+  out.writeInt32LE(value);
+  return out;
+}
+
+function inet(address: string, port: number): Buffer {
+  const out = Buffer.alloc(16);
+  out.writeUInt16LE(2, 0);
+  out.writeUInt16BE(port, 2);
+  out.set(address.split('.').map(Number), 4);
+  return out;
+}

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { bernoulli, fourState, gilbertElliott, type LossChain } from './markov.ts';
+import type { VerificationReport } from './link-lab.ts';
+import { runInEmbeddedKernel } from './run-in-embedded-kernel.ts';
+import { assertDelays, assertLosses, JITTERS, JITTERS_NS } from './statistics.ts';
+
+interface StreamResult {
+  readonly sent: number;
+  readonly lost: number;
+  readonly doubled: number;
+  readonly reordered: number;
+  readonly minNs: number;
+  readonly medianNs: number;
+  readonly maxNs: number;
+  readonly readBack?: string;
+  readonly doses: readonly VerificationReport[];
+  readonly wrong: number;
+  readonly within: number;
+  readonly edges: number;
+  /** for statistics: of each packet x (lost) or . (not), and the delays of those that arrived */
+  readonly fates: string;
+  readonly delaysNs: readonly number[];
+}
+
+describe('the link namespace with netem in the embedded kernel', function () {
+  // lab time costs little, but the machine may be busy
+  this.timeout(600_000);
+  let results: ReadonlyMap<string, unknown>;
+  before(async () => {
+    results = await runInEmbeddedKernel('room-figures.ts');
+  });
+
+  const resultFor = (name: string): StreamResult => results.get(name) as StreamResult;
+
+  it('detects netem and prio', () => {
+    assert.deepEqual(results.get('abilities'), { netem: true, bands: true });
+  });
+
+  it('passes all frames without delay when no fault is active', () => {
+    const { lost, doubled, reordered, maxNs } = resultFor('neutral');
+    assert.deepEqual([lost, doubled, reordered], [0, 0, 0]);
+    assert.ok(maxNs < 1e6, String(maxNs));
+  });
+
+  it('delays every frame by the configured time', () => {
+    const { lost, reordered, minNs, medianNs, readBack } = resultFor('delay');
+    assert.deepEqual([lost, reordered], [0, 0]);
+    assert.ok(minNs >= 20e6 && medianNs < 20.1e6, `${String(minNs)} ${String(medianNs)}`);
+    assert.match(readBack ?? '', /netem delay 20ms/);
+  });
+
+  it('counts each frame that a drop rule hits', () => {
+    const { lost, doses } = resultFor('loss');
+    const report = doses.findLast(({ quantity }) => quantity === 'loss');
+    assert.equal(report?.hit, lost);
+  });
+
+  it('counts the frames that a loss model drops', () => {
+    for (const name of ['gemodel', 'four-state']) {
+      const { lost, doses } = resultFor(name);
+      const report = doses.findLast(({ quantity }) => quantity === 'impair');
+      assert.equal(report?.hit, lost);
+    }
+  });
+
+  const chains: Readonly<Record<string, LossChain>> = {
+    loss: bernoulli(0.3),
+    gemodel: gilbertElliott(0.05, 0.2, 0.9, 0.01),
+    'four-state': fourState({ p13: 0.04, p31: 0.2, p32: 0.1, p23: 0.3, p14: 0.02 }),
+  };
+  for (const [name, chain] of Object.entries(chains)) {
+    it(`matches the theoretical loss ratio and run lengths over 10,000 packets: ${name}`, () => {
+      assert.ok(resultFor(name).fates.length >= 10_000);
+      assertLosses(resultFor(name).fates, chain);
+    });
+  }
+
+  for (const [name, quantile] of Object.entries(JITTERS)) {
+    it(`matches the theoretical mean and quantiles of the delay within 1% over 10,000 packets: ${name}`, () => {
+      const jitterNs = JITTERS_NS[name as keyof typeof JITTERS];
+      const { delaysNs, lost, reordered } = resultFor(name);
+      assert.ok(delaysNs.length >= 10_000);
+      assert.deepEqual([lost, reordered], [0, 0]);
+      // what the wire takes without any fault
+      const wireNs = resultFor('neutral').medianNs;
+      assert.ok(wireNs < 10e3);
+      assertDelays(delaysNs, (u) => wireNs + 1e6 + jitterNs * quantile(u));
+    });
+  }
+
+  it('delays only the selected traffic class', () => {
+    assert.ok(resultFor('class').minNs >= 20e6);
+    assert.ok(resultFor('other class').maxNs < 1e6);
+  });
+
+  const hitless = ['a delay', 'a jitter', 'the delay of a class', 'a rate', 'a loss of none'];
+  for (const name of hitless) {
+    it(`loses and reorders none of 12,000 packets while ${name} is injected, changed and removed 200 times`, () => {
+      const { sent, lost, doubled, reordered, edges } = resultFor(`${name} in and out`);
+      assert.ok(sent > 12_000);
+      assert.deepEqual([lost, doubled, reordered, edges], [0, 0, 0, 600]);
+    });
+  }
+
+  it('loses and reorders nothing when a class delay drains completely between cycles', () => {
+    const { sent, lost, doubled, reordered } = resultFor('class, each to its end');
+    assert.ok(sent > 10_000);
+    assert.deepEqual([lost, doubled, reordered], [0, 0, 0]);
+  });
+
+  for (const name of ['cuts', 'fast cuts']) {
+    it(`loses exactly the packets sent during a cut: ${name}`, () => {
+      const { lost, wrong, within } = resultFor(name);
+      assert.ok(lost > 300, String(lost));
+      assert.deepEqual([wrong, within], [0, 0]);
+    });
+  }
+});

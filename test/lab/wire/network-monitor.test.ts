@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { NetlinkSocket } from '../../../src/linux/netlink/socket.ts';
+import {
+  closeNamespaces,
+  inNetns,
+  createNamespaces,
+  type NamespaceFds,
+} from '../../../src/linux/syscall/namespaces.ts';
+import { NetworkMonitor } from '../../../src/wire/links/network-monitor.ts';
+import type { LinkNamespaceReport } from '../../../src/wire/link-namespace.ts';
+
+/** What the room hears of its nodes when there is more to hear than its socket holds. Needs root. */
+
+const createEmptyNamespace = (): NamespaceFds =>
+  createNamespaces({ files: false, pid: false }, () => undefined);
+
+describe('NetworkMonitor', function () {
+  this.timeout(600_000);
+  let linkNamespace: NamespaceFds;
+  let node: NamespaceFds | undefined;
+  let socket: NetlinkSocket;
+  let monitor: NetworkMonitor;
+  let reports: LinkNamespaceReport[];
+  let now = 0;
+
+  before(function () {
+    if (process.getuid?.() !== 0) this.skip();
+  });
+
+  beforeEach(() => {
+    reports = [];
+    linkNamespace = createEmptyNamespace();
+    node = createEmptyNamespace();
+    inNetns(linkNamespace.net, () => {
+      socket = new NetlinkSocket();
+      monitor = new NetworkMonitor({
+        socket,
+        now: () => ++now,
+        report: (report) => reports.push(report),
+        onInterface: () => undefined,
+        // a dozen messages
+        bufferBytes: 8192,
+      });
+    });
+    ip('link', 'add', 'eth1', 'type', 'veth', 'peer', 'name', 'eth2');
+    ip('addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
+    ip('addr', 'add', '10.0.1.1/24', 'dev', 'eth1');
+    monitor.watch('n1', node.net, () => undefined);
+    monitor.drain();
+    assert.deepEqual(addressChanges('10.0.'), ['+eth1 10.0.0.1/24', '+eth1 10.0.1.1/24']);
+    reports.length = 0;
+  });
+
+  afterEach(() => {
+    monitor.close();
+    socket.close();
+    closeNamespaces(linkNamespace);
+    if (node !== undefined) closeNamespaces(node);
+  });
+
+  function ip(...args: string[]): void {
+    if (node !== undefined) inNetns(node.net, () => execFileSync('ip', args));
+  }
+
+  function flood(): void {
+    const lines = Array.from({ length: 200 }, (_, k) => {
+      const address = `dev eth2 172.16.${String(k)}.1/24`;
+      return `addr add ${address}\naddr del ${address}\n`;
+    });
+    const input = lines.join('');
+    if (node !== undefined) inNetns(node.net, () => execFileSync('ip', ['-batch', '-'], { input }));
+  }
+
+  /** '+eth1 10.0.0.1/24': what was told of addresses that begin so */
+  function addressChanges(prefix: string): string[] {
+    return reports.flatMap((report) => {
+      if (report.type !== 'address' || !report.address.startsWith(prefix)) return [];
+      return [`${report.present ? '+' : '-'}${report.interface} ${report.address}`];
+    });
+  }
+
+  it('reports the addresses that were added or removed during an overflow', () => {
+    flood();
+    ip('addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
+    ip('addr', 'add', '10.0.2.1/24', 'dev', 'eth1');
+    monitor.drain();
+    assert.ok(reports.some((report) => report.type === 'gap' && report.source === 'netlink'));
+    assert.deepEqual(addressChanges('10.0.').sort(), ['+eth1 10.0.2.1/24', '-eth1 10.0.0.1/24']);
+    assert.deepEqual(
+      addressChanges('172.').filter((line) => line.startsWith('+')).length,
+      addressChanges('172.').length / 2,
+    );
+  });
+
+  it('reports an interface that was deleted during an overflow, and its addresses under its name', () => {
+    flood();
+    ip('link', 'del', 'eth1');
+    monitor.drain();
+    const gone = reports.flatMap((r) => (r.type === 'link' && r.gone ? [r.interface] : []));
+    assert.deepEqual(gone.sort(), ['eth1', 'eth2']);
+    assert.deepEqual(addressChanges('10.0.'), ['-eth1 10.0.0.1/24', '-eth1 10.0.1.1/24']);
+  });
+
+  it('recovers from an overflow even if a node has disappeared', async () => {
+    const other = createEmptyNamespace();
+    monitor.watch('n2', other.net, () => undefined);
+    monitor.drain();
+    reports.length = 0;
+    closeNamespaces(other);
+    // its id goes with it, in the kernel's own time
+    while (
+      inNetns(linkNamespace.net, () => execFileSync('ip', ['netns', 'list-id'])).includes('nsid 2')
+    ) {
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+    flood();
+    ip('addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
+    monitor.drain();
+    assert.ok(reports.some((report) => report.type === 'gap'));
+    assert.deepEqual(addressChanges('10.0.'), ['-eth1 10.0.0.1/24']);
+    flood();
+    monitor.drain();
+  });
+});

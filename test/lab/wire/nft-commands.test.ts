@@ -1,0 +1,365 @@
+import assert from 'node:assert/strict';
+import { composeStates } from '../../../src/desired-state/compose.ts';
+import { listFaultCounters } from '../../../src/wire/rules/fault-counters.ts';
+import type { WireDevices } from '../../../src/wire/rules/nft-commands.ts';
+import { nodeRuleset } from '../../../src/wire/rules/node-ruleset.ts';
+import { FaultRules } from '../../../src/wire/rules/fault-rules.ts';
+import type { SteeredState } from '../../../src/desired-state/steering.ts';
+import { NetnsHandles, type NetnsHandle } from '../../../src/wire/links/netns-handle.ts';
+import { assignClassBits } from '../../../src/desired-state/steering.ts';
+import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
+import type {
+  Direction,
+  FrameClass,
+  ProtocolClass,
+  DesiredEffect,
+} from '../../../src/desired-state/desired-effect.ts';
+import { arp, bpdu, ether, withSourceMac, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
+import { SingleWireNamespace } from './single-wire-namespace.ts';
+
+const at = { link: 'dci', direction: 'a>b' } as const;
+
+function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, SteeredState> {
+  return new Map(
+    [...composeStates(effects)].map(([key, state]) => [
+      key,
+      { ...state, steered: assignClassBits([], state) },
+    ]),
+  );
+}
+
+const frame4 = (payload: Buffer, protocol: number): Buffer => ipv4(protocol, payload);
+
+const llc = (header: string): Buffer =>
+  Buffer.concat([Buffer.from(header, 'hex'), Buffer.alloc(42)]);
+
+/** A frame of each sort, and the protocol classes that it is in. */
+const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly ProtocolClass[]])[] = [
+  ['BPDU', bpdu(), ['bpdu', 'multicast']],
+  ['BPDU of a provider bridge', ether('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
+  ['PVST+', ether('01:00:0c:cc:cc:cd', 50, Buffer.from('aaaa0300000c010b', 'hex')), ['bpdu', 'multicast']],
+  ['LLDP for the nearest customer bridge', ether('01:80:c2:00:00:00', 0x88cc, Buffer.alloc(46)), ['multicast']],
+  ['VRRP with an authentication header', frame4(Buffer.concat([Buffer.of(112, 4), Buffer.alloc(42)]), 51), ['vrrp', 'ipv4']],
+  ['IPsec with an authentication header', frame4(Buffer.concat([Buffer.of(6, 4), Buffer.alloc(42)]), 51), ['ipv4']],
+  ['VRRP for IPv4', frame4(Buffer.alloc(20), 112), ['vrrp', 'ipv4']],
+  ['VRRP for IPv6', ipv6(112, Buffer.alloc(20)), ['vrrp', 'ipv6']],
+  ['OSPFv2 hello', ospf(2, 1), ['ospf', 'ospf-hello', 'ipv4']],
+  ['OSPFv2 LS update', ospf(2, 4), ['ospf', 'ipv4']],
+  ['OSPFv3 hello', ospf(3, 1), ['ospf', 'ospf-hello', 'ipv6']],
+  ['BFD', frame4(udp(49152, 3784), 17), ['bfd', 'udp', 'ipv4']],
+  ['BFD over IPv6', ipv6(17, udp(49152, 3784)), ['bfd', 'udp', 'ipv6']],
+  ['BFD echo', frame4(udp(49152, 3785), 17), ['bfd', 'udp', 'ipv4']],
+  ['BFD over several hops', frame4(udp(49152, 4784), 17), ['bfd', 'udp', 'ipv4']],
+  ['BFD of a member of a LAG', frame4(udp(49152, 6784), 17), ['bfd', 'udp', 'ipv4']],
+  ['seamless BFD', ipv6(17, udp(49152, 7784)), ['bfd', 'udp', 'ipv6']],
+  ['the answer of its reflector', ipv6(17, udp(7784, 49152)), ['bfd', 'udp', 'ipv6']],
+  ['BGP to the server', frame4(tcp(40000, 179), 6), ['bgp', 'tcp', 'ipv4']],
+  ['BGP from the server', frame4(tcp(179, 40000), 6), ['bgp', 'tcp', 'ipv4']],
+  ['BGP, both ports 179', frame4(tcp(179, 179), 6), ['bgp', 'tcp', 'ipv4']],
+  ['other TCP', frame4(tcp(1179, 1791), 6), ['tcp', 'ipv4']],
+  ['ARP request', arp(1, '10.0.0.1', '10.0.0.2'), ['arp', 'arp-request', 'broadcast']],
+  ['ARP reply', arp(2, '10.0.0.2', '10.0.0.1', '02:00:00:00:00:0b'), ['arp', 'arp-reply']],
+  ['gratuitous ARP request', arp(1, '10.0.0.7', '10.0.0.7'), ['arp', 'arp-request', 'garp', 'broadcast']],
+  ['gratuitous ARP reply', arp(2, '10.0.0.8', '10.0.0.8'), ['arp', 'arp-reply', 'garp', 'broadcast']],
+  ['ARP probe', arp(1, '0.0.0.0', '10.0.0.8'), ['arp', 'arp-request', 'broadcast']],
+  ['ARP request for one who announced itself', arp(1, '10.0.0.1', '10.0.0.7'), ['arp', 'arp-request', 'broadcast']],
+  ['IGMP', frame4(Buffer.alloc(8), 2), ['igmp', 'ipv4']],
+  ['MLDv2 report', mld(143), ['mld', 'icmp', 'ipv6']],
+  ...[133, 134, 135, 136, 137].map((type) => [`neighbour discovery ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['ndp', 'ipv6']] as const),
+  ...[1, 2, 128, 129].map((type) => [`ICMPv6 ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['icmp', 'ipv6']] as const),
+  ['corosync', frame4(udp(5405, 5405), 17), ['corosync', 'udp', 'ipv4']],
+  ['the eighth link of knet', frame4(udp(5412, 5412), 17), ['corosync', 'udp', 'ipv4']],
+  ['corosync over udp', frame4(udp(5404, 5405), 17), ['corosync', 'udp', 'ipv4']],
+  ['a question for a name', frame4(udp(49152, 53), 17), ['dns', 'udp', 'ipv4']],
+  ['the answer', ipv6(17, udp(53, 49152)), ['dns', 'udp', 'ipv6']],
+  ['a name server asks another', frame4(udp(53, 53), 17), ['dns', 'udp', 'ipv4']],
+  ['a long answer', frame4(tcp(53, 40000), 6), ['dns', 'tcp', 'ipv4']],
+  ['VXLAN', frame4(udp(49152, 4789), 17), ['vxlan', 'udp', 'ipv4']],
+  ['VXLAN, the port of Linux', frame4(udp(49152, 8472), 17), ['vxlan', 'udp', 'ipv4']],
+  ['LACP', ether('01:80:c2:00:00:02', 0x8809, Buffer.of(1, 1, ...Buffer.alloc(108))), ['lacp', 'multicast']],
+  ['Ethernet OAM, another slow protocol', ether('01:80:c2:00:00:02', 0x8809, Buffer.of(3, ...Buffer.alloc(45))), ['multicast']],
+  ['IS-IS', ether('09:00:2b:00:00:05', 46, llc('fefe0383')), ['isis', 'multicast']],
+  ['IS-IS in a jumbo LLC frame', ether('01:80:c2:00:00:15', 0x8870, llc('fefe0383')), ['isis', 'multicast']],
+  ['ES-IS', ether('09:00:2b:00:00:05', 46, llc('fefe0382')), ['multicast']],
+  ['the bytes of IS-IS under another type', ether('02:00:00:00:00:0b', 0x88b5, llc('fefe0383')), []],
+  ['ESP', frame4(Buffer.alloc(24, 1), 50), ['esp', 'ipv4']],
+  ['ESP over IPv6', ipv6(50, Buffer.alloc(24, 1)), ['esp', 'ipv6']],
+  ['ESP behind an authentication header', frame4(Buffer.concat([Buffer.of(50, 4), Buffer.alloc(42)]), 51), ['esp', 'ipv4']],
+  ['ESP in UDP', frame4(udp(4500, 4500, 24).fill(1, 8), 17), ['esp', 'udp', 'ipv4']],
+  ['ESP in UDP to a peer behind NAT', frame4(udp(4500, 49152, 24).fill(1, 8), 17), ['esp', 'udp', 'ipv4']],
+  ['IKE on port 4500', frame4(udp(4500, 4500, 32).fill(0, 8, 12).fill(1, 12), 17), ['udp', 'ipv4']],
+  ['a padded NAT keepalive', Buffer.concat([frame4(udp(4500, 4500, 1).fill(0xff, 8), 17), Buffer.alloc(17)]), ['udp', 'ipv4']],
+  ['DHCP request', frame4(udp(68, 67), 17), ['dhcp', 'udp', 'ipv4']],
+  ['DHCP reply', frame4(udp(67, 68), 17), ['dhcp', 'udp', 'ipv4']],
+  ['DHCPv6 request', ipv6(17, udp(546, 547)), ['dhcp', 'udp', 'ipv6']],
+  ['DHCPv6 reply', ipv6(17, udp(547, 546)), ['dhcp', 'udp', 'ipv6']],
+  ['ping', frame4(Buffer.alloc(8), 1), ['icmp', 'ipv4']],
+  ['LLDP', ether('01:80:c2:00:00:0e', 0x88cc, Buffer.alloc(46)), ['multicast']],
+  ['unknown broadcast', ether('ff:ff:ff:ff:ff:ff', 0x88b5, Buffer.alloc(46)), ['broadcast']],
+  ['unknown unicast', ether('02:00:00:00:00:0b', 0x88b5, Buffer.alloc(46)), []],
+]; // prettier-ignore
+
+/** A packet socket leaves tags in the frame where VLAN interfaces have them beside it, so what leaves a node has none here. */
+const TAGS = [
+  ['untagged', ''],
+  ['in a VLAN', '8100000a'],
+  ['in a VLAN of a provider', '88a80064'],
+  ['in a VLAN of a VLAN of a provider', '88a800648100000a'],
+  ['in a VLAN of a VLAN', '810000648100000a'],
+] as const;
+
+function tagged(frame: Buffer, hex: string): Buffer {
+  return Buffer.concat([frame.subarray(0, 12), Buffer.from(hex, 'hex'), frame.subarray(12)]);
+}
+
+const SYN = 0x02;
+const ACK = 0x10;
+
+/** Where frames come into the room, and where they leave their node: the same frames, the same counters. */
+for (const where of ['the room', 'a node'] as const)
+  describe(`nft rules in ${where}`, () => {
+    let namespace: SingleWireNamespace;
+    let handles: NetnsHandles;
+    let netns: NetnsHandle;
+    let rules: FaultRules;
+    beforeEach(() => {
+      namespace = new SingleWireNamespace();
+      namespace.inside(() => {
+        handles = new NetnsHandles();
+      });
+      netns = handles.linkNamespace;
+      if (where === 'a node') {
+        netns = handles.forNode('n', namespace.netnsFd);
+        const ends = [
+          { name: 'w1a', interface: 'n1' },
+          { name: 'w1b', interface: 'n2' },
+        ];
+        namespace.inside(() => {
+          netns.nft.run(nodeRuleset(ends));
+        });
+      }
+      rules = new FaultRules(() => netns, lookUpDevices);
+    });
+    afterEach(() => {
+      handles.close();
+      namespace.close();
+    });
+
+    function lookUpDevices(_: string, direction: Direction): WireDevices {
+      const [enters, leaves] = direction === 'a>b' ? ['w1a', 'w1b'] : ['w1b', 'w1a'];
+      const own = direction === 'a>b' ? 'n1' : 'n2';
+      return { enters, leaves: `"${where === 'a node' ? own : leaves}"`, location: netns.rules };
+    }
+
+    const drop = where === 'a node' ? 'fwd to 2147483647' : 'drop';
+
+    /** Goes from one set of wants to another. */
+    function change(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
+      // names of devices are looked up where the thread is
+      namespace.inside(() => {
+        rules.change(states(before), states(after));
+      });
+    }
+
+    function seenAndHit(
+      effects: readonly DesiredEffect[],
+      fault: string,
+      quantity: string,
+    ): [number, number] {
+      const all = [...states(effects).values()].flatMap((state) => listFaultCounters(state, 'w1a'));
+      const own = all.find((each) => each.fault === fault && each.quantity === quantity);
+      const counters = namespace.counters();
+      return [counters.get(own?.seen ?? '') ?? NaN, counters.get(own?.hit ?? '') ?? NaN];
+    }
+
+    for (const [tags, hex] of where === 'a node' ? TAGS.slice(0, 1) : TAGS)
+      it(`selects exactly the frames of each class, ${tags}`, () => {
+        const effects = PROTOCOL_CLASSES.map((protocol): DesiredEffect => ({
+      ...at, kind: 'drop', fault: protocol, match: { protocol }, ratio: 0,
+    })); // prettier-ignore
+        change([], effects);
+        const [state] = [...states(effects).values()];
+        const counterByFault = new Map(
+          listFaultCounters(state!, 'w1a').map(({ fault, seen }) => [fault, seen]),
+        );
+        const seen = (): Map<string, number | undefined> => {
+          const counters = namespace.counters();
+          return new Map(
+            PROTOCOL_CLASSES.map((each) => [each, counters.get(counterByFault.get(each) ?? '')]),
+          );
+        };
+        let before = seen();
+        for (const [name, frame, classes] of FRAMES) {
+          namespace.send('n1', [tagged(frame, hex)]);
+          const after = seen();
+          const matched = PROTOCOL_CLASSES.filter(
+            (protocol) => after.get(protocol) !== before.get(protocol),
+          );
+          // two fields of a frame are compared by nft where it has names for them: behind one tag
+          const inside = classes.filter((each) => hex.length < 16 || each !== 'garp');
+          assert.deepEqual([...matched].sort(), [...inside].sort(), name);
+          before = after;
+        }
+        assert.equal(namespace.counters().get('n2'), FRAMES.length, 'all frames pass');
+      });
+
+    it('matches the same frames for impairments and drops, in one direction only', () => {
+      const size = 4;
+      for (let from = 0; from < PROTOCOL_CLASSES.length; from += size) {
+        const classes = PROTOCOL_CLASSES.slice(from, from + size);
+        const effects = classes.flatMap((protocol): DesiredEffect[] => [
+        { ...at, kind: 'impair', fault: `i-${protocol}`, match: { protocol }, impairment: { delayNs: 1e6 } },
+        { ...at, kind: 'drop', fault: `d-${protocol}`, match: { protocol }, ratio: 0 },
+      ]); // prettier-ignore
+        change([], effects);
+        namespace.send('n1', FRAMES.map(([, frame]) => frame)); // prettier-ignore
+        namespace.send('n2', FRAMES.map(([, frame]) => frame)); // prettier-ignore
+        for (const protocol of classes) {
+          const inside = FRAMES.filter(([, , of]) => of.includes(protocol)).length;
+          assert.ok(inside > 0 && inside < FRAMES.length, protocol);
+          assert.deepEqual(seenAndHit(effects, `d-${protocol}`, 'loss')[0], inside, protocol);
+          assert.deepEqual(seenAndHit(effects, `i-${protocol}`, 'impair')[0], inside, protocol);
+        }
+        change(effects, []);
+      }
+    });
+
+    const flows: readonly (readonly [string, FrameClass, Buffer, Buffer])[] = [
+    ['addresses and ports of UDP', { flow: { source: '10.0.0.1', destination: '10.0.0.0/24', ipProtocol: 'udp', destinationPort: 53 } }, ipv4(17, udp(9, 53)), ipv4(6, tcp(9, 53))],
+    ['a source address', { flow: { source: '10.0.0.1' } }, ipv4(17, udp(1, 1)), ipv4(17, udp(1, 1), '10.0.0.3')],
+    ['a port of any protocol', { flow: { sourcePort: 7 } }, ipv4(6, tcp(7, 9)), ipv4(6, tcp(9, 7))],
+    ['an IPv6 address', { flow: { source: 'fd00::1', ipProtocol: 'udp' } }, ipv6(17, udp(1, 2)), ipv4(17, udp(1, 2))],
+    ['the sender of ARP', { protocol: 'arp', flow: { source: '10.0.0.1' } }, arp(1, '10.0.0.1', '10.0.0.2'), arp(1, '10.0.0.2', '10.0.0.1')],
+    ['gratuitous ARP of one address', { protocol: 'garp', flow: { source: '10.0.0.7' } }, arp(1, '10.0.0.7', '10.0.0.7'), arp(1, '10.0.0.8', '10.0.0.8')],
+    ['IP packets larger than 1400 bytes', { largerThanBytes: 1400 }, ipv4(17, udp(1, 1, 1401 - 28)), ipv4(17, udp(1, 1, 1400 - 28))],
+    ['frames of some senders', { sourceMacs: ['02:00:00:00:00:07', '02:00:00:00:00:0a'] }, bpdu(), withSourceMac('02:00:00:00:00:0b', bpdu())],
+    ['new connections', { opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(6, tcp(53, 9, SYN + ACK))],
+    ['new connections of IPv6 to a port', { opens: true, flow: { ipProtocol: 'tcp', destinationPort: 80 } }, ipv6(6, tcp(9, 80, SYN)), ipv6(6, tcp(9, 80, ACK))],
+    ['new connections for names', { protocol: 'dns', opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(17, udp(9, 53))],
+    ['ESP in UDP only', { protocol: 'esp', flow: { ipProtocol: 'udp' } }, ipv4(17, udp(4500, 4500, 24).fill(1, 8)), ipv4(50, Buffer.alloc(24, 1))],
+    ['DHCPv6 only', { protocol: 'dhcp', flow: { source: '::/0' } }, ipv6(17, udp(546, 547)), ipv4(17, udp(68, 67))],
+    ['large UDP', { protocol: 'udp', largerThanBytes: 1400 }, ipv4(17, udp(1, 1, 2000)), ipv4(1, Buffer.alloc(2000))],
+  ]; // prettier-ignore
+    for (const [name, match, inside, outside] of flows) {
+      it(`drops ${name} and nothing else`, () => {
+        const effects: DesiredEffect[] = [{ ...at, kind: 'drop', fault: 'f', match, ratio: 1 }];
+        change([], effects);
+        namespace.send('n1', [inside, outside, inside, outside, outside]);
+        assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [2, 2]);
+        assert.equal(namespace.counters().get('n2'), 3);
+        if (match.protocol === 'garp' || where === 'a node') return;
+        const twice = [outside, inside, outside].map((frame) => tagged(frame, '88a800648100000a'));
+        namespace.send('n1', twice);
+        assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [3, 3]);
+      });
+    }
+
+    it('cuts one direction, counts frames for each fault, and restores it', () => {
+      const effects: DesiredEffect[] = ['one', 'two'].map((fault) => ({
+        ...at,
+        kind: 'cut',
+        fault,
+      }));
+      const frames = Array.from({ length: 10 }, () => ipv4(17, udp(1, 1)));
+      change([], effects);
+      namespace.send('n1', frames);
+      namespace.send('n2', frames);
+      assert.deepEqual(seenAndHit(effects, 'one', 'cut'), [10, 10]);
+      assert.deepEqual(seenAndHit(effects, 'two', 'cut'), [10, 10]);
+      assert.deepEqual([namespace.counters().get('n1'), namespace.counters().get('n2')], [10, 0]);
+      change(effects, []);
+      namespace.send('n1', frames);
+      assert.equal(namespace.counters().get('n2'), 10);
+      change([], effects.slice(0, 1));
+      namespace.send('n1', frames);
+      assert.deepEqual(
+        seenAndHit(effects, 'one', 'cut'),
+        [20, 20],
+        'the counter continues from its previous value',
+      );
+    });
+
+    it('drops and duplicates with the configured probability, independently per fault', () => {
+      const effects: DesiredEffect[] = [
+        { ...at, kind: 'drop', fault: 'a', match: {}, ratio: 0.3 },
+        { ...at, kind: 'drop', fault: 'b', match: {}, ratio: 0.2 },
+        { ...at, kind: 'impair', fault: 'c', match: {}, impairment: { duplicateRatio: 0.1 } },
+        { ...at, kind: 'impair', fault: 'd', match: {}, impairment: { duplicateRatio: 0.2 } },
+      ];
+      change([], effects);
+      const n = 20_000;
+      const frame = ipv4(17, udp(1, 1));
+      for (let i = 0; i < n / 100; i++)
+        namespace.send(
+          'n1',
+          Array.from({ length: 100 }, () => frame),
+        );
+      const [seenA, hitA] = seenAndHit(effects, 'a', 'loss');
+      const [seenB, hitB] = seenAndHit(effects, 'b', 'loss');
+      const [seenC, hitC] = seenAndHit(effects, 'c', 'duplicate');
+      const [seenD, hitD] = seenAndHit(effects, 'd', 'duplicate');
+      assert.deepEqual([seenA, seenB, seenC, seenD], [n, n - hitA, seenB - hitB, seenB - hitB]);
+      // five standard errors: numgen has no seed of its own
+      const within = (hit: number, seen: number, p: number): void => {
+        assert.ok(
+          Math.abs(hit / seen - p) < 5 * Math.sqrt((p * (1 - p)) / seen),
+          `${String(hit)} of ${String(seen)}`,
+        );
+      };
+      within(hitA, seenA, 0.3);
+      within(hitB, seenB, 0.2);
+      within(hitC, seenC, 0.1);
+      within(hitD, seenD, 0.2);
+      const copies = (namespace.counters().get('n2') ?? 0) - seenC;
+      within(copies, seenC, 1 - 0.9 * 0.8);
+    });
+
+    it("creates a state's chain once, in advance, and then jumps to it", () => {
+      const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
+      const chains = (): string[] =>
+        [
+          ...namespace
+            .run('nft', ['list', 'table', 'netdev', netns.rules.table])
+            .matchAll(/chain (f_w1a\S*)/gu),
+        ].map(([, name = '']) => name);
+      rules.warmUp(states(effects).values());
+      const frames = [ipv4(17, udp(1, 1))];
+      namespace.send('n1', frames);
+      assert.equal(namespace.counters().get('n2'), 1, 'the chain is not active yet');
+      for (let k = 0; k < 3; k++) {
+        change([], effects);
+        assert.deepEqual(rules.readBack(at), ['counter name "c_w1a_hole"', drop]);
+        namespace.send('n1', frames);
+        change(effects, []);
+        assert.deepEqual(rules.readBack(at), []);
+      }
+      assert.deepEqual(chains(), ['f_w1a', 'f_w1a_1']);
+      assert.deepEqual(seenAndHit(effects, 'hole', 'cut'), [3, 3]);
+    });
+
+    it('keeps at most 256 chains per hook', () => {
+      const vrrpLoss = (k: number): DesiredEffect[] => [
+        { ...at, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
+      ];
+      for (let k = 0; k < 300; k++) change(vrrpLoss(k), vrrpLoss(k + 1));
+      const listed = namespace.run('nft', ['list', 'table', 'netdev', netns.rules.table]);
+      assert.equal([...listed.matchAll(/chain f_w1a_/gu)].length, 256);
+      assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 300000 /);
+      change(vrrpLoss(300), vrrpLoss(1));
+      assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 1000 /);
+    });
+
+    it('changes nothing when the kernel rejects one of several switches', () => {
+      const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
+      change([], effects);
+      assert.throws(() => {
+        namespace.inside(() => {
+          netns.switchChains([
+            { from: 'f_w1a', to: null },
+            { from: 'f_w1b', to: 'nowhere' },
+          ]);
+        });
+      }, /nowhere/);
+      assert.deepEqual(rules.readBack(at), ['counter name "c_w1a_hole"', drop]);
+    });
+  });

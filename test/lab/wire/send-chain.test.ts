@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { LinkLab } from './link-lab.ts';
+
+/** Probe packets given to the kernel ahead of their time, on the host's kernel. Needs root, and Linux 6.5. */
+
+const CUT: DesiredEffect = { link: 'l1', direction: 'a>b', fault: 'f', kind: 'cut' };
+
+describe('the link namespace with io_uring send chains', function () {
+  this.timeout(600_000);
+  let lab: LinkLab;
+
+  before(function () {
+    if (process.getuid?.() !== 0) this.skip();
+  });
+
+  async function start(): Promise<void> {
+    lab = await LinkLab.start({ sendAhead: true });
+    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+    lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
+    lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
+    // the first packet must not wait for ARP
+    const mac = lab.link('n2')?.mac ?? '';
+    lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
+    const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', 7000);
+    lab.linkNamespace.startStream({
+      id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.linkNamespace.now(), intervalNs: 1e6,
+      packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
+    }); // prettier-ignore
+    await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
+  }
+
+  it('never reports a reception before the corresponding send', async () => {
+    await start();
+    await lab.until('300', (r) =>
+      r.type === 'stream' && r.firstSequence >= 300 ? true : undefined,
+    );
+    await lab.endOfStream('b');
+    let sent = 0;
+    for (const report of lab.reports) {
+      if (report.type !== 'stream') continue;
+      sent += report.sentNs.length;
+      assert.ok(report.receivedSequence.every((sequence) => sequence < sent));
+    }
+    const { received } = lab.stream('b');
+    assert.deepEqual([received.size, sent > 300], [sent, true], 'all packets arrived');
+    await lab.close();
+  });
+
+  it('counts exactly the packets that a cut drops', async () => {
+    await start();
+    await lab.edge('cut', [CUT]);
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    const from = lab.reports.length;
+    await lab.edge('heal', []);
+    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
+    await lab.endOfStream('b');
+    const { sent, received } = lab.stream('b');
+    const lost = sent.length - received.size;
+    assert.ok(lost > 0);
+    assert.deepEqual(
+      [verification.quantity, verification.seen, verification.hit],
+      ['cut', lost, lost],
+    );
+    await lab.close();
+  });
+
+  // The kernel takes its time to give a ring up, and writes to it meanwhile. When the rings were memory of V8's, what the
+  // next worker's start had put there broke: most runs of this ended by SIGSEGV.
+  it('can be closed during a chain and restarted repeatedly', async () => {
+    for (let k = 0; k < 25; k++) {
+      await start();
+      await lab.close();
+    }
+  });
+});

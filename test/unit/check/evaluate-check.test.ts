@@ -1,0 +1,310 @@
+import assert from 'node:assert/strict';
+import { createCheckContext } from '../../../src/check/evaluate-run.ts';
+import { evaluateCheck } from '../../../src/check/evaluate-check.ts';
+import type { CheckResult } from '../../../src/check/result.ts';
+import type { PlannedCheck } from '../../../src/plan/plan.ts';
+import {
+  always,
+  back,
+  during,
+  edge,
+  eventually,
+  makeRun,
+  never,
+  S,
+  that,
+  type RunSpec,
+} from './make-run.ts';
+
+type Values = readonly (readonly [number, number | null])[];
+
+function runCheck(check: PlannedCheck, spec: RunSpec): CheckResult {
+  const { run, events } = makeRun(spec);
+  return evaluateCheck(check, createCheckContext(run, events));
+}
+
+/** x over a run of 100 s with a step from 20 s to 60 s */
+const x = (values: Values, resolutionMs = 0): RunSpec => ({
+  signals: { x: values },
+  steps: { cut: [20, 60] },
+  resolutionMs,
+});
+
+/** below the limit but for these stretches */
+const withViolations = (...spans: readonly (readonly [number, number])[]): Values => [
+  [-1, 1],
+  ...spans.flatMap(([from, to]) => [[from, 2], [to, 1]] as const), // prettier-ignore
+];
+
+type Case = readonly [string, PlannedCheck, RunSpec, CheckResult['outcome'], RegExp?];
+
+function testCases(cases: readonly Case[]): void {
+  for (const [name, check, spec, outcome, observed] of cases) {
+    it(`${name}: ${outcome}`, () => {
+      const result = runCheck(check, spec);
+      assert.equal(result.outcome, outcome, JSON.stringify(result, null, 1));
+      if (observed !== undefined) assert.match(result.observed, observed);
+      if (outcome === 'inconclusive') assert.notDeepEqual(result.notes, []);
+    });
+  }
+}
+
+describe('always, with and without a budget', () => {
+  const cases: readonly Case[] = [
+    ['held throughout', always('x <= 1'), x(withViolations()), 'pass', /was always true/],
+    ['one violation, no budget', always('x <= 1'), x(withViolations([30, 31])), 'fail', /was false for 1 s in 1 episode/],
+    ['a violation outside the window', always('x <= 1', {}, during('cut')), x(withViolations([70, 71])), 'pass'],
+    ['a violation that reaches into the window', always('x <= 1', {}, during('cut')), x(withViolations([10, 21])), 'fail', /for 1 s/],
+    ['within the longest', always('x <= 1', { longest: 4 }), x(withViolations([30, 33])), 'pass'],
+    ['exactly the longest', always('x <= 1', { longest: 4 }), x(withViolations([30, 34])), 'pass'],
+    ['beyond the longest', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.001])), 'fail'],
+    ['within the total', always('x <= 1', { total: 5 }), x(withViolations([30, 32], [40, 42])), 'pass'],
+    ['beyond the total', always('x <= 1', { total: 3 }), x(withViolations([30, 32], [40, 42])), 'fail'],
+    ['as many episodes as allowed', always('x <= 1', { episodes: 2 }), x(withViolations([30, 32], [40, 42])), 'pass'],
+    ['more episodes than allowed', always('x <= 1', { episodes: 1 }), x(withViolations([30, 32], [40, 42])), 'fail'],
+    ['one part of the budget broken', always('x <= 1', { longest: 9, total: 9, episodes: 1 }), x(withViolations([30, 32], [40, 42])), 'fail'],
+    ['a margin smaller than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10), 'inconclusive'],
+    ['a margin of one look, a moment late', always('x <= 1', { longest: 4 }), x(withViolations([30, 33.50002]), 500), 'pass'],
+    ['beyond by less than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.005]), 10), 'inconclusive'],
+    ['beyond by more than the resolution', always('x <= 1', { longest: 4 }), x(withViolations([30, 34.02]), 10), 'fail'],
+    ['nothing observed is no small margin', always('x <= 1', { longest: 0.001 }), x(withViolations(), 10), 'pass'],
+    ['what the last look before the window said', always('x <= 1', {}, during('cut')), x(withViolations([10, 20.005]), 10), 'pass', /was always true/],
+    ['a violation only at the end of the window', always('x <= 1', {}, during('cut')), x(withViolations([59.995, 70]), 10), 'inconclusive'],
+    ['never known', always('x <= 1'), x([]), 'inconclusive', /not known/],
+    ['known only outside the window', always('x <= 1', {}, during('cut')), x([[-1, 1], [5, null], [70, 1]]), 'inconclusive'],
+    ['unknown for a while', always('x <= 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive', /^x <= 1 was true whenever it had a value$/],
+    ['unknown for less than the resolution', always('x <= 1'), x([[-1, 1], [30, null], [30.005, 1]], 10), 'pass'],
+    ['violated, whatever the unknown part was', always('x <= 1'), x([[-1, 1], [30, null], [40, 2], [41, 1]]), 'fail'],
+    ['unknown, but not long enough to matter', always('x <= 1', { longest: 20, total: 30 }), x([[-1, 1], [30, null], [40, 1]]), 'pass'],
+    ['unknown, and perhaps too long', always('x <= 1', { longest: 11 }), x([[-1, 1], [30, null], [40, 2], [42, 1]]), 'inconclusive'],
+    ['unknown can hide any number of episodes', always('x <= 1', { episodes: 1 }), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
+    ['unknown can hide more episodes than are left', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 100), 'inconclusive'],
+    ['unknown can hide no more episodes than could be seen', always('x <= 1', { episodes: 9 }), x([[-1, 1], [30, null], [40, 1]], 1000), 'pass'],
+    ['a window between two looks', always('x <= 1', {}, during('cut')), x(withViolations(), 60_000), 'inconclusive', /not known/],
+    ['a violation that was seen from one look to the next', never('x > 1', during('cut')), x(withViolations([20, 60]), 50_000), 'inconclusive', /was true for .* in 1 episode/],
+    ['a window past the end of the run', always('x <= 1', {}, during('run', 5)), x(withViolations()), 'inconclusive'],
+    ['violated before the run ended', always('x <= 1', {}, during('run', 5)), x(withViolations([30, 31])), 'fail'],
+    ['values of no duration do not count', always('x <= 1'), x([[-1, 1], [30, 2], [30, 1]]), 'pass'],
+    ['never: held for a moment', never('x > 1'), x(withViolations([30, 31])), 'fail', /was true for 1 s in 1/],
+    ['never: did not hold', never('x > 1'), x(withViolations()), 'pass', /was never true/],
+    ['never: unknown', never('x > 1'), x([[-1, 1], [30, null], [40, 1]]), 'inconclusive'],
+    ['a step that was not injected', always('x <= 1', {}, during('other')), x(withViolations()), 'inconclusive'],
+  ]; // prettier-ignore
+
+  testCases(cases);
+
+  it('reports the budget use, the violations and the smallest margin', () => {
+    const check = always('x <= 1', { longest: 4, total: 20, episodes: 5 });
+    const result = runCheck(check, x(withViolations([30, 32], [40, 43])));
+    assert.deepEqual(result.budget, [
+      { of: 'longest', unit: 'ns', observed: 3 * S, allowed: 4 * S, resolution: 0 },
+      { of: 'total', unit: 'ns', observed: 5 * S, allowed: 20 * S, resolution: 0 },
+      { of: 'episodes', unit: 'episodes', observed: 2, allowed: 5, resolution: 0 },
+    ]);
+    assert.deepEqual(result.margin, { of: 'longest', unit: 'ns', value: S });
+    assert.deepEqual(result.violations, [
+      { fromNs: 30 * S, toNs: 32 * S },
+      { fromNs: 40 * S, toNs: 43 * S },
+    ]);
+    assert.equal(
+      result.expected,
+      'always x <= 1 during run; may be false for at most 4 s per episode, 20 s in total and 5 episodes',
+    );
+  });
+
+  it('reports the margin when it is smaller than the resolution', () => {
+    const result = runCheck(always('x <= 1', { longest: 4 }), x(withViolations([30, 33.995]), 10));
+    assert.match(
+      result.notes[0] ?? '',
+      /margin \(5 ms\) is smaller than the signal's resolution \(10 ms\)/,
+    );
+  });
+
+  it('reports how long before the end of the window the run ended', () => {
+    const result = runCheck(always('x <= 1', {}, during('run', 5)), x(withViolations()));
+    assert.match(result.notes.join(), /5 s before the end of the window/);
+  });
+
+  it('names the signal that never had a value', () => {
+    const result = runCheck(always('x <= y'), x(withViolations()));
+    assert.deepEqual(result.notes, ['y had no value in this window']);
+  });
+
+  it('reports a note only once for several budget components', () => {
+    const spec = {
+      ...x(withViolations()),
+      ...{ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' },
+    } as const;
+    const budget = { longest: 4, total: 9, episodes: 2 };
+    const { notes } = runCheck(always('x <= 1', budget, during('cut')), spec);
+    assert.deepEqual(notes, [
+      'no data for the rest of the window',
+      'the run was interrupted before the end of the window',
+    ]);
+  });
+});
+
+describe('eventually', () => {
+  const after = edge('cut', 'end');
+  const cases: readonly Case[] = [
+    ['in time', eventually('x == 1', after, 5), x([[-1, 1], [20, 2], [63, 1]]), 'pass', /after 3 s/],
+    ['exactly in time', eventually('x == 1', after, 3), x([[-1, 1], [20, 2], [63, 1]]), 'pass'],
+    ['held from the start', eventually('x == 1', after, 5), x([[-1, 1]]), 'pass', /from the start/],
+    ['too late', eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]]), 'fail', /after 3 s/],
+    ['not at all', eventually('x == 1', after, 2), x([[-1, 1], [20, 2]]), 'fail', /never became true/],
+    ['not for long enough', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [66, 2]]), 'fail', /never stayed true for 10 s/],
+    ['for long enough the second time', eventually('x == 1', after, 9, 10), x([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'pass', /after 8 s/],
+    ['long enough, but begun too late', eventually('x == 1', after, 5, 10), x([[-1, 2], [61, 1], [62, 2], [68, 1]]), 'fail'],
+    ['the hold reaches the end of the run', eventually('x == 1', after, 35, 10), x([[-1, 2], [93, 1]]), 'inconclusive'],
+    ['the deadline is after the end of the run', eventually('x == 1', after, 60), x([[-1, 2]]), 'inconclusive'],
+    ['perhaps, while it was unknown', eventually('x == 1', after, 5), x([[-1, 2], [62, null], [64, 2]]), 'inconclusive'],
+    ['certainly, although unknown before', eventually('x == 1', after, 5), x([[-1, 2], [62, null], [64, 1]]), 'pass'],
+    ['never known', eventually('x == 1', after, 5), x([[-1, 1], [50, null]]), 'inconclusive'],
+    ['a margin smaller than the resolution', eventually('x == 1', after, 3), x([[-1, 2], [62.995, 1]], 10), 'inconclusive'],
+    ['the step was not injected', eventually('x == 1', edge('other', 'end'), 5), x([[-1, 1]]), 'inconclusive'],
+    ['the state before the fault, for a moment more', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /for the first 400 ms, then false, and true again after 41 s/],
+    ['the same for longer than hold', eventually('x == 1', edge('cut', 'start'), 5, 0.2), x([[-1, 1], [20.4, 2]]), 'fail', /never stayed true for 200 ms again/],
+    ['away after the edge, and back in time', eventually('x == 1', edge('cut', 'start'), 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /true again after 3 s/],
+    ['as before, until another fault broke it', eventually('x == 1', edge('cut', 'start'), 50), x([[-1, 1], [61, 2]]), 'inconclusive', /for the first 41 s/],
+    ['as before, for less than a look', eventually('x == 1', edge('cut', 'start'), 0.5), x([[-1, 1], [20.7, 2]], 1000), 'inconclusive'],
+    ['as before, and the run was over', eventually('x == 1', edge('cut', 'end'), 50), x([[-1, 1]]), 'inconclusive'],
+    ['begun a look before the edge', eventually('x == 2', edge('cut', 'start'), 5), x([[-1, 1], [19.995, 2], [21, 1]], 10), 'pass', /from the start/],
+  ]; // prettier-ignore
+
+  testCases(cases);
+
+  it('reports the time until the condition was true, and the margin', () => {
+    const result = runCheck(eventually('x == 1', after, 2), x([[-1, 1], [20, 2], [63, 1]])); // prettier-ignore
+    assert.deepEqual(result.margin, { of: 'within', unit: 'ns', value: -S });
+    assert.deepEqual(result.violations, [{ fromNs: 60 * S, toNs: 63 * S }]);
+    assert.equal(result.expected, 'x == 1 to become true within 2 s of cut.end');
+  });
+
+  it("is inconclusive when the run ended before the step did", () => {
+    const spec = { signals: { x: [[-1, 1]] }, steps: { cut: [20, null] }, endS: 40, reason: 'truncated' } as const;
+    assert.equal(runCheck(eventually('x == 1', after, 5), spec).outcome, 'inconclusive');
+  }); // prettier-ignore
+});
+
+describe('back', () => {
+  const cut = edge('cut', 'start');
+  const cases: readonly Case[] = [
+    ['in time', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [23, 1]]), 'pass', /recovered after 3 s/],
+    ['never away', back('x == 1', cut, 5), x([[-1, 1]]), 'pass', /was always true/],
+    ['away for as long as the fault', back('x == 1', cut, 5), x([[-1, 1], [20.4, 2], [61, 1]]), 'fail', /^did not recover: x == 1 had been false for 39.6 s when step 'cut' ended/],
+    ['away soon after, although well at the edge', back('x == 1', edge('cut', 'end'), 5), x([[-1, 1], [60.2, 2], [90, 1]]), 'fail', /recovered after 30 s/],
+    ['back, and away again', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [40, 2], [41, 1]]), 'fail', /recovered after 21 s/],
+    ['what the next fault does is not its own', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [60.1, 2]]), 'pass'],
+    ['too late', back('x == 1', cut, 2), x([[-1, 1], [20, 2], [23, 1]]), 'fail', /recovered after 3 s/],
+    ['a margin smaller than the resolution', back('x == 1', cut, 3), x([[-1, 1], [20, 2], [22.995, 1]], 10), 'inconclusive'],
+    ['not known at the end', back('x == 1', cut, 5), x([[-1, 1], [21, 2], [22, 1], [30, null]]), 'inconclusive'],
+    ['not known while there was time', back('x == 1', cut, 5), x([[-1, 1], [21, null], [24, 1]]), 'pass'],
+    ['never known', back('x == 1', cut, 5), x([]), 'inconclusive', /not known/],
+    ['the run was over too soon', back('x == 1', edge('cut', 'end'), 50), x([[-1, 1], [61, 2]]), 'inconclusive'],
+    ['back for a moment only before the end', back('x == 1', edge('cut', 'end'), 40), x([[-1, 2], [99.5, 1]]), 'inconclusive'],
+    ['no such step', back('x == 1', edge('other', 'end'), 5), x([[-1, 1]]), 'inconclusive'],
+  ]; // prettier-ignore
+
+  testCases(cases);
+});
+
+describe('a fault that lasts for the whole window', () => {
+  const whole = during('cut');
+  const checks: readonly PlannedCheck[] = [
+    always('x == 1', {}, whole),
+    always('x == 1', { longest: 5 }, whole),
+    always('x == 1', { total: 5 }, whole),
+    always('x == 1', { episodes: 0 }, whole),
+    never('x == 2', whole),
+    back('x == 1', edge('cut', 'start'), 5),
+    eventually('x == 1', edge('cut', 'start'), 5),
+    eventually('x == 1', edge('cut', 'start'), 5, 0.01),
+    that('x == 1', edge('cut', 'start')),
+    that('x == 1', edge('cut', 'start', 1)),
+    that('x == 1', edge('cut', 'end')),
+  ];
+
+  it('never passes while a probe still reflects the previous second', () => {
+    const probe = { id: 'ping', kind: 'icmp', params: {}, ok: { lossBelow: 0.2, windowNs: S } };
+    const signals = { 'ping.ok': [[-1, true], [20.2, false], [30, true]] } as const; // prettier-ignore
+    const spec = { signals, steps: { cut: [20, 20.1] }, resolutionMs: 100 } as const;
+    const found = [
+      always('ping.ok', {}, whole),
+      never('not ping.ok', whole),
+      back('ping.ok', edge('cut', 'end'), 5),
+      eventually('ping.ok', edge('cut', 'end'), 5),
+      eventually('ping.ok', edge('cut', 'end'), 0.05),
+      that('ping.ok', edge('cut', 'end')),
+    ].map((check) => runCheck(check, { ...spec, plan: { probes: [probe] } }));
+    assert.deepEqual(
+      found.map(({ outcome }) => outcome),
+      ['inconclusive', 'inconclusive', 'fail', 'fail', 'inconclusive', 'inconclusive'],
+    );
+  });
+
+  // its effect is seen at once, a part of a look later, or a whole one
+  for (const lateS of [0, 0.001, 0.5, 0.999]) {
+    for (const check of checks) {
+      it(`never passes when the effect is seen ${String(lateS)} s late: ${check.form}`, () => {
+        const spec = x([[-1, 1], [20 + lateS, 2], [60 + lateS, 1]], 1000); // prettier-ignore
+        assert.notEqual(
+          runCheck(check, spec).outcome,
+          'pass',
+          JSON.stringify(runCheck(check, spec)),
+        );
+      });
+    }
+  }
+});
+
+describe('that', () => {
+  const cases: readonly Case[] = [
+    ['true', that('x == 1', edge('run', 'end')), x([[-1, 1]]), 'pass', /x = 1/],
+    ['false', that('x == 1', edge('run', 'end')), x([[-1, 2]]), 'fail', /x = 2/],
+    ['not known', that('x == 1', edge('cut', 'end')), x([[-1, 1], [50, null]]), 'inconclusive'],
+    ['at a change', that('x == 1', edge('cut', 'end')), x([[-1, 2], [60, 1]]), 'pass'],
+    ['changed within the resolution', that('x == 1', edge('cut', 'end')), x([[-1, 2], [59.995, 1]], 10), 'inconclusive'],
+    ['changed before the resolution', that('x == 1', edge('cut', 'end')), x([[-1, 2], [59.98, 1]], 10), 'pass'],
+    ['after the end of the run', that('x == 1', edge('run', 'end', 5)), x([[-1, 1]]), 'inconclusive'],
+    ['no such step', that('x == 1', edge('other', 'end')), x([[-1, 1]]), 'inconclusive'],
+  ]; // prettier-ignore
+
+  testCases(cases);
+});
+
+describe('evaluateCheck', () => {
+  it('marks an expected failure as known, and keeps its violations', () => {
+    const result = runCheck(
+      always('x <= 1', {}, during('run'), 'bug 7'),
+      x(withViolations([30, 31])),
+    );
+    assert.equal(result.outcome, 'known');
+    assert.equal(result.violations.length, 1);
+    assert.match(result.notes.join(), /expected failure: bug 7/);
+  });
+
+  it('adds a note when an expected failure passes', () => {
+    const result = runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x(withViolations()));
+    assert.equal(result.outcome, 'pass');
+    assert.match(result.notes.join(), /now passes.*"bug 7"/);
+  });
+
+  it('does not turn inconclusive into known', () => {
+    assert.equal(
+      runCheck(always('x <= 1', {}, during('run'), 'bug 7'), x([])).outcome,
+      'inconclusive',
+    );
+  });
+
+  it('is inconclusive and reports the error when the evaluation throws', () => {
+    const result = runCheck(always('x <= $limit'), x(withViolations()));
+    assert.equal(result.outcome, 'inconclusive');
+    assert.match(result.notes.join(), /internal error in this check: .*\$limit/);
+  });
+
+  it('decides a condition from its known part: false and unknown is false', () => {
+    const spec = { signals: { x: [[-1, 1]], y: [[50, 1]] }, steps: {} } as const;
+    assert.equal(runCheck(never('x > 1 and y > 1'), spec).outcome, 'pass');
+    assert.equal(runCheck(always('x == 1 or y > 1'), spec).outcome, 'pass');
+  });
+});

@@ -1,0 +1,413 @@
+import assert from 'node:assert/strict';
+import { evaluateRun } from '../../../src/check/evaluate-run.ts';
+import type { RunResult } from '../../../src/check/result.ts';
+import type { PlannedStep } from '../../../src/plan/plan.ts';
+import type {
+  FaultVerificationEvent,
+  HostEvent,
+  NodeFaultEvent,
+  RunEvent,
+} from '../../../src/events/events.ts';
+import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
+
+const good = { signals: { x: [[-1, 1]] } } as const satisfies RunSpec;
+const bad = { signals: { x: [[-1, 1], [30, 2], [31, 1]] } } as const satisfies RunSpec; // prettier-ignore
+const check = always('x <= 1');
+
+function evaluate(spec: RunSpec, host: readonly HostEvent[] = healthyHostEvents): RunResult {
+  const { run, events } = makeRun({ checks: [check], ...spec });
+  return evaluateRun(run, events, host);
+}
+
+const step: PlannedStep = {
+  id: 'cut',
+  position,
+  startNs: 20 * S,
+  endNs: 60 * S,
+  active: [{ fromNs: 20 * S, toNs: 60 * S }],
+  faults: [
+    { kind: 'drop', params: { match: {} }, target: { directions: [{ link: 'dci', direction: 'a>b' }], endpoints: [] } },
+  ],
+  describe: 'drop 30%',
+}; // prettier-ignore
+
+const withMeasurement = (dose: Partial<FaultVerificationEvent>): RunSpec => ({
+  ...good,
+  steps: { cut: [20, 60] },
+  plan: { steps: [step] },
+  more: [
+    {
+      t: 60 * S,
+      type: 'dose',
+      step: 'cut',
+      fault: 0,
+      link: 'dci',
+      direction: 'a>b',
+      quantity: 'loss',
+      asked: 0.3,
+      measured: 0.3,
+      seen: 1000,
+      hit: 300,
+      ...dose,
+    },
+  ],
+});
+
+/** read from the time stamps of frames */
+const timedMeasurement = (quantity: string, asked: number, measured: number, half: number): Partial<FaultVerificationEvent> => ({
+  ...{ quantity, asked, measured, hit: 500 },
+  interval: [measured - half, measured + half],
+}); // prettier-ignore
+
+describe('the combined outcome of a run', () => {
+  const late = (maxMs: number): HostEvent => ({ wall: 1500, type: 'late', count: 3, maxMs });
+  const stall: HostEvent = { wall: 1500, type: 'stall', wallMs: 9000, culprit: 'mariadbd' };
+  const failed = (message: string, key = 'exec'): RunEvent => ({
+    t: -S,
+    type: 'notice',
+    node: 'r1',
+    key,
+    message,
+  });
+  const ignoredConfig: RunEvent = {
+    ...{ t: 0, type: 'notice', node: 'r1', key: 'configuration', otherLab: true },
+    message: 'keepalived: Disabling track script up since not found/accessible',
+  };
+  const leftover: HostEvent = { wall: 2001, type: 'left-behind', what: ['veth w1a'] };
+  const missed = withMeasurement({ measured: 0, hit: 0 });
+
+  const cases: readonly [string, RunSpec, readonly HostEvent[], RunResult['outcome'], RegExp][] = [
+    ['held', good, healthyHostEvents, 'pass', /1 check passed/],
+    ['violated', bad, healthyHostEvents, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
+    ['violated, but the dose was not delivered', { ...missed, ...bad }, healthyHostEvents, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
+    ['held, but the delay was another one', withMeasurement(timedMeasurement('delay', 20e6, 23e6, 0.5e6)), healthyHostEvents, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
+    ['violated, but lab time stood still', bad, [...healthyHostEvents, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
+    ['violated, and left dirty', bad, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
+    ['held, and left dirty', good, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
+    ['not known', { signals: {} }, healthyHostEvents, 'inconclusive', /had no value/],
+    ['late, but far from any limit', good, [...healthyHostEvents, late(300)], 'pass', /passed/],
+    ['late enough to make an outage', good, [...healthyHostEvents, late(1500)], 'inconclusive', /3 packets were sent late/],
+    ['late in the warp clock means nothing', { ...good, clock: 'warp' }, [...healthyHostEvents, late(1500)], 'pass', /passed/],
+    ['late by more than a margin', { ...bad, checks: [always('x <= 1', { longest: 1.2 })] }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['late by more than what broke a check that allows nothing', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['late by less than that', bad, [...healthyHostEvents, late(300)], 'fail', /was false/],
+    ['killed', good, [...healthyHostEvents, { wall: 1, type: 'killed', reason: 'wall limit' }], 'inconclusive', /wall limit/],
+    ['interrupted', { ...good, reason: 'interrupted' }, healthyHostEvents, 'inconclusive', /interrupted/],
+    ['interrupted after a violation', { ...bad, reason: 'interrupted' }, healthyHostEvents, 'fail', /was false/],
+    ['a truncated log', { ...good, reason: 'truncated' }, healthyHostEvents, 'inconclusive', /killed/],
+    ['a lab that could not be raised', { ...good, ready: false, reason: 'lab-failed' }, healthyHostEvents, 'inconclusive', /could not be started/],
+    ['a command of the lab failed', { ...good, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete.*r1: ip link add x/],
+    ['a sysctl that the lab asks for is not there', { ...good, more: [failed('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete: r1: net.ipv4.ip_foward/],
+    ['a sysctl of an image is not there', { ...good, more: [failed('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, healthyHostEvents, 'pass', /passed/],
+    ['a command of the lab found nothing to take away', { ...good, more: [failed('ip route del default: exit code 2: No such process')] }, healthyHostEvents, 'pass', /passed/],
+    ['a command of the lab failed, and what it says looks like taking away', { ...good, more: [failed('ip route add 10.9.0.0/16 dev eth1: exit code 2: RTNETLINK answers: Network is down')] }, healthyHostEvents, 'inconclusive', /r1: ip route add/],
+    ['of several commands one failed', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: Error: Nexthop has invalid gateway.; ip route add/],
+    ['a command took away what is not there, and did not go on', { ...good, more: [failed("sh -c ip link del br0 && ip link add br0 type bridge: exit code 1: Cannot find device \"br0\"")] }, healthyHostEvents, 'inconclusive', /sh -c/],
+    ['what was to be taken away stays', { ...good, more: [failed('ip link del eth1: exit code 2: RTNETLINK answers: Operation not permitted')] }, healthyHostEvents, 'inconclusive', /ip link del/],
+    ['several commands found nothing to do', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, healthyHostEvents, 'pass', /passed/],
+    ['a daemon goes without a part of its configuration', { ...good, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
+    ['violated where a daemon goes without a part', { ...bad, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
+    ['violated where a command of the lab failed', { ...bad, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: ip link add/],
+    ['a daemon says so when it is started again', { ...good, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'pass', /passed/],
+    ['a daemon says what it would say anywhere', { ...good, more: [failed('nginx: conflicting server name', 'configuration')] }, healthyHostEvents, 'pass', /passed/],
+    ['never ready where a daemon goes without a part', { ...good, ready: false, reason: 'never-ready', more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /; the lab setup was incomplete: r1: keepalived/],
+    ['nothing expected', { ...good, checks: [] }, healthyHostEvents, 'pass', /has no checks/],
+    ['a known failure', { ...bad, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, healthyHostEvents, 'pass', /^0 of 1 check passed, 1 expected failure: "it"$/],
+  ]; // prettier-ignore
+
+  for (const [name, spec, host, outcome, reason] of cases) {
+    it(`${name}: ${outcome}`, () => {
+      const result = evaluate(spec, host);
+      assert.equal(result.outcome, outcome, result.reason);
+      assert.match(result.reason, reason);
+    });
+  }
+
+  it('explains whether a fault was ignored or had no receiver', () => {
+    const rogue = { ...step, faults: [{ ...step.faults[0]!, kind: 'rogue-vrrp' }] };
+    const getReason = (seen: number): string => {
+      const heeded = withMeasurement({ quantity: 'heeded', asked: 1, measured: 0, seen, hit: 0 });
+      return evaluate({ ...heeded, plan: { steps: [rogue] } }).reason;
+    };
+    assert.match(getReason(1), /the VRRP master did not step down/);
+    assert.match(getReason(0), /no VRRP router with this VRID was seen on the LAN/);
+  });
+
+  it('reports each axis separately', () => {
+    const result = evaluate(bad, [...healthyHostEvents, leftover]);
+    assert.equal(result.verdict.outcome, 'fail');
+    assert.equal(result.host.outcome, 'valid');
+    assert.equal(result.clean.outcome, 'not-clean');
+  });
+
+  it('names each condition and its last value when the lab never became ready', () => {
+    const never: RunEvent = {
+      t: 99 * S,
+      type: 'never-ready',
+      conditions: [
+        { text: 'gw.masters == 1', value: false, signals: { 'gw.masters': 2 } },
+        { text: 'users.ok', value: null, signals: { 'users.ok': null } },
+        { text: 'tree.roots == 1', value: true, signals: { 'tree.roots': 1 } },
+      ],
+    };
+    const result = evaluate({ ...good, ready: false, reason: 'never-ready', more: [never] });
+    assert.equal(result.outcome, 'inconclusive');
+    assert.equal(
+      result.reason,
+      'the lab never became ready: gw.masters == 1 is false (gw.masters = 2); users.ok is unknown',
+    );
+  });
+
+  it('fails cleanup when the fingerprint differs, and is unknown when the final one is missing', () => {
+    const other = healthyHostEvents.map((event) =>
+      event.type === 'fingerprint' && event.when === 'after' ? { ...event, digest: 'b' } : event,
+    );
+    assert.equal(evaluate(good, other).clean.outcome, 'not-clean');
+    assert.equal(evaluate(good, healthyHostEvents.slice(0, 2)).clean.outcome, 'unknown');
+    assert.equal(evaluate(good, []).host.outcome, 'unknown');
+  });
+});
+
+describe('a step with an end condition', () => {
+  const until = (sinceS: number, holdS = 0): RunResult => {
+    const ends = { type: 'condition', conditions: [], holdNs: holdS * S, leftoverNs: S } as const;
+    const trigger = { type: 'triggered', step: 'cut', edge: 'end', text: 'x == 1' } as const;
+    return evaluate({
+      ...good,
+      steps: { cut: [20, 21] },
+      plan: { steps: [{ ...step, ends }] },
+      more: [...(withMeasurement({}).more ?? []), { t: 21 * S, ...trigger, since: sinceS * S }],
+    });
+  };
+
+  it('is inconclusive when the condition was already true at the start and ended the step at once', () => {
+    assert.equal(until(20).outcome, 'inconclusive');
+    assert.match(
+      until(20).reason,
+      /'cut' lasted only 1 s: its end condition x == 1 was already true when it started/,
+    );
+    assert.equal(until(20.5).outcome, 'pass');
+    assert.equal(until(20, 2).outcome, 'pass');
+  });
+});
+
+describe('a rate limit that the traffic never reached', () => {
+  it('is mentioned in the reason of a pass', () => {
+    const rate = { quantity: 'rate', asked: 4e6, measured: null, hit: 0 } as const;
+    const { outcome, reason } = evaluate(withMeasurement(rate));
+    assert.equal(outcome, 'pass');
+    assert.match(reason, /; traffic stayed below the rate limit in 'cut'$/);
+  });
+});
+
+describe('a fault with a frame filter', () => {
+  const [fault] = step.faults;
+  const filteredStep = { ...step, faults: [{ ...fault, params: { match: { protocol: 'vrrp' } } }] };
+  const outcome = (dose: Partial<FaultVerificationEvent>): RunResult =>
+    evaluate({ ...withMeasurement(dose), plan: { steps: [filteredStep as PlannedStep] } });
+
+  it('is inconclusive when no frame matched', () => {
+    const { outcome: found, reason } = outcome({ measured: null, seen: 0, hit: 0 });
+    assert.equal(found, 'inconclusive');
+    assert.match(reason, /^1 check passed, but no packet matched the filter of step 'cut'/);
+    assert.equal(outcome({}).outcome, 'pass');
+  });
+
+  it('passes with a size filter when senders switch to smaller frames', () => {
+    const none = { measured: null, seen: 0, hit: 0 };
+    const large = { ...step, faults: [{ ...fault, params: { match: { largerThanBytes: 1460 } } }] };
+    const judged = (dose: Partial<FaultVerificationEvent>): RunResult =>
+      evaluate({ ...withMeasurement(dose), plan: { steps: [large as PlannedStep] } });
+    const { outcome: found, reason } = judged({ ...none, near: 900 });
+    assert.equal(found, 'pass');
+    assert.match(reason, /; no traffic hit the fault in 'cut'$/);
+    // nobody had as much to send
+    assert.equal(judged({ ...none, near: 0 }).outcome, 'inconclusive');
+  });
+
+  it('passes and is reported as idle when the filter matches all frames', () => {
+    const idle = evaluate(withMeasurement({ measured: null, seen: 0, hit: 0 }));
+    assert.equal(idle.outcome, 'pass');
+    assert.match(idle.reason, /; no traffic hit the fault in 'cut'$/);
+  });
+});
+
+describe('fault verification', () => {
+  const cases: readonly [string, Partial<FaultVerificationEvent>, RunResult['dose']['outcome'], string][] = [
+    ['as asked', {}, 'delivered', 'as-asked'],
+    ['within the spread of chance', { measured: 0.34, hit: 340 }, 'delivered', 'as-asked'],
+    ['beyond the spread of chance', { measured: 0.42, hit: 420 }, 'not-delivered', 'off'],
+    ['few packets say little', { measured: 0.5, seen: 10, hit: 5 }, 'delivered', 'as-asked'],
+    ['bursts spread wider in time', { measured: 0.42, hit: 420, dependence: { per: 'time', correlationNs: 0.5e9 } }, 'delivered', 'as-asked'],
+    ['bursts spread wider by frame', { measured: 0.42, hit: 420, dependence: { per: 'frame', correlation: 0.9 } }, 'delivered', 'as-asked'],
+    ['long bursts are no excuse for none', { measured: 0, hit: 0, dependence: { per: 'time', correlationNs: 0.1e9 } }, 'not-delivered', 'off'],
+    ['a cut that lets frames through', { quantity: 'cut', asked: 1, measured: 0.9, hit: 900 }, 'not-delivered', 'off'],
+    ['a cut', { quantity: 'cut', asked: 1, measured: 1, hit: 1000 }, 'delivered', 'as-asked'],
+    ['nothing came by', { measured: null, seen: 0, hit: 0 }, 'delivered', 'nothing-met-it'],
+    ['a delay as asked', timedMeasurement('delay', 20e6, 20.1e6, 0.1e6), 'delivered', 'as-asked'],
+    ['a delay that is off, and surely so', timedMeasurement('delay', 20e6, 23e6, 0.5e6), 'not-delivered', 'off'],
+    ['a delay of which too little is known to say so', timedMeasurement('delay', 20e6, 23e6, 3e6), 'delivered', 'as-asked'],
+    ['a jitter that is off', timedMeasurement('jitter', 5e6, 2e6, 0.3e6), 'not-delivered', 'off'],
+    ['a rate as asked', timedMeasurement('rate', 4e6, 4.05e6, 1e3), 'delivered', 'as-asked'],
+    ['a rate that is off', timedMeasurement('rate', 4e6, 6e6, 1e3), 'not-delivered', 'off'],
+    ['a rate that nobody needed', { quantity: 'rate', asked: 4e6, measured: null, hit: 0 }, 'delivered', 'not-reached'],
+    ['a carrier, whatever went with it', { quantity: 'carrier', asked: null, measured: null, seen: 0, hit: 0 }, 'delivered', 'not-counted'],
+    ['a delay that no frame met', { quantity: 'delay', asked: 20e6, measured: null, seen: 0, hit: 0 }, 'delivered', 'nothing-met-it'],
+    ['a delay that cannot be read', { quantity: 'delay', asked: 20e6, measured: null, hit: 0 }, 'delivered', 'not-counted'],
+    ['nothing to count', { asked: null, measured: null }, 'delivered', 'not-counted'],
+  ]; // prettier-ignore
+
+  for (const [name, dose, outcome, judged] of cases) {
+    it(`${name}: ${judged}`, () => {
+      const result = evaluate(withMeasurement(dose));
+      assert.equal(result.dose.outcome, outcome, result.dose.problems.join());
+      assert.equal(result.dose.faults[0]?.doses[0]?.judged, judged);
+    });
+  }
+
+  it('is not delivered when a step was not injected', () => {
+    const result = evaluate({ ...good, plan: { steps: [step] } });
+    assert.equal(result.dose.outcome, 'not-delivered');
+    assert.deepEqual(result.dose.problems, ["step 'cut' was not injected"]);
+  });
+
+  it('does not apply to a control run', () => {
+    const { run, events } = makeRun({ ...good, plan: { steps: [step] } });
+    const result = evaluateRun({ ...run, noFaults: true }, events, healthyHostEvents);
+    assert.equal(result.dose.outcome, 'not-asked');
+    assert.equal(result.dose.faults[0]?.window, null);
+  });
+
+  it('describes each fault of a step separately', () => {
+    const two = { ...step, faults: [...step.faults, ...step.faults], describeEach: ['a', 'b'] };
+    const { faults } = evaluate({ ...good, plan: { steps: [two] } }).dose;
+    assert.deepEqual(
+      faults.map(({ describe }) => describe),
+      ['a', 'b'],
+    );
+  });
+
+  it('names the direction by its endpoints', () => {
+    const [fault] = evaluate(withMeasurement({})).dose.faults;
+    assert.equal(fault?.target, 'dci (sw-a:eth3 -> sw-b:eth3)');
+    assert.equal(fault.doses[0]?.way, 'sw-a:eth3 -> sw-b:eth3');
+  });
+});
+
+describe('settled', () => {
+  const conditions = makeRun({}).run.plan.ready.that;
+  const judged = (value: boolean | null): RunSpec => ({
+    ...good,
+    plan: { settled: conditions, recovery: { type: 'until', conditions, holdNs: 0, atMostNs: 9e9 } },
+    more: [
+      {
+        t: 100 * S,
+        type: 'settled',
+        holds: value === true,
+        conditions: [{ text: 'gw.masters == 1', value, signals: { 'gw.masters': value === null ? null : 2 } }],
+      },
+    ],
+  }); // prettier-ignore
+  const settled = (spec: RunSpec) => evaluate(spec).checks.find(({ name }) => name === 'settled');
+
+  it('fails and reports the condition with its values', () => {
+    const result = settled(judged(false));
+    assert.equal(result?.outcome, 'fail');
+    assert.equal(result.observed, 'gw.masters == 1 is false (gw.masters = 2)');
+    assert.match(result.notes.join(), /did not recover within 9 s/);
+  });
+
+  it('passes when all conditions are true', () => {
+    assert.equal(settled(judged(true))?.outcome, 'pass');
+  });
+
+  it('is inconclusive when a condition is unknown', () => {
+    assert.equal(settled(judged(null))?.outcome, 'inconclusive');
+  });
+
+  it("is inconclusive while its signals may still lag behind the last fault", () => {
+    const after = (endS: number) => settled({ ...judged(true), steps: { cut: [20, endS] }, resolutionMs: 500 });
+    assert.equal(after(99.8)?.outcome, 'inconclusive');
+    assert.match(after(99.8)?.notes.join() ?? '', /200 ms after the last fault/);
+    assert.equal(after(99)?.outcome, 'pass');
+  }); // prettier-ignore
+
+  it('is inconclusive when the run ended early', () => {
+    const spec = { ...good, reason: 'interrupted', plan: { settled: conditions } } as const;
+    assert.equal(settled(spec)?.outcome, 'inconclusive');
+  });
+
+  it('is absent when there are no final conditions', () => {
+    assert.equal(settled(good), undefined);
+  });
+});
+
+describe('node faults', () => {
+  const node: PlannedStep = {
+    ...step,
+    faults: [
+      { kind: 'kill', params: {}, target: { directions: [], endpoints: [], nodes: ['r1'] } },
+    ],
+  };
+  const evaluateNodeFault = (
+    act: Partial<NodeFaultEvent>,
+    ...more: readonly RunEvent[]
+  ): RunResult => {
+    const t = 20 * S;
+    const event: RunEvent = {
+      ...{ t, type: 'node-fault', step: 'cut', fault: 0, edge: 'on' },
+      ...{ scheduled: t, from: t, to: t, readBack: 'r1: zebra ended', problems: [] },
+      ...act,
+    };
+    const plan = { steps: [node] };
+    return evaluate({ ...good, steps: { cut: [20, 60] }, plan, more: [event, ...more] });
+  };
+
+  it('reports the state that was read back from the nodes', () => {
+    const { outcome, dose } = evaluateNodeFault({});
+    assert.equal(outcome, 'pass');
+    assert.deepEqual(dose.faults[0]?.acted, ['r1: zebra ended']);
+    assert.equal(dose.faults[0].target, 'r1');
+  });
+
+  it('is inconclusive when the fault could not be applied', () => {
+    const { outcome, reason } = evaluateNodeFault({
+      readBack: '',
+      problems: ['r1: zebra does not run'],
+    });
+    assert.equal(outcome, 'inconclusive');
+    assert.match(reason, /cut: r1: zebra does not run/);
+  });
+
+  it('is inconclusive when the fault could not be undone', () => {
+    const what = ['remove lies: nft: Permission denied'];
+    const { outcome, reason, clean } = evaluateNodeFault(
+      {},
+      { t: 99 * S, type: 'not-undone', what },
+    );
+    assert.equal(outcome, 'inconclusive');
+    assert.match(reason, /could not be undone: remove lies/);
+    assert.equal(clean.outcome, 'clean');
+  });
+
+  const gone = 'r1: zebra was started again, and does not run any more';
+  const ended: RunEvent = { t: 99 * S, type: 'not-back', what: [gone] };
+
+  it('fails when a program does not restart, even if the other checks pass', () => {
+    const { outcome, reason, clean, checks } = evaluateNodeFault({}, ended);
+    assert.equal(outcome, 'fail');
+    assert.match(reason, /^Failed: "stopped programs restart"\. r1: zebra was started again/);
+    assert.deepEqual(
+      checks.map(({ name, outcome: of }) => [name, of]),
+      [['it', 'pass'], ['stopped programs restart', 'fail']],
+    ); // prettier-ignore
+    assert.equal(clean.outcome, 'clean');
+  });
+
+  it('counts a failed restart as a leftover in an existing lab', () => {
+    const { run, events } = makeRun({ ...good, checks: [check], more: [ended] });
+    const result = evaluateRun({ ...run, driver: 'attach' }, events, healthyHostEvents);
+    assert.equal(result.outcome, 'not-clean');
+    assert.deepEqual(result.clean, { outcome: 'not-clean', left: [gone] });
+  });
+});

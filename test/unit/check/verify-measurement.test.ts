@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { verifyMeasurement } from '../../../src/check/verify-measurement.ts';
+import { computeMeasuredEffect } from '../../../src/desired-state/measured-effect.ts';
+
+const S = 1e9;
+
+/** Of a fault that was in force for 40 s: as the engine writes it, and as it is judged. */
+function verifyLoss(ratio, [hit, seen], dependence) {
+  const configured = { quantity: 'loss', ratio, ...(dependence && { dependence }) };
+  const measurement = computeMeasuredEffect(configured, { seen, hit }, 40 * S);
+  const at = { link: 'dci', direction: 'a>b' };
+  const dose = { type: 'dose', ...at, ...configured, ...measurement, seen, hit };
+  const run = { plan: { topology: { links: [] } }, clock: 'warp' };
+  return verifyMeasurement(dose, 40 * S, [dose], run).judged;
+}
+
+describe('verification of a loss ratio', () => {
+  it('allows the sampling error for the number of frames', () => {
+    assert.equal(verifyLoss(0.3, [41, 100]), 'as-asked');
+    assert.equal(verifyLoss(0.3, [410, 1000]), 'off');
+  });
+
+  it('allows only one frame of error for a ratio of 0 or 1', () => {
+    assert.equal(verifyLoss(1, [9, 10]), 'as-asked');
+    assert.equal(verifyLoss(1, [8, 10]), 'off');
+    assert.equal(verifyLoss(1, [0, 3]), 'off');
+    assert.equal(verifyLoss(0, [2, 10]), 'off');
+  });
+
+  it('allows a larger error for correlated burst loss', () => {
+    // 40 s are worth 143 looks
+    const bursts = { per: 'time', correlationNs: 0.14 * S };
+    assert.equal(verifyLoss(0.3, [410, 1000], bursts), 'as-asked');
+    assert.equal(verifyLoss(0.3, [600, 1000], bursts), 'off');
+  });
+});

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import {
+  chooseConcurrency,
+  chooseStartOrder,
+} from '../../../../../src/cli/run/batch/concurrency.ts';
+
+const plannedRun = (attached?: object, routers = 2) => {
+  const nodes = Array.from({ length: routers }, () => ({ mappedImage: 'frr' }));
+  return { inputs: { plan: { needs: { netem: false }, topology: { attached, nodes } } } };
+};
+const four = Array.from({ length: 4 }, () => plannedRun());
+const machine = { cores: 3, freeMb: 2 ** 15 };
+
+describe('chooseConcurrency', () => {
+  const cases = [
+    ['a run per core', four, {}, machine, 3],
+    ['no more than there are', four.slice(0, 1), {}, machine, 1],
+    ['as many as there is memory for', four, {}, { ...machine, freeMb: 1000 }, 2],
+    [
+      'fewer of a large lab',
+      [...four, plannedRun(undefined, 300)],
+      {},
+      { ...machine, freeMb: 9000 },
+      2,
+    ],
+    ['one at least', four, {}, { ...machine, freeMb: 1 }, 1],
+    ['what is asked for', four, { jobs: 4 }, machine, 4],
+    ['one by one on a lab that runs already', [...four, plannedRun({ lab: 'x' })], {}, machine, 1],
+    ['one by one for somebody who presses Enter', four, { 'pause-at': 'dead' }, machine, 1],
+  ];
+  for (const [title, plannedRuns, settings, on, expected] of cases)
+    it(title, () => assert.equal(chooseConcurrency(plannedRuns, settings, on), expected));
+});
+
+describe('chooseStartOrder', () => {
+  const run = (longestNs, nodes) => ({
+    inputs: {
+      plan: { longestNs, ready: { holdNs: 0 }, topology: { nodes: Array.from({ length: nodes }) } },
+    },
+  });
+  const plannedRuns = [run(10, 2), run(10, 9), run(50, 2), run(10, 2)];
+
+  it('starts the longest parallel run first, and keeps the order of equal runs', () =>
+    assert.deepEqual(chooseStartOrder(plannedRuns, 2), [2, 1, 0, 3]));
+
+  it('keeps the order of sequential runs', () =>
+    assert.deepEqual(chooseStartOrder(plannedRuns, 1), [0, 1, 2, 3]));
+});

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { planLastFailed } from '../../../../../src/cli/run/batch/last-failed.ts';
+import { toRunRequest } from '../../../../../src/cli/run/batch/run-with-retries.ts';
+import { renderReports } from '../../../../../src/report/render-reports.ts';
+import { writeDashboard } from '../../../../../src/runner/write-dashboard.ts';
+import { useTempDirectory } from '../../../../scratch.ts';
+import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
+
+const { run } = flakyWanRun(1);
+const { report } = renderReports(flakyWanRun(1));
+const batchStart = (day) => `2026-12-0${String(day)}T01:00:00.000Z`;
+
+describe('--last-failed', () => {
+  const directory = useTempDirectory();
+  const messages = [];
+  const io = { cwd: process.cwd(), env: {}, out: () => {}, err: (text) => messages.push(text) };
+  const settings = (more = {}) => ({
+    ...{ file: [], tag: [], set: [], image: [], out: directory.path(), quiet: false },
+    ...{ driver: 'netns', kernel: 'auto', clock: 'auto', 'no-faults': false, ...more },
+  });
+  beforeEach(() => messages.splice(0));
+
+  function writeRun(
+    name,
+    day,
+    { outcome, seed = 1, set = [], minute = 0, place = {}, scenario = 'two-nodes' },
+  ) {
+    const path = join(directory.path(), name);
+    mkdirSync(path, { recursive: true });
+    const file = `scenarios/${scenario}.yml`;
+    const command = ['chaos', 'run', file, '--seed', String(seed), ...set.flatMap((one) => ['--set', one])]; // prettier-ignore
+    const startedAt = new Date(Date.parse(batchStart(day)) + minute * 60e3).toISOString();
+    const times = { id: name, startedAt, invokedAt: startedAt, command };
+    const plan = { ...run.plan, file, seed };
+    writeFileSync(join(path, 'run.json'), JSON.stringify({ ...run, ...times, ...place, plan }));
+    writeFileSync(join(path, 'engine.json'), '{}');
+    const verdict = { ...report.verdict, outcome };
+    const own = { ...report.run, ...times, ...place, seed, scenario, file };
+    writeFileSync(join(path, 'report.json'), JSON.stringify({ ...report, run: own, verdict }));
+  }
+
+  it('selects every seed that did not pass, and scenarios that could not run', async () => {
+    writeRun('a', 1, { outcome: 'fail', seed: 9 });
+    writeRun('b', 2, { outcome: 'pass', seed: 2 });
+    writeRun('c', 2, { outcome: 'fail', seed: 3 });
+    writeRun('d', 2, { outcome: 'inconclusive', seed: 4 });
+    const file = 'scenarios/not-there.yml';
+    const notRun = { scenario: 'not-there', file, variant: [], seed: null, invokedAt: batchStart(2), reason: 'r' }; // prettier-ignore
+    writeDashboard(directory.path(), [notRun]);
+    const { cells, rejected: refused } = await planLastFailed(settings(), io);
+    assert.deepEqual(
+      cells.map(({ inputs }) => [inputs.plan.name, inputs.plan.seed]),
+      [['two-nodes', 9], ['two-nodes', 3], ['two-nodes', 4]], // prettier-ignore
+    );
+    assert.deepEqual(refused.map((one) => one.file), [file]); // prettier-ignore
+    assert.match(messages[0], /^Rerunning 4 runs that did not pass/u);
+  });
+
+  it('selects the failures of all commands in a batch, with their original settings', async () => {
+    writeRun('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
+    writeRun('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
+    writeRun('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
+    const { cells, settings: own } = await planLastFailed(settings(), io);
+    assert.deepEqual(
+      cells
+        .map((cell) => toRunRequest(cell, own))
+        .map(({ plan, place, noFaults }) => [plan.seed, place.kernel, place.clock, noFaults]),
+      [
+        [1, 'host', 'real', true],
+        [2, 'embedded', 'warp', false],
+      ],
+    );
+  });
+
+  it('reports that there are no runs, or nothing to rerun', async () => {
+    await assert.rejects(planLastFailed(settings(), io), /there are no runs in /);
+    writeRun('a', 1, { outcome: 'fail' });
+    writeRun('b', 2, { outcome: 'pass' });
+    assert.deepEqual((await planLastFailed(settings(), io)).cells, []);
+    assert.match(messages.join(''), /Nothing to rerun/u);
+  });
+
+  const names = ({ cells }) => cells.map(({ inputs: { plan } }) => `${plan.name} ${plan.seed}`);
+
+  it('still selects a failure after another scenario was rerun', async () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    writeRun('b', 1, { outcome: 'fail', scenario: 'flaky-wan' });
+    writeRun('c', 1, { outcome: 'fail', scenario: 'flaky-wan', minute: 5 });
+    const selected = await planLastFailed(settings({ file: ['scenarios/two-nodes.yml'] }), io);
+    assert.deepEqual(names(selected), ['two-nodes 1']);
+  });
+
+  it('repeats the failed run, not the run that took its directory', async () => {
+    writeRun('a', 1, { outcome: 'fail', seed: 7, place: { noFaults: true } });
+    writeDashboard(directory.path());
+    writeRun('a', 2, { outcome: 'pass', seed: 8 });
+    const selected = await planLastFailed(settings(), io);
+    assert.deepEqual(names(selected), ['two-nodes 7']);
+    assert.equal(toRunRequest(selected.cells[0], selected.settings).noFaults, true);
+  });
+
+  it('reports a FILE that does not exist instead of finding nothing to rerun', async () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    const { rejected: refused } = await planLastFailed(
+      settings({ file: ['scenarios/tow-nodes.yml'] }),
+      io,
+    );
+    assert.equal(refused.length, 1);
+  });
+
+  it('does not repeat a deleted scenario with the bundled scenario of the same name', async () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    const { cells, rejected: refused } = await planLastFailed(settings(), {
+      ...io,
+      cwd: directory.path(),
+    });
+    assert.deepEqual(cells, []);
+    assert.deepEqual(refused.map((one) => one.file), ['scenarios/two-nodes.yml']); // prettier-ignore
+  });
+
+  it('narrows the selection to the given files, and rejects --seeds', async () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    const other = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
+    assert.deepEqual(other.cells, []);
+    const own = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
+    assert.equal(own.cells.length, 1);
+    assert.equal(own.settings.out, join(directory.path(), 'two-nodes-1'));
+    await assert.rejects(
+      planLastFailed(settings({ seeds: '1..3' }), io),
+      /--seeds cannot be used with --last-failed/u,
+    );
+  });
+});

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { composeStates, composeNetem } from '../../../src/desired-state/compose.ts';
+import { NEUTRAL_NETEM, neutralState } from '../../../src/desired-state/direction-state.ts';
+import type { DirectionState } from '../../../src/desired-state/direction-state.ts';
+import type { Impairment, DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { anyEffect, anyEffects } from '../wire/arbitrary-effects.ts';
+
+const at = { link: 'dci', direction: 'a>b' } as const;
+const impair = (fault: string, impairment: Impairment): DesiredEffect => ({
+  ...at,
+  kind: 'impair',
+  fault,
+  match: {},
+  impairment,
+});
+
+function composeSingle(effects: readonly DesiredEffect[]): DirectionState {
+  const [state, ...others] = [...composeStates(effects).values()];
+  assert.ok(state !== undefined && others.length === 0);
+  return state;
+}
+
+describe('composeStates', () => {
+  it('returns no states for no effects', () => {
+    assert.equal(composeStates([]).size, 0);
+  });
+
+  it('does not depend on the order of the effects', () => {
+    fc.assert(
+      fc.property(
+        anyEffects.chain((effects) =>
+          fc.tuple(
+            fc.constant(effects),
+            fc.shuffledSubarray(effects, { minLength: effects.length }),
+          ),
+        ),
+        ([effects, shuffled]) => {
+          assert.deepEqual([...composeStates(shuffled)], [...composeStates(effects)]);
+        },
+      ),
+      { seed: 1 },
+    );
+  });
+
+  it('keeps directions independent of each other', () => {
+    fc.assert(
+      fc.property(anyEffects, anyEffects, (some, others) => {
+        const here = some.map((effect) => ({ ...effect, link: 'here' }));
+        const there = others.map((effect) => ({ ...effect, link: 'there' }));
+        const both = composeStates([...here, ...there]);
+        for (const [key, state] of composeStates(here)) assert.deepEqual(both.get(key), state);
+      }),
+      { seed: 1 },
+    );
+  });
+
+  it('restores the previous state when an effect is removed', () => {
+    fc.assert(
+      fc.property(anyEffects, anyEffect, (effects, extra) => {
+        const before = composeStates(effects);
+        const after = composeStates([...effects, extra].filter((effect) => effect !== extra));
+        assert.deepEqual([...after], [...before]);
+      }),
+      { seed: 1 },
+    );
+  });
+
+  it('lists each fault that causes a cut once', () => {
+    const cut = (fault: string): DesiredEffect => ({ ...at, kind: 'cut', fault });
+    assert.deepEqual(composeSingle([cut('b'), cut('a'), cut('b')]).cut, ['a', 'b']);
+  });
+
+  it('adds delays, combines jitters, and takes the lowest rate and queue limit', () => {
+    const state = composeSingle([
+      impair('x', { delayNs: 10e6, jitterNs: 2e6, rateBitPerSec: 5e6, limitPackets: 50 }),
+      impair('y', { delayNs: 5e6, jitterNs: 1e6, distribution: 'normal', rateBitPerSec: 2e6 }),
+    ]);
+    assert.equal(state.whole.delayNs, 15e6);
+    assert.deepEqual(state.whole.jitters, [
+      { jitterNs: 1e6, distribution: 'normal' },
+      { jitterNs: 2e6, distribution: 'uniform' },
+    ]);
+    assert.equal(state.rateBitPerSec, 2e6);
+    assert.equal(state.limitPackets, 50);
+    assert.equal(state.whole.rateBitPerSec, 0, 'the rate belongs to the link, not to the netem');
+  });
+
+  it('turns loss and duplication into one rule per fault', () => {
+    const state = composeSingle([
+      impair('x', { lossRatio: 0.3, duplicateRatio: 0.1 }),
+      { ...at, kind: 'drop', fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
+    ]);
+    assert.deepEqual(state.drops, [
+      { fault: 'w', match: { protocol: 'vrrp' }, ratio: 0.2 },
+      { fault: 'x', match: {}, ratio: 0.3 },
+    ]);
+    assert.deepEqual(state.duplicates, [{ fault: 'x', match: {}, ratio: 0.1 }]);
+    assert.deepEqual(state.whole, NEUTRAL_NETEM);
+    assert.deepEqual(state.impairs, [], 'nothing is left for netem');
+  });
+
+  it('combines corruption ratios as independent probabilities', () => {
+    const netem = composeNetem([{ corruptRatio: 0.1 }, { corruptRatio: 0.2 }]);
+    assert.ok(Math.abs(netem.corruptRatio - 0.28) < 1e-12);
+  });
+
+  it('keeps class impairments separate from those for all frames', () => {
+    const state = composeSingle([
+      impair('x', { delayNs: 1 }),
+      { ...at, kind: 'impair', fault: 'y', match: { protocol: 'bgp' }, impairment: { delayNs: 2 } },
+      { ...at, kind: 'impair', fault: 'z', match: { protocol: 'bgp' }, impairment: { delayNs: 3 } },
+    ]);
+    assert.equal(state.whole.delayNs, 1);
+    assert.deepEqual(state.classes, [
+      { key: 'bgp', match: { protocol: 'bgp' }, impairments: [{ delayNs: 2 }, { delayNs: 3 }] },
+    ]);
+    assert.equal(state.impairs.length, 3);
+  });
+
+  it('leaves a neutral direction neutral', () => {
+    const state = composeSingle([impair('x', {})]);
+    assert.deepEqual(state, neutralState('dci', 'a>b'));
+  });
+});

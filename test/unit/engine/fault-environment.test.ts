@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import type { Plan, PlannedStep } from '../../../src/plan/plan.ts';
+import { getFaultEnvironment } from '../../../src/engine/fault-environment.ts';
+
+const nodeTarget = (...nodes: readonly string[]) => ({ directions: [], endpoints: [], nodes });
+const fault = (kind: string, params: unknown, ...nodes: readonly string[]) => ({
+  kind,
+  params,
+  target: nodeTarget(...nodes),
+});
+
+function createEnvironment(): ReturnType<typeof getFaultEnvironment> {
+  const live = { key: 'node', signal: 'gw.master', choices: { r3: nodeTarget('r3') } };
+  const steps = [
+    { faults: [{ ...fault('clock-skew', { service: 'bgpd', ahead: 1 }), live }] },
+  ] as unknown as readonly PlannedStep[];
+  return getFaultEnvironment({ plan: { steps } as unknown as Plan });
+}
+
+describe('getFaultEnvironment', () => {
+  it('sets the clock-skew environment in every node that a live target may select', () => {
+    const { environmentOf } = createEnvironment();
+    assert.notDeepEqual(environmentOf('r3', 'bgpd'), {});
+    assert.deepEqual([environmentOf('r3', 'zebra'), environmentOf('r1', 'bgpd')], [{}, {}]);
+  });
+});

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import type { StartedLab } from '../../../src/lab/lab.ts';
+import { tearDownLab, createLabJournal } from '../../../src/engine/lab-lifecycle.ts';
+import type { EngineMessage } from '../../../src/events/engine-message.ts';
+import type { RunnerChannel } from '../../../src/engine/runner-channel.ts';
+import { UndoJournal } from '../../../src/undo/journal.ts';
+import type { LinkNamespace } from '../../../src/wire/link-namespace.ts';
+
+describe('tearDownLab', () => {
+  it("undoes the lab's journal even if the lab and the link namespace fail to stop", async () => {
+    const undone: string[] = [];
+    const journal = new UndoJournal(
+      { write: () => undefined, close: () => undefined },
+      (action) => {
+        undone.push(action.do);
+        return Promise.resolve('');
+      },
+    );
+    await createLabJournal(journal, new AbortController().signal)('its containers', {
+      do: 'nothing',
+    });
+    const messages: EngineMessage[] = [];
+    const runner = {
+      tell: (message: EngineMessage) => messages.push(message),
+    } as unknown as RunnerChannel;
+    const lab = { stop: () => Promise.reject(new Error('no daemon')) } as unknown as StartedLab;
+    const linkNamespace = {
+      close: () => Promise.reject(new Error('no thread')),
+    } as unknown as LinkNamespace;
+    await tearDownLab({ linkNamespace, journal }, lab, runner);
+    assert.deepEqual(undone, ['nothing']);
+    assert.deepEqual(
+      messages.map((message) => message.type === 'progress' && message.text),
+      [
+        'the lab did not shut down cleanly: no daemon',
+        'the link namespace did not shut down cleanly: no thread',
+      ],
+    );
+  });
+});

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import type { TimelineBoundary } from '../../../../src/engine/timeline/boundaries.ts';
+import { warmUpDesiredStates } from '../../../../src/engine/timeline/boundary-sender.ts';
+import type { LinkNamespace } from '../../../../src/wire/link-namespace.ts';
+import type { DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
+
+const at = { link: 'dci', direction: 'a>b', fault: 'f' } as const;
+const cut: DesiredEffect = { ...at, kind: 'cut' };
+const delay: DesiredEffect = { ...at, kind: 'impair', match: {}, impairment: { delayNs: 1e6 } };
+
+describe('warmUpDesiredStates', () => {
+  it('prepares each distinct desired state once', () => {
+    const prepared: (readonly DesiredEffect[])[] = [];
+    const linkNamespace: Pick<LinkNamespace, 'warmUp'> = {
+      warmUp: (wants) => prepared.push(wants),
+    };
+    const boundaries = [[cut], [cut, delay], [], [cut], [delay]].map(
+      (wants, k): TimelineBoundary => ({
+        atNs: k,
+        wants,
+        changes: [],
+        node: [],
+      }),
+    );
+    warmUpDesiredStates(linkNamespace as LinkNamespace, boundaries);
+    assert.deepEqual(prepared, [[cut], [cut, delay], [delay]]);
+  });
+});

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { ReactionMonitor } from '../../../../src/engine/timeline/reaction-monitor.ts';
+import { bpdu, lab, S } from '../../observe/two-site-lab.ts';
+
+describe('ReactionMonitor', () => {
+  const activePeriod = { fromNs: 10 * S, toNs: 16 * S };
+  const at = { link: 'fw-b~sw-b', direction: 'a>b' };
+  const toTarget = (...directions) => ({ directions, endpoints: [] });
+
+  it('monitors every possible choice of a live target', async () => {
+    const live = { key: 'end', signal: 'gw.master', choices: { 'fw-b': toTarget(at) } };
+    const fault = { kind: 'topology-change', params: {}, target: toTarget(), live };
+    const monitor = new ReactionMonitor();
+    await monitor.prepare({ steps: [{ id: 'step', faults: [fault] }], topology: lab });
+    monitor.onFrame(bpdu(12, { topologyChangeAck: true }));
+    assert.deepEqual(monitor.measure('step', at, activePeriod), { seen: 1, hit: 1 });
+  });
+
+  it('returns null for a fault that sends no frames', async () => {
+    const fault = { kind: 'black-hole', params: {}, target: toTarget(at) };
+    const monitor = new ReactionMonitor();
+    await monitor.prepare({ steps: [{ id: 'step', faults: [fault] }], topology: lab });
+    assert.equal(monitor.measure('step', at, activePeriod), null);
+  });
+});

@@ -1,0 +1,34 @@
+import { ReactionMonitor } from '../../../src/engine/timeline/reaction-monitor.ts';
+import type { ReactionCounts } from '../../../src/fault/reaction.ts';
+import type { NeighborNews } from '../../../src/linux/rtnetlink/neighbor-listener.ts';
+import type { StartedLab } from '../../../src/lab/lab.ts';
+import type { Topology } from '../../../src/lab/topology.ts';
+import type { PlannedStep } from '../../../src/plan/plan.ts';
+import type { WireDirection } from '../../../src/desired-state/desired-effect.ts';
+import { lab, S } from '../observe/two-site-lab.ts';
+
+/** A fault from 10 to 16 s, and what is heard meanwhile: `heeded` says whether anybody does as it says. */
+export async function createReactionFixture(
+  kind: string,
+  params: unknown,
+  direction: WireDirection = { link: 'fw-b~sw-b', direction: 'a>b' },
+  topology: Topology = lab,
+): Promise<{ heeding: ReactionMonitor; heeded: (toS?: number) => ReactionCounts | null }> {
+  const fault = { kind, params, target: { directions: [direction], endpoints: [] } };
+  const steps = [{ id: 'step', faults: [fault] }] as unknown as readonly PlannedStep[];
+  const monitor = new ReactionMonitor();
+  await monitor.prepare({ steps, topology });
+  const measure = (toS = 16): ReactionCounts | null =>
+    monitor.measure('step', direction, { fromNs: 10 * S, toNs: toS * S });
+  return { heeding: monitor, heeded: measure };
+}
+
+/** What nodes learn of their neighbours, to be read once. */
+export function createNeighborLab(updates: Readonly<Record<string, NeighborNews[]>>): StartedLab {
+  const node = (name: string): unknown => ({
+    inNet: () => ({
+      read: () => ({ news: updates[name]?.splice(0) ?? [], isWhole: true }),
+    }),
+  });
+  return { topology: lab, node } as unknown as StartedLab;
+}

@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { buildBoard, getRowStatus } from '../../../src/history/board.ts';
+import { renderDashboardHtml } from '../../../src/history/dashboard-html.ts';
+import { groupIntoBatches } from '../../../src/history/batches.ts';
+import { encodePathAsUrl, packHistory, unpackRuns } from '../../../src/history/packed-history.ts';
+import { toRunEntry } from '../../../src/history/run-entry.ts';
+import { findUnrepeatableRuns } from '../../../src/history/unrepeatable.ts';
+import { formatInputChange, diffRunInputs } from '../../../src/history/input-changes.ts';
+import { detectTrendChanges, buildTrend } from '../../../src/history/trends.ts';
+import { renderReports } from '../../../src/report/render-reports.ts';
+import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
+import { makeSampleHistory } from './sample-history.ts';
+
+const sampleHistory = makeSampleHistory();
+const entry = sampleHistory.runs[0];
+
+describe('batches', () => {
+  const run = (scenario, invokedAt, seed = 1) => {
+    return { ...entry, scenario, seed, invokedAt, startedAt: invokedAt, wallMs: 60_000 };
+  };
+  const commandsPerBatch = (runs) => groupIntoBatches(runs).map(({ commands }) => commands.length);
+
+  it('join commands that divided the scenarios among them', () => {
+    const matrix = [run('a', '2026-12-01T01:00:00Z'), run('b', '2026-12-01T01:05:00Z')];
+    assert.deepEqual(commandsPerBatch(matrix), [2]);
+    assert.deepEqual(commandsPerBatch([...matrix, run('c', '2026-12-01T09:00:00Z')]), [2, 1]);
+  });
+
+  it('are separate when a scenario runs again with the same seed', () => {
+    const again = [run('a', '2026-12-01T01:00:00Z'), run('a', '2026-12-01T01:05:00Z')];
+    assert.deepEqual(commandsPerBatch(again), [1, 1]);
+    assert.deepEqual(commandsPerBatch([again[0], { ...again[1], seed: 2 }]), [2]);
+  });
+});
+
+describe('input changes between two runs', () => {
+  const { madeOf } = entry;
+
+  it('are listed by name, with versions where available', () => {
+    const after = { ...madeOf, lab: 'other', keepalived: '2.2.9' };
+    const { changes, unknown } = diffRunInputs(madeOf, after);
+    assert.deepEqual(changes.map(formatInputChange), ['lab file', 'keepalived 2.2.7 → 2.2.9']);
+    assert.deepEqual(unknown, []);
+  });
+
+  it('are unknown, never equal, if one run did not record the input', () => {
+    const { scenario: _, ...older } = madeOf;
+    assert.deepEqual(diffRunInputs(older, madeOf).unknown, ['scenario']);
+    assert.deepEqual(diffRunInputs(older, older).unknown, ['scenario']);
+  });
+
+  it('distinguish an added daemon from unrecorded daemon versions', () => {
+    const { frr, ...without } = madeOf;
+    assert.deepEqual(diffRunInputs(without, madeOf).changes.map(formatInputChange), [
+      `frr ${frr} (added)`,
+    ]);
+    const { keepalived: _, ...none } = without;
+    assert.deepEqual(diffRunInputs(none, madeOf).changes, []);
+    assert.deepEqual(diffRunInputs(none, madeOf).unknown, ['versions of daemons']);
+  });
+});
+
+describe('findUnrepeatableRuns', () => {
+  const first = { ...entry, id: '1', digest: 'a' };
+  const found = (run) => findUnrepeatableRuns([first, run]).get(run)?.id;
+
+  it('finds a run with the same inputs and a different checksum', () => {
+    assert.equal(found({ ...first, digest: 'b' }), '1');
+    assert.equal(found({ ...first }), undefined);
+  });
+
+  it('ignores runs whose inputs differ or are unknown', () => {
+    const other = { ...first, digest: 'b' };
+    for (const change of [
+      { plan: 'another seed' },
+      { plan: undefined },
+      { clock: 'real' },
+      { isAsAsked: false },
+      { madeOf: { ...first.madeOf, engine: 'newer' } },
+      { madeOf: { ...first.madeOf, images: undefined } },
+    ]) {
+      assert.equal(found({ ...other, ...change }), undefined, JSON.stringify(change));
+    }
+  });
+});
+
+describe('the dashboard', () => {
+  const packed = packHistory(sampleHistory);
+  const runs = unpackRuns(packed);
+  const board = buildBoard(runs, packed);
+  const last = packed.nights.length - 1;
+
+  it('contains every run with its values, batch and link', () => {
+    assert.equal(runs.length, sampleHistory.runs.length);
+    assert.equal(packed.nights.length, 14);
+    for (const [i, run] of runs.entries()) {
+      const { scenario, seed, measures, answer = '', directory, report } = sampleHistory.runs[i];
+      assert.equal(packed.rows[run.row].scenario, scenario);
+      assert.deepEqual([run.seed, run.answer], [seed, answer]);
+      assert.equal(run.href, report === null ? null : `${directory}/report.html`);
+      assert.deepEqual(run.values, measures.map(({ value }) => value)); // prettier-ignore
+    }
+  });
+
+  it('classifies rows as new failures, still failing, fixed or unknown', () => {
+    const statuses = [...board].map(([row, cells]) => {
+      const { kind, since } = getRowStatus(cells, last);
+      return [packed.rows[row].scenario, kind, last - since];
+    });
+    assert.deepEqual(Object.fromEntries(statuses.map(([name, ...status]) => [name, status])), {
+      'flaky-wan': ['good', 0],
+      'stp-silent-cut': ['new', 0],
+      'stp-carrier-cut': ['unknown', 0],
+      'vrrp-silent-cut': ['fixed', 1],
+      'redis-two-masters': ['still', 4],
+      'postgres-two-primaries': ['unknown', 0],
+      'floating-ip': ['unknown', 0],
+      'vxlan-storm': ['good', 0],
+    });
+  });
+
+  it('never treats a batch without a result as a pass', () => {
+    const cells = (...states) => states.map((state, night) => ({ row: 0, night, state }));
+    assert.equal(getRowStatus(cells('fail', 'unfinished'), 1).kind, 'unknown');
+    const still = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
+    assert.deepEqual([still.kind, still.since], ['still', 1]);
+    assert.equal(getRowStatus(cells('pass', 'inconclusive', 'fail'), 2).kind, 'new');
+    assert.equal(getRowStatus(cells('pass'), 1), undefined);
+  });
+
+  it('marks a step change, and the inputs that changed with it', () => {
+    const row = packed.rows.findIndex(({ scenario }) => scenario === 'flaky-wan');
+    const deaf = packed.rows[row].measures.findIndex(({ name }) => name === 'dual-master[deaf]');
+    const points = buildTrend(runs.filter((run) => run.row === row), deaf); // prettier-ignore
+    assert.equal(points.length, 14);
+    const changes = detectTrendChanges(points);
+    assert.deepEqual(changes.map(({ index }) => index), [9]); // prettier-ignore
+    assert.deepEqual([changes[0].from, changes[0].to].map(Math.round), [42, 12]);
+    assert.deepEqual(changes[0].what.changes.map(formatInputChange), [
+      'images',
+      'keepalived 2.2.7 → 2.2.8',
+    ]);
+  });
+
+  it('gives each parameter combination and each control run a separate row', () => {
+    const { report } = renderReports(flakyWanRun(1));
+    const control = toRunEntry({ ...report, run: { ...report.run, noFaults: true } }, 'c', null);
+    const swept = { ...control, variant: ['loss=30%'] };
+    const { rows } = packHistory({ runs: [{ ...control, variant: [] }, control, swept] });
+    assert.deepEqual(rows.map(({ variant }) => variant), [[], ['--no-faults'], ['loss=30%']]); // prettier-ignore
+  });
+
+  it('drops the unstarted runs of an interrupted batch once they have run', () => {
+    const { scenario, variant, seed, invokedAt } = entry;
+    const stopped = { scenario, variant, seed, invokedAt, reason: 'not started: interrupted' };
+    const never = { ...stopped, seed: 99 };
+    const { notRun } = packHistory({ runs: [entry], notRun: [stopped, never, never] });
+    assert.equal(notRun.length, 1);
+  });
+
+  it('encodes special characters in links to directories', () => {
+    assert.equal(encodePathAsUrl('a b/50%?#', 'report.html'), 'a%20b/50%25%3F%23/report.html');
+    assert.equal(encodePathAsUrl('\ud800', 'x'), '%EF%BF%BD/x');
+    assert.equal(encodePathAsUrl('', 'report.html'), 'report.html');
+  });
+
+  it('escapes user-supplied text', () => {
+    const evil = '</script><script>alert(1)</script>"\u001b[31m';
+    const run = {
+      ...entry,
+      scenario: evil,
+      about: evil,
+      reason: evil,
+      answer: evil,
+      directory: 'x"><b>',
+    };
+    const html = renderDashboardHtml({ runs: [run], tables: [evil] }, { script: '', style: '' });
+    assert.equal(html.match(/<script/gu).length, 2);
+    assert.doesNotMatch(html, /alert\(1\)<\/script>"|\u001b|<b>/u);
+  });
+
+  it('renders without any runs', () => {
+    assert.match(renderDashboardHtml({ runs: [] }, { script: '', style: '' }), /0 runs/);
+  });
+});

@@ -1,0 +1,61 @@
+import { strict as assert } from 'node:assert';
+import { BuildTimeEstimator } from '../../../src/kernel/build-estimator.ts';
+
+const MINUTE_MS = 60_000;
+
+/** A build whose share costs `costMs` of CPU in all, at so many processors' worth a minute; what it says at each minute. */
+function simulateEstimates(costMs: number, processors: readonly number[]): readonly number[] {
+  const estimator = new BuildTimeEstimator();
+  let cpuMs = 5000;
+  const estimatesMin: number[] = [];
+  processors.forEach((speed, minute) => {
+    for (let second = 0; second < 60; second++) {
+      estimator.add({
+        atMs: minute * MINUTE_MS + second * 1000,
+        cpuMs,
+        fraction: (cpuMs - 5000) / costMs,
+      });
+      cpuMs += speed * 1000;
+    }
+    estimatesMin.push((estimator.remainingMs ?? NaN) / MINUTE_MS);
+  });
+  return estimatesMin;
+}
+
+describe('BuildTimeEstimator', () => {
+  it('estimates the remaining time at a constant speed', () => {
+    const estimatesMin = simulateEstimates(20 * MINUTE_MS, [2, 2, 2, 2, 2]);
+    estimatesMin.forEach((expectedMin, minute) =>
+      assert(Math.abs(expectedMin - (9 - minute)) < 0.1, String(estimatesMin)),
+    );
+  });
+
+  it('adapts within a minute when the machine load changes', () => {
+    const estimatesMin = simulateEstimates(20 * MINUTE_MS, [2, 2, 1, 1, 2, 2]);
+    // 20 minutes of CPU: after 2, 2, 1, 1, 2 and 2 of them are left
+    [9, 8, 15, 14, 6, 5].forEach((expectedMin, i) =>
+      assert(Math.abs((estimatesMin[i] ?? NaN) - expectedMin) < 0.5, String(estimatesMin)),
+    );
+  });
+
+  it('ignores progress inherited from a killed build', () => {
+    const estimator = new BuildTimeEstimator();
+    for (let second = 0; second <= 60; second++) {
+      estimator.add({ atMs: second * 1000, cpuMs: second * 2000, fraction: 0.5 + second / 600 });
+    }
+    // a tenth took a minute
+    assert(Math.abs((estimator.remainingMs ?? NaN) - 4 * MINUTE_MS) < 1);
+  });
+
+  it('has no estimate without enough data', () => {
+    const estimator = new BuildTimeEstimator();
+    assert.equal(estimator.remainingMs, undefined);
+    estimator.add({ atMs: 0, cpuMs: 0, fraction: 0 });
+    estimator.add({ atMs: 1000, cpuMs: 2000, fraction: 0.001 });
+    assert.equal(estimator.remainingMs, undefined);
+    // it is stopped
+    const stopped = new BuildTimeEstimator();
+    for (const atMs of [0, 1000]) stopped.add({ atMs, cpuMs: 5000, fraction: atMs / 10_000 });
+    assert.equal(stopped.remainingMs, undefined);
+  });
+});

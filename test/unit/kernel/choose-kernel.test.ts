@@ -1,0 +1,197 @@
+import { strict as assert } from 'node:assert';
+import type { HostFeatures } from '../../../src/kernel/host-features.ts';
+import {
+  chooseKernel,
+  type KernelRequest,
+  type KernelRequirements,
+} from '../../../src/kernel/choose-kernel.ts';
+import type { EmbeddedKernel } from '../../../src/kernel/find-kernel.ts';
+
+const capableHost: HostFeatures = {
+  namespaces: 'root',
+  veth: true,
+  bridge: true,
+  netem: true,
+  nftNetdev: true,
+  errors: {},
+};
+const built: EmbeddedKernel = {
+  path: '/cache/linux',
+  digest: 'd',
+  version: '7.3.4',
+  source: 'built',
+  warp: true,
+  wires: true,
+  seccomp: true,
+};
+const packaged: EmbeddedKernel = { ...built, source: 'packaged', warp: false, seccomp: false };
+const auto: KernelRequest = { kernel: 'auto', clock: 'auto' };
+const netem = { netem: true };
+
+describe('chooseKernel', () => {
+  it('chooses the embedded kernel with the warp clock when it is installed', async () => {
+    const availability = { host: capableHost, embedded: built };
+    assert.deepEqual(await chooseKernel(netem, auto, availability), {
+      kernel: 'embedded',
+      clock: 'warp',
+      why: 'idle time is skipped',
+    });
+  });
+
+  const realTimeCases: readonly [string, Partial<KernelRequirements>, object, RegExp][] = [
+    [
+      'there is none',
+      {},
+      { embedded: undefined },
+      /no embedded kernel is installed \(.*chaos kernel build once/,
+    ],
+    ['it has no warp clock', {}, { embedded: packaged }, /no warp clock \(.*chaos kernel build/],
+    [
+      'its memory has no place',
+      {},
+      { noGuests: { what: 'no place for 2048 MB', fix: 'mount' } },
+      /^no place for 2048 MB$/,
+    ],
+    [
+      'a fault cannot be had in it',
+      { findProblem: ({ clock }) => (clock === 'warp' ? 'not in warp' : undefined) },
+      {},
+      /^not in warp$/,
+    ],
+  ];
+  for (const [when, needs, availability, why] of realTimeCases)
+    it(`chooses the host kernel when ${when}, and gives the reason`, async () => {
+      const available = { host: capableHost, embedded: built, ...availability };
+      const choice = await chooseKernel({ ...netem, ...needs }, auto, available);
+      assert.deepEqual([choice.kernel, choice.clock], ['host', 'real']);
+      assert.match(choice.why, why);
+    });
+
+  it('accepts a host without netem when the scenario does not need it', async () => {
+    const host = { ...capableHost, netem: false };
+    const choice = await chooseKernel({ netem: false }, auto, { host, embedded: undefined });
+    assert.equal(choice.kernel, 'host');
+  });
+
+  it('chooses the embedded kernel in real time when the host lacks a device type of the lab', async () => {
+    const host: HostFeatures = { ...capableHost, missing: [{ type: 'link', name: 'vlan' }] };
+    const choice = await chooseKernel(
+      netem,
+      { kernel: 'auto', clock: 'real' },
+      { host, embedded: built },
+    );
+    assert.deepEqual([choice.kernel, choice.clock], ['embedded', 'real']);
+    assert.match(
+      choice.why,
+      /^the host kernel has no devices of type vlan; requested with --clock real/,
+    );
+  });
+
+  it('mentions the faster option when the host kernel is requested', async () => {
+    const requested: KernelRequest = { kernel: 'host', clock: 'auto' };
+    const withEmbedded = await chooseKernel(netem, requested, {
+      host: capableHost,
+      embedded: built,
+    });
+    assert.match(withEmbedded.why, /the embedded kernel would skip idle time/);
+    const withoutEmbedded = await chooseKernel(netem, requested, {
+      host: capableHost,
+      embedded: undefined,
+    });
+    assert.equal(withoutEmbedded.why, 'as requested');
+  });
+
+  it('uses the requested clock', async () => {
+    const availability = { host: capableHost, embedded: built };
+    const warp = await chooseKernel(netem, { kernel: 'auto', clock: 'warp' }, availability);
+    assert.deepEqual([warp.kernel, warp.clock], ['embedded', 'warp']);
+    const real = await chooseKernel(netem, { kernel: 'embedded', clock: 'real' }, availability);
+    assert.deepEqual([real.kernel, real.clock], ['embedded', 'real']);
+    const host = await chooseKernel(netem, { kernel: 'auto', clock: 'real' }, availability);
+    assert.deepEqual([host.kernel, host.clock], ['host', 'real']);
+  });
+
+  it('uses a packaged kernel in real time', async () => {
+    const host = { ...capableHost, netem: false };
+    const choice = await chooseKernel(netem, auto, { host, embedded: packaged });
+    assert.deepEqual([choice.kernel, choice.clock], ['embedded', 'real']);
+    assert.match(choice.why, /no netem; .* has no warp clock/);
+  });
+
+  const rejectedCases: readonly [
+    string,
+    KernelRequest,
+    HostFeatures,
+    EmbeddedKernel | undefined,
+    object,
+  ][] = [
+    [
+      'the host without netem, asked for by name',
+      { kernel: 'host', clock: 'auto' },
+      { ...capableHost, netem: false },
+      built,
+      {
+        code: 'cannot-run-here',
+        message: /no netem/,
+        hint: /modprobe sch_netem.*\n.*--kernel embedded/,
+      },
+    ],
+    [
+      'a missing program, named with its package',
+      { kernel: 'host', clock: 'auto' },
+      { ...capableHost, nftNetdev: false, errors: { nftNetdev: 'sh: 4: nft: not found' } },
+      built,
+      { code: 'cannot-run-here', hint: /apt-get install nftables/ },
+    ],
+    [
+      'the host without a queue of the lab, asked for by name',
+      { kernel: 'host', clock: 'auto' },
+      { ...capableHost, missing: [{ type: 'qdisc', name: 'htb' }] },
+      built,
+      {
+        code: 'cannot-run-here',
+        message: /no queueing discipline htb/,
+        hint: /modprobe sch_htb/,
+      },
+    ],
+    [
+      'warp on the host',
+      { kernel: 'host', clock: 'warp' },
+      capableHost,
+      built,
+      { code: 'usage', message: /only supports real time/ },
+    ],
+    [
+      'the embedded kernel before it is built',
+      { kernel: 'embedded', clock: 'auto' },
+      capableHost,
+      undefined,
+      { code: 'cannot-run-here', hint: 'chaos kernel build' },
+    ],
+    [
+      'warp with a packaged kernel',
+      { kernel: 'embedded', clock: 'warp' },
+      capableHost,
+      packaged,
+      { code: 'cannot-run-here', hint: 'chaos kernel build' },
+    ],
+    [
+      'a packaged kernel without wires',
+      { kernel: 'embedded', clock: 'real' },
+      capableHost,
+      { ...packaged, wires: false },
+      { code: 'cannot-run-here', message: /which lab links need/, hint: 'chaos kernel build' },
+    ],
+    [
+      'no kernel that could do it, with both ways out',
+      auto,
+      { ...capableHost, netem: false },
+      undefined,
+      { code: 'cannot-run-here', hint: /chaos kernel build\n.*modprobe sch_netem/ },
+    ],
+  ];
+  for (const [description, requested, host, embedded, error] of rejectedCases)
+    it(`rejects ${description}`, async () => {
+      await assert.rejects(chooseKernel(netem, requested, { host, embedded }), error);
+    });
+});

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { LabStages, startNodeInStages } from '../../../src/lab/start-node.ts';
+
+describe('startNodeInStages', () => {
+  /** In which order nodes without daemons run their exec lines; each line takes as long as it says. */
+  async function execOrder(nodes) {
+    const stages = new LabStages();
+    const order = [];
+    const signal = new AbortController().signal;
+    const context = { signal, runDirectory: '/nowhere', onEvent: () => undefined };
+    const start = { services: [], setUp: [], configure: [] };
+    await Promise.all(
+      nodes.map(({ name, takesMs = 0, ...settings }) => {
+        const node = {
+          ...{ name, topology: { exec: [['born']], settings }, services: [] },
+          async exec(argv) {
+            if (argv[0] === 'born') order.push(name);
+            await new Promise((resolve) => setTimeout(resolve, takesMs));
+            return { argv, code: 0, signal: null, stdout: '', stderr: '' };
+          },
+        };
+        return startNodeInStages(node, start, context, stages);
+      }),
+    );
+    return order;
+  }
+
+  it('keeps a node waiting while the node that it waits for is still waiting', async () => {
+    const wait = (node, until, before) => ({ waitFor: [{ node, until, before }] });
+    const second = { name: 'second', ...wait('first', 'healthy', 'created') };
+    const first = { name: 'first', takesMs: 30 };
+    for (const until of ['created', 'linked']) {
+      const third = { name: 'third', ...wait('second', until, 'created') };
+      assert.deepEqual(
+        await execOrder([third, second, first]),
+        ['first', 'second', 'third'],
+        until,
+      );
+    }
+    // who waits before its daemons has been created all the same
+    const late = { name: 'second', ...wait('first', 'healthy') };
+    const third = { name: 'third', ...wait('second', 'linked', 'created') };
+    assert.deepEqual(await execOrder([third, late, first]), ['first', 'third', 'second']);
+  });
+});

@@ -1,0 +1,135 @@
+import type { RunEvent } from '../../../src/events/events.ts';
+import type { LedgerLog, LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
+import { formatNumberRanges } from '../../../src/ledger/number-ranges.ts';
+
+/** Whole numbers from 0 up to below `n`, of a seed (mulberry32). */
+export function createRandom(seed: number): (n: number) => number {
+  let state = seed;
+  return (n) => {
+    state = (state + 0x6d2b79f5) | 0;
+    let t = Math.imul(state ^ (state >>> 15), 1 | state);
+    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
+    return Math.floor((((t ^ (t >>> 14)) >>> 0) / 4294967296) * n);
+  };
+}
+
+export type HistoryAnomaly = 'none' | 'lost' | 'duplicated' | 'stale' | 'reordered';
+
+/** What a store without fault would give clients whose requests overlap, some of which are never answered, or refused. */
+export function generateHistory(
+  seed: number,
+  anomaly: HistoryAnomaly,
+): { log: LedgerLog; planted: number } {
+  const randomBelow = createRandom(seed);
+  const requests: LedgerRequestEvent[] = [];
+  const stored: { atNs: number; client: string; record: number }[] = [];
+  const writes: { atNs: number; register: string; value: string }[] = [];
+  const reads: { atNs: number; register: string; at: number }[] = [];
+  for (const client of ['a', 'b', 'c']) {
+    let nowNs = randomBelow(50);
+    let record = 0;
+    for (let turn = 0; turn < 30; turn += 1) {
+      const since = nowNs;
+      const t = since + 1 + randomBelow(60);
+      const atNs = since + randomBelow(t - since + 1);
+      nowNs = t + 1 + randomBelow(40);
+      const roll = randomBelow(20);
+      const told = roll === 0 ? 'failed' : roll === 1 ? 'unknown' : 'acked';
+      const isApplied = told === 'acked' || (told === 'unknown' && randomBelow(2) === 0);
+      const base = {
+        type: 'store-request',
+        ledger: 'l',
+        client,
+        member: 'm1',
+        since,
+        t,
+        told,
+      } as const;
+      const register = `r${String(randomBelow(2))}`;
+      if (turn % 3 === 0) {
+        record += 1;
+        requests.push({ ...base, does: 'append', record });
+        if (isApplied) stored.push({ atNs, client, record });
+      } else if (turn % 3 === 1) {
+        const value = `${client}${String(turn)}`;
+        requests.push({ ...base, does: 'write', register, value });
+        if (isApplied) writes.push({ atNs, register, value });
+      } else {
+        reads.push({ atNs, register, at: requests.length });
+        requests.push({ ...base, does: 'read', register, value: null });
+      }
+    }
+  }
+  writes.sort((a, b) => a.atNs - b.atNs);
+  for (const { atNs, register, at } of reads) {
+    const value = writes.findLast((w) => w.register === register && w.atNs <= atNs)?.value ?? null;
+    requests[at] = { ...requests[at]!, does: 'read', register, value };
+  }
+  stored.sort((a, b) => a.atNs - b.atNs);
+  let planted = 0;
+  if (anomaly === 'stale') planted = plantStale(requests, randomBelow);
+  const order = new Map(['a', 'b', 'c'].map((client) => [client, stored.filter((k) => k.client === client).map((k) => k.record)])); // prettier-ignore
+  const acked = (client: string, record: number): boolean =>
+    requests.some((r) => r.does === 'append' && r.client === client && r.record === record && r.told === 'acked'); // prettier-ignore
+  const client = ['a', 'b', 'c'][randomBelow(3)]!;
+  const clientRecords = order.get(client)!;
+  const ackedRecords = clientRecords.filter((record) => acked(client, record));
+  if (anomaly === 'lost') {
+    planted = 1 + randomBelow(3);
+    const lostRecords = ackedRecords.slice(-planted);
+    order.set(client, clientRecords.filter((record) => !lostRecords.includes(record))); // prettier-ignore
+  } else if (anomaly === 'duplicated') {
+    planted = 1;
+    clientRecords.splice(
+      randomBelow(clientRecords.length),
+      0,
+      ackedRecords[randomBelow(ackedRecords.length)]!,
+    );
+    clientRecords.sort((a, b) => a - b);
+  } else if (anomaly === 'reordered') {
+    planted = 1;
+    const [first, second] = [ackedRecords[2]!, ackedRecords[3]!];
+    clientRecords.splice(clientRecords.indexOf(first), 1);
+    clientRecords.splice(clientRecords.indexOf(second) + 1, 0, first);
+  }
+  const records = Object.fromEntries(
+    [...order].map(([name, all]) => [name, formatNumberRanges(all)]),
+  );
+  const endNs = Math.max(...requests.map(({ t }) => t));
+  const content = { type: 'store-content', ledger: 'l', since: endNs, t: endNs } as const;
+  return {
+    planted,
+    log: {
+      ledger: 'l',
+      requests: requests.sort((a, b) => a.t - b.t),
+      contents: ['m1', 'm2'].map((member) => ({ ...content, member, records })),
+      closedNs: endNs,
+    },
+  };
+}
+
+/** One answered read gives a value that was overwritten before it began; 0 where none can. */
+function plantStale(requests: LedgerRequestEvent[], randomBelow: (n: number) => number): number {
+  const written = requests.filter((r) => r.does === 'write' && r.told === 'acked');
+  const candidates = requests.flatMap((read, at) => {
+    if (read.does !== 'read' || read.told !== 'acked') return [];
+    const completed = written.filter((w) => w.does === 'write' && w.register === read.register && w.t < read.since); // prettier-ignore
+    return completed.flatMap(
+      (old) =>
+      completed.some((newer) => old.t < newer.since) && old.does === 'write' ? [{ at, value: old.value }] : [], // prettier-ignore
+    );
+  });
+  if (candidates.length === 0) return 0;
+  const { at, value } = candidates[randomBelow(candidates.length)]!;
+  requests[at] = { ...requests[at]!, value } as LedgerRequestEvent;
+  return 1;
+}
+
+/** The events of a log, as a run writes them. */
+export function toRunEvents({ requests, contents, closedNs }: LedgerLog): RunEvent[] {
+  return [
+    ...requests,
+    ...(closedNs === null ? [] : [{ type: 'store-closed', ledger: 'l', t: closedNs } as const]),
+    ...contents,
+  ];
+}

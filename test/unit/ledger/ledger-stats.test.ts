@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { computeLedgerStats } from '../../../src/ledger/ledger-stats.ts';
+import { extractLedgerLogs, type LedgerLog } from '../../../src/ledger/ledger-log.ts';
+import { parseNumberRanges, formatNumberRanges } from '../../../src/ledger/number-ranges.ts';
+import { toRunEvents, generateHistory, type HistoryAnomaly } from './generate-history.ts';
+
+const FAULTS: readonly HistoryAnomaly[] = ['none', 'lost', 'duplicated', 'stale', 'reordered'];
+const S = 1e9;
+
+function computeStats(log: LedgerLog) {
+  return computeLedgerStats(log, { fromNs: 0, toNs: log.closedNs ?? 60 * S });
+}
+
+describe('computeLedgerStats', () => {
+  it('finds exactly the planted anomalies in 1,000 histories', () => {
+    const found = new Map<HistoryAnomaly, number>();
+    for (let seed = 1; seed <= 1000; seed += 1) {
+      const fault = FAULTS[seed % FAULTS.length]!;
+      const { log, planted } = generateHistory(seed, fault);
+      const stats = computeStats(log);
+      const expected = { lost: 0, duplicated: 0, stale: 0, reordered: 0, [fault]: planted };
+      const { classes, reordered, registers } = stats;
+      const actual = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered }; // prettier-ignore
+      delete (expected as Record<string, number>)['none'];
+      assert.deepEqual(actual, expected, `seed ${String(seed)}, ${fault}`);
+      assert.equal(
+        registers?.linearizable,
+        expected.stale > 0 ? 'no' : 'yes',
+        `seed ${String(seed)}`,
+      );
+      if (planted > 0) found.set(fault, (found.get(fault) ?? 0) + 1);
+    }
+    for (const fault of FAULTS.slice(1)) assert.ok((found.get(fault) ?? 0) > 150, fault);
+  });
+
+  it('depends only on the event log', () => {
+    const { log } = generateHistory(3, 'lost');
+    const text = toRunEvents(log).map((event) => JSON.stringify(event));
+    const [read] = extractLedgerLogs(text.map((line) => JSON.parse(line)));
+    assert.deepEqual(computeStats(read!), computeStats(log));
+  });
+
+  const request = { type: 'store-request', ledger: 'l', client: 'a', member: 'm1' } as const;
+  const append = (record: number, atS: number, told: 'acked' | 'failed' | 'unknown' = 'acked') =>
+    ({ ...request, does: 'append', record, since: atS * S, t: atS * S + 1, told }) as const;
+  const content = (member: string, runs: string | null) =>
+    ({ type: 'store-content', ledger: 'l', member, since: 0, t: 60 * S, records: runs === null ? null : { a: runs } }) as const; // prettier-ignore
+
+  it('classifies records as unknown when a member was not read', () => {
+    const requests = [append(1, 1), append(2, 2), append(3, 3, 'failed')];
+    const none = computeStats({ ledger: 'l', requests, contents: [], closedNs: 60 * S });
+    assert.deepEqual([none.classes.acked, none.classes.unknown], [0, 3]);
+    const contents = [content('m1', '1-2'), content('m2', null)];
+    const half = computeStats({ ledger: 'l', requests, contents, closedNs: 60 * S });
+    assert.deepEqual([half.classes.acked, half.classes.unknown, half.classes.lost], [0, 3, 0]);
+    assert.deepEqual(half.members.map(({ isRead }) => isRead), [true, false]); // prettier-ignore
+    const withMissingRecord = computeStats({ ledger: 'l', requests, contents: [content('m1', '1'), content('m2', null)], closedNs: 60 * S }); // prettier-ignore
+    assert.deepEqual([withMissingRecord.classes.lost, withMissingRecord.classes.unknown], [1, 2]);
+  });
+
+  it('distinguishes writes without a response from rejected writes', () => {
+    const requests = [append(1, 1, 'unknown'), append(2, 2, 'unknown'), append(3, 3, 'failed')];
+    const { classes, told } = computeStats({ ledger: 'l', requests, contents: [content('m1', '2')], closedNs: 60 * S }); // prettier-ignore
+    assert.deepEqual(told, { acked: 0, failed: 1, unknown: 2 });
+    assert.deepEqual([classes.recovered, classes.failed], [1, 2]);
+  });
+
+  it('counts an outage that is still open at the end', () => {
+    const requests = [append(1, 1), append(2, 5), append(3, 6), append(4, 40, 'unknown')];
+    const outageOf = (closedNs: number) =>
+      computeStats({ ledger: 'l', requests, contents: [], closedNs }).clients[0]?.outage;
+    assert.deepEqual(outageOf(60 * S), { fromNs: 6 * S + 1, toNs: 60 * S, isOpen: true });
+    assert.deepEqual(outageOf(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOpen: false });
+  });
+
+  it('names the member that kept acknowledging after another had taken over', () => {
+    const late = (record: number, atS: number) => ({ ...append(record, atS), client: 'b', member: 'm2' }); // prettier-ignore
+    const requests = [
+      append(1, 1),
+      append(2, 2),
+      late(1, 3),
+      append(3, 4),
+      late(2, 5),
+      append(4, 9),
+    ];
+    const records = { a: '1', b: '1-2' };
+    const contents = ['m1', 'm2'].map((member) => ({ ...content(member, ''), records }));
+    const { lost, clients } = computeStats({ ledger: 'l', requests, contents, closedNs: 10 * S });
+    assert.equal(lost?.count, 3);
+    assert.deepEqual(lost.divided, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 }); // prettier-ignore
+    assert.deepEqual(clients.map((item) => item.lost), [3, 0]); // prettier-ignore
+    // behind proxies nobody knows who did
+    const behind = contents.map((item) => ({ ...item, member: `behind ${item.member}` }));
+    const proxied = computeStats({ ledger: 'l', requests, contents: behind, closedNs: 10 * S });
+    assert.deepEqual([proxied.lost?.count, proxied.lost?.divided], [3, null]);
+  });
+
+  it('reports which member acknowledged the lost records and when, excluding its downtime', () => {
+    // m1 dies at 5 s and comes back at 12 s, m2 takes over from 7 s to 10 s
+    const requests = Array.from({ length: 32 }, (_, i) => {
+      const atS = i / 2;
+      const member = atS >= 7 && atS <= 10 ? 'm2' : 'm1';
+      const isServed = member === 'm2' || atS < 5 || atS >= 12;
+      return { ...append(i, atS, isServed ? 'acked' : 'failed'), member };
+    });
+    const contents = [content('m1', '0-9,24-31'), content('m2', '0-9,14-20')];
+    const { lost } = computeStats({ ledger: 'l', requests, contents, closedNs: 16 * S });
+    assert.deepEqual(lost?.takers, [
+      { member: 'm2', count: 7, fromNs: 7 * S + 1, toNs: 10 * S + 1 },
+      { member: 'm1', count: 8, fromNs: 12 * S + 1, toNs: 15.5 * S + 1 },
+    ]);
+    assert.equal(lost.divided, null);
+  });
+});
+
+describe('number ranges', () => {
+  it('preserve order and repetitions', () => {
+    for (const numbers of [[], [7], [1, 2, 3, 9, 8, 8, 10], [2, 1]]) {
+      assert.deepEqual(parseNumberRanges(formatNumberRanges(numbers)), numbers);
+    }
+    assert.equal(formatNumberRanges([1, 2, 3, 9, 8]), '1-3,9,8');
+  });
+});

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { exists, readOrDefault } from '../../../../src/linux/fs/read-or-default.ts';
+import { useTempDirectory } from '../../../scratch.ts';
+
+const failing = (code) => () => {
+  throw Object.assign(new Error(code), { code });
+};
+
+describe('missing files and processes', () => {
+  const directory = useTempDirectory();
+
+  it('returns the fallback only for errors that mean missing or inaccessible', () => {
+    for (const code of ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM']) {
+      assert.equal(readOrDefault('nothing', failing(code)), 'nothing');
+    }
+    for (const code of ['EMFILE', 'ENFILE', 'ENOMEM', 'EIO', 'ELOOP', 'EISDIR']) {
+      assert.throws(() => readOrDefault('nothing', failing(code)), { code });
+    }
+  });
+
+  it('checks whether a path exists, and throws for a symlink loop', () => {
+    const at = (name) => join(directory.path(), name);
+    writeFileSync(at('file'), '');
+    mkdirSync(at('directory'));
+    symlinkSync('loop', at('loop'));
+    symlinkSync('nowhere', at('dangling'));
+    const found = ['file', 'directory', 'dangling', 'none', 'file/below'].map((each) =>
+      exists(at(each)),
+    );
+    assert.deepEqual(found, [true, true, false, false, false]);
+    assert.throws(() => exists(at('loop')), { code: 'ELOOP' });
+  });
+
+  it('does not treat a process or directory as missing when descriptors run out', () => {
+    const source = (name) => pathToFileURL(join(import.meta.dirname, '../../../../src', name)).href;
+    // a limit below the three files that are always open: what other threads of node close meanwhile frees nothing
+    const program = `
+      import { execFileSync } from 'node:child_process';
+      const { readProcess, argvOf } = await import('${source('host/processes.ts')}');
+      const { namesIn } = await import('${source('host/names-in.ts')}');
+      const said = (read) => { try { return read(); } catch ({ code }) { return code; } };
+      process.stdout.write('');
+      execFileSync('prlimit', ['--nofile=3', '--pid', process.pid.toString()]);
+      const all = [() => readProcess(process.pid), () => argvOf(process.pid), () => namesIn('/')];
+      process.stdout.write(all.map(said).join());`;
+    const argv = ['--import', 'tsx', '--input-type=module', '-e', program];
+    const output = execFileSync(process.execPath, argv, {
+      encoding: 'utf8',
+      cwd: join(import.meta.dirname, '../../..'),
+    });
+    assert.equal(output, 'EMFILE,EMFILE,EMFILE');
+  });
+});

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { cgroupAncestry } from '../../../../src/linux/process/cgroup-limits.ts';
+
+const V2 = '42 32 0:39 / /sys/fs/cgroup rw,relatime - cgroup2 cgroup2 rw';
+const V1 = [
+  '36 32 0:33 / /sys/fs/cgroup/memory rw,relatime - cgroup cgroup rw,memory',
+  '40 32 0:37 / /sys/fs/cgroup/cpu rw,relatime - cgroup cgroup rw,cpu',
+  '42 32 0:39 / /sys/fs/cgroup/unified rw,relatime - cgroup2 cgroup2 rw',
+].join('\n');
+
+describe('cgroupAncestry', () => {
+  const cases = [
+    ['of version 2', '0::/user.slice/me', V2, ['', '/user.slice', '/user.slice/me'], ''],
+    ['of version 1', '4:memory:/a/b\n0::/', V1, ['', '/a', '/a/b'], '/memory'],
+    ['of a container that sees its own alone', '0::/', V2, [''], ''],
+    [
+      'of a container whose group is what is mounted',
+      '4:memory:/docker/7\n0::/docker/7',
+      V1.replaceAll('0:33 / ', '0:33 /docker/7 '),
+      [''],
+      '/memory',
+    ],
+    ['of a group that is elsewhere', '0::/../other', V2, [''], ''],
+  ];
+  for (const [what, groups, mounts, expected, below] of cases)
+    it(what, () => {
+      const paths = expected.map((path) => `/sys/fs/cgroup${below}${path}`);
+      assert.deepEqual(cgroupAncestry('memory', groups, mounts), paths);
+    });
+
+  it('returns nothing when no cgroup is mounted', () =>
+    assert.deepEqual(cgroupAncestry('pids', '0::/', '1 1 0:1 / / rw - ext4 /dev/vda rw'), []));
+});

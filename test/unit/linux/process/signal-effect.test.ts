@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { predictSignalEffect } from '../../../../src/linux/process/signal-effect.ts';
+
+/** What a shell that has done `set-up` does at a signal. */
+async function predictForShell(setUp, signal) {
+  const child = spawn('bash', ['--norc', '-c', `${setUp}; echo ready; read -r`]);
+  try {
+    await once(child.stdout, 'data');
+    return predictSignalEffect(child.pid, signal);
+  } finally {
+    child.kill('SIGKILL');
+  }
+}
+
+describe('predictSignalEffect', () => {
+  for (const [setUp, signal, effect] of [
+    [':', 'SIGHUP', 'ends'],
+    ["trap '' HUP", 'SIGHUP', 'ignores'],
+    ["trap '' HUP", 'SIGUSR1', 'ends'],
+    ["trap 'echo x' USR1", 'SIGUSR1', 'takes'],
+    ["trap '' TERM", 'SIGTERM', 'ignores'],
+    ["trap '' TERM", 'SIGKILL', 'ends'],
+  ]) {
+    it(`returns '${effect}' for ${signal} after ${setUp}`, async () => {
+      assert.equal(await predictForShell(setUp, signal), effect);
+    });
+  }
+});

@@ -1,0 +1,198 @@
+import assert from 'node:assert/strict';
+import {
+  decodeAttributes,
+  decodeMessages,
+  encodeMessage,
+} from '../../../../src/linux/netlink/message.ts';
+import type { NetlinkMessage, NetlinkRequest } from '../../../../src/linux/netlink/message.ts';
+import {
+  TC_ROOT,
+  addQdisc,
+  classId,
+  decodeQdisc,
+  packetFifo,
+  priorityBands,
+  tokenBucket,
+} from '../../../../src/linux/rtnetlink/qdisc.ts';
+import { decodeAddress, formatIpv6Bytes } from '../../../../src/linux/rtnetlink/address.ts';
+import { createVeth, decodeLink, setLinkUp } from '../../../../src/linux/rtnetlink/link.ts';
+import { assignNsid } from '../../../../src/linux/rtnetlink/nsid.ts';
+import * as captured from './netlink-messages.ts';
+
+const IFLA_LINKINFO = 18;
+const IFLA_NET_NS_FD = 28;
+
+function decodeSingle(bytes: Buffer): NetlinkMessage {
+  const [first, ...rest] = [...decodeMessages(bytes, bytes.length)];
+  assert.ok(first !== undefined && rest.length === 0);
+  return first;
+}
+
+/** Our request as the kernel would see it. */
+function roundTrip(request: NetlinkRequest): NetlinkMessage {
+  return decodeSingle(encodeMessage(request, 1));
+}
+
+/** Attributes as hex by type: their order has no meaning. */
+function attributesAsHex(body: Buffer, start: number, without: readonly number[] = []): unknown {
+  const found = [...decodeAttributes(body, start)].filter(([type]) => !without.includes(type));
+  return Object.fromEntries(found.map(([type, payload]) => [type, payload.toString('hex')]));
+}
+
+const LOCATION = { device: 1001, handle: classId(1, 0), parent: TC_ROOT };
+
+describe('rtnetlink requests, compared with iproute2', () => {
+  it('creates a veth pair', () => {
+    const end = { netnsFd: 9, mtu: 9500 };
+    const ours = roundTrip(
+      createVeth(
+        { ...end, name: 'eth1', index: 1000, mac: 'aa:c1:ab:00:00:01' },
+        { ...end, name: 'w1a', index: 1001, mac: '06:ca:05:00:03:e9' },
+      ),
+    );
+    const theirs = decodeSingle(captured.createVeth);
+    assert.equal(ours.type, theirs.type);
+    // they ask for an acknowledgement in the same place
+    assert.equal(ours.flags | 4, theirs.flags);
+    assert.deepEqual(ours.body.subarray(0, 16), theirs.body.subarray(0, 16));
+    const without = [IFLA_LINKINFO, IFLA_NET_NS_FD];
+    assert.deepEqual(
+      attributesAsHex(ours.body, 16, without),
+      attributesAsHex(theirs.body, 16, without),
+    );
+    const [peer, theirPeer] = [ours, theirs].map(({ body }) => {
+      const info = decodeAttributes(decodeAttributes(body, 16).get(IFLA_LINKINFO) ?? body);
+      assert.match(info.get(1)?.toString() ?? '', /^veth\0?$/);
+      return decodeAttributes(info.get(2) ?? body).get(1) ?? body;
+    });
+    assert.ok(peer !== undefined && theirPeer !== undefined);
+    assert.deepEqual(peer.subarray(0, 16), theirPeer.subarray(0, 16));
+    assert.deepEqual(
+      attributesAsHex(peer, 16, [IFLA_NET_NS_FD]),
+      attributesAsHex(theirPeer, 16, [IFLA_NET_NS_FD]),
+    );
+  });
+
+  it('sets a link down', () => {
+    const ours = roundTrip(setLinkUp(1001, false, 'w1a'));
+    assert.deepEqual(ours.body, decodeSingle(captured.linkDown).body);
+    assert.equal(ours.type, decodeSingle(captured.linkDown).type);
+  });
+
+  it('assigns a namespace ID', () => {
+    const theirs = decodeSingle(captured.assignNsid);
+    const ours = roundTrip(assignNsid(6, 7));
+    assert.equal(ours.type, theirs.type);
+    assert.deepEqual(attributesAsHex(ours.body, 4), attributesAsHex(theirs.body, 4));
+  });
+
+  it('adds pfifo and prio qdiscs', () => {
+    const fifo = { device: 1001, handle: classId(0x20, 0), parent: classId(1, 1) };
+    assert.deepEqual(
+      roundTrip(addQdisc(fifo, packetFifo(1000))).body,
+      decodeSingle(captured.packetFifo).body,
+    );
+    const bands = roundTrip(
+      addQdisc({ ...LOCATION, handle: classId(0xca05, 0) }, priorityBands(16)),
+    );
+    const theirs = decodeSingle(captured.priorityBands);
+    assert.deepEqual(bands.body.subarray(0, 20), theirs.body.subarray(0, 20));
+    const [our, their] = [bands, theirs].map(({ body }) => decodeAttributes(body, 20).get(2));
+    // iproute2 appends an empty attribute
+    assert.deepEqual(our, their?.subarray(0, 20));
+  });
+
+  it('adds a token bucket with the same rate, limit and burst', () => {
+    const bucket = tokenBucket({ rateBitPerSec: 100e6, burstBytes: 12500, queueBytes: 5000 });
+    const [ours, theirs] = [
+      roundTrip(addQdisc(LOCATION, bucket)),
+      decodeSingle(captured.tokenBucket),
+    ].map(({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body));
+    assert.deepEqual(ours?.get(6), theirs?.get(6), 'burst');
+    const [parameters, theirParameters] = [ours?.get(1), theirs?.get(1)];
+    assert.equal(parameters?.length, theirParameters?.length);
+    // linklayer; the rate; the limit. Cell size and buffer time are for kernels without TCA_TBF_BURST
+    assert.equal(parameters?.readUInt8(1), theirParameters?.readUInt8(1));
+    assert.equal(parameters?.readUInt32LE(8), theirParameters?.readUInt32LE(8));
+    assert.equal(parameters?.readUInt32LE(24), theirParameters?.readUInt32LE(24));
+  });
+
+  it('encodes rates above 2^32 bytes per second', () => {
+    const { options } = tokenBucket({ rateBitPerSec: 100e9, burstBytes: 12_500_000 });
+    const attributes = decodeAttributes(options);
+    assert.equal(attributes.get(4)?.readBigUInt64LE(0), 12_500_000_000n);
+    assert.equal(attributes.get(1)?.readUInt32LE(8), 0xffffffff);
+  });
+});
+
+describe('rtnetlink messages from the kernel', () => {
+  it("decodes a bridge port from the link's own message", () => {
+    assert.deepEqual(decodeLink(decodeSingle(captured.portLink)), {
+      index: 1000,
+      removed: false,
+      fromBridge: false,
+      name: 'eth1',
+      adminUp: true,
+      carrier: false,
+      mac: 'aa:c1:ab:00:00:01',
+      master: 2,
+      portState: 0,
+      stack: { lower: 0, vlan: null },
+    });
+  });
+
+  it("decodes a bridge's message about its port", () => {
+    const port = decodeLink(decodeSingle(captured.bridgePortAdded));
+    assert.deepEqual(
+      [port.fromBridge, port.removed, port.name, port.master, port.portState],
+      [true, false, 'eth1', 2, 3],
+    );
+    const gone = decodeLink(decodeSingle(captured.bridgePortRemoved));
+    assert.deepEqual([gone.fromBridge, gone.removed, gone.index], [true, true, 1000]);
+  });
+
+  it('decodes a link that is not a bridge port', () => {
+    const link = decodeLink(decodeSingle(captured.freeLink));
+    assert.deepEqual([link.master, link.portState, link.fromBridge], [0, null, false]);
+  });
+
+  it('decodes addresses', () => {
+    assert.deepEqual(decodeAddress(decodeSingle(captured.address4)), {
+      index: 2,
+      present: true,
+      address: '10.0.0.1/24',
+    });
+    assert.equal(decodeAddress(decodeSingle(captured.address6)).address, 'fe80::5/64');
+  });
+
+  it('decodes a qdisc and its counters', () => {
+    const state = decodeQdisc(decodeSingle(captured.qdiscTbf));
+    assert.deepEqual(state.place, LOCATION);
+    assert.equal(state.kind, 'tbf');
+    assert.deepEqual([state.drops, state.queuePackets], [0, 0]);
+  });
+
+  it('stops at a truncated message', () => {
+    const whole = captured.address4;
+    const two = Buffer.concat([whole, whole.subarray(0, 40)]);
+    assert.equal([...decodeMessages(two, two.length)].length, 1);
+  });
+});
+
+/** RFC 5952, section 4 */
+const IPV6 = [
+  ['20010db8000000000001000000000001', '2001:db8::1:0:0:1'],
+  ['20010db8000000010001000100010001', '2001:db8:0:1:1:1:1:1'],
+  ['00000000000000000000000000000000', '::'],
+  ['00000000000000000000000000000001', '::1'],
+  ['fe800000000000000000000000000000', 'fe80::'],
+  ['20010000000000010000000000000001', '2001:0:0:1::1'],
+] as const;
+
+describe('formatIpv6Bytes', () => {
+  for (const [hex, text] of IPV6) {
+    it(text, () => {
+      assert.equal(formatIpv6Bytes(Buffer.from(hex, 'hex')), text);
+    });
+  }
+});

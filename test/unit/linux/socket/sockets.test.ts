@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { TimestampConverter, monotonicNs } from '../../../../src/linux/syscall/clock.ts';
+import { DatagramReceiver } from '../../../../src/linux/socket/datagram-receiver.ts';
+import {
+  DeadlineTimer,
+  EPOLL,
+  Epoll,
+  clearEventFd,
+  openEventFd,
+  signalEventFd,
+} from '../../../../src/linux/syscall/epoll.ts';
+import { lastErrno, libc } from '../../../../src/linux/syscall/libc.ts';
+
+const AF_INET = 2;
+const UDP = 2 | 0o2004000;
+const EAGAIN = 11;
+
+/** A pair of UDP sockets on the loopback interface, the second with time stamps. */
+function openSocketPair(): { send: number; receive: number } {
+  const address = Buffer.alloc(16);
+  address.writeUInt16LE(AF_INET, 0);
+  address.set([127, 0, 0, 1], 4);
+  const receive = libc.socket(AF_INET, UDP, 0);
+  const on = Buffer.from([1, 0, 0, 0]);
+  libc.setsockopt(receive, 1, 35, on, 4);
+  libc.bind(receive, address, 16);
+  libc.getsockname(receive, address, Buffer.from([16, 0, 0, 0]));
+  const send = libc.socket(AF_INET, UDP, 0);
+  libc.connect(send, address, 16);
+  return { send, receive };
+}
+
+describe('DatagramReceiver', () => {
+  it('receives a batch with lengths, data and timestamps', () => {
+    const { send, receive } = openSocketPair();
+    const clock = new TimestampConverter(0);
+    const receiver = new DatagramReceiver({ batch: 4, dataBytes: 16, nameBytes: 16 });
+    const before = monotonicNs();
+    for (let k = 0; k < 6; k++) libc.send(send, Buffer.from(`packet ${String(k)}`), 8, 0);
+    assert.equal(receiver.receive(receive), 4);
+    // a busy kernel takes a packet in (and stamps it) when the call that sent it has returned
+    const after = monotonicNs();
+    for (let k = 0; k < 4; k++) {
+      const at = receiver.dataOffset(k);
+      assert.equal(
+        receiver.data.toString('utf8', at, at + receiver.length(k)),
+        `packet ${String(k)}`,
+      );
+      assert.equal(receiver.names.readUInt16LE(receiver.nameOffset(k)), AF_INET);
+      const tNs = clock.toLabNs(receiver.control, receiver.timestampOffset(k));
+      // the clocks are some 100 ns apart at most where they were compared
+      assert.ok(tNs > before - 1e5 && tNs < after + 1e5, `${String(before)} ${String(tNs)}`);
+    }
+    assert.equal(receiver.receive(receive), 2);
+    assert.equal(receiver.receive(receive), -1);
+    assert.equal(lastErrno(), EAGAIN);
+    libc.close(send);
+    libc.close(receive);
+  });
+
+  it('truncates a long datagram', () => {
+    const { send, receive } = openSocketPair();
+    const receiver = new DatagramReceiver({ batch: 2, dataBytes: 4, nameBytes: 0 });
+    libc.send(send, Buffer.from('abcdefgh'), 8, 0);
+    libc.send(send, Buffer.from('ij'), 2, 0);
+    assert.equal(receiver.receive(receive), 2);
+    assert.equal(receiver.data.toString('utf8', 0, receiver.length(0)), 'abcd');
+    assert.equal(receiver.data.toString('utf8', 4, 4 + receiver.length(1)), 'ij');
+    libc.close(send);
+    libc.close(receive);
+  });
+});
+
+describe('Epoll', () => {
+  it('wakes for an event, and for a timer at its deadline', () => {
+    const epoll = new Epoll();
+    const timer = new DeadlineTimer();
+    const event = openEventFd();
+    epoll.add(event, EPOLL.IN);
+    epoll.add(timer.fd, EPOLL.IN + EPOLL.EDGE);
+    const woken = (): number[] => {
+      const fds: number[] = [];
+      // a signal, of a child of another test that ends, ends a wait too
+      while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
+      return fds;
+    };
+    signalEventFd(event);
+    assert.deepEqual(woken(), [event]);
+    clearEventFd(event);
+    for (let k = 0; k < 3; k++) {
+      const at = monotonicNs() + 2e6;
+      timer.arm(at);
+      assert.deepEqual(woken(), [timer.fd]);
+      assert.ok(monotonicNs() >= at, 'never fires early');
+    }
+    timer.arm(1);
+    assert.deepEqual(woken(), [timer.fd], 'fires immediately for a past deadline');
+    timer.arm(monotonicNs() + 1e6);
+    timer.disarm();
+    signalEventFd(event);
+    assert.deepEqual(woken(), [event]);
+    for (const fd of [event]) libc.close(fd);
+    timer.close();
+    epoll.close();
+  });
+
+  it('reports a one-shot descriptor once until it is rearmed', () => {
+    const epoll = new Epoll();
+    const [once, other] = [openEventFd(), openEventFd()];
+    epoll.add(once, EPOLL.IN + EPOLL.ONESHOT);
+    epoll.add(other, EPOLL.IN);
+    const woken = (): number[] => {
+      const fds: number[] = [];
+      while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
+      return fds;
+    };
+    signalEventFd(once);
+    assert.deepEqual(woken(), [once]);
+    signalEventFd(other);
+    assert.deepEqual(woken(), [other]);
+    epoll.change(once, EPOLL.IN + EPOLL.ONESHOT);
+    assert.deepEqual(woken().sort(), [once, other].sort());
+    for (const fd of [once, other]) libc.close(fd);
+    epoll.close();
+  });
+});

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { monotonicNs } from '../../../../src/linux/syscall/clock.ts';
+import { openEventFd, signalEventFd } from '../../../../src/linux/syscall/epoll.ts';
+import { IoUring } from '../../../../src/linux/syscall/io-uring.ts';
+import { bufferAddress, libcUnchecked, libc } from '../../../../src/linux/syscall/libc.ts';
+
+const AF_INET = 2;
+const UDP = 2 | 0o2004000;
+const EMSGSIZE = 90;
+
+/** undefined where the kernel has none, forbids it, or is older than 6.5 */
+function tryOpenRing(): IoUring | undefined {
+  try {
+    return new IoUring(64);
+  } catch {
+    return undefined;
+  }
+}
+
+function inet(port: number): Buffer {
+  const out = Buffer.alloc(16);
+  out.writeUInt16LE(AF_INET, 0);
+  out.writeUInt16BE(port, 2);
+  out.set([127, 0, 0, 1], 4);
+  return out;
+}
+
+/** struct timespec, one after the other */
+function timespecs(times: readonly number[]): Buffer {
+  const out = Buffer.alloc(16 * times.length);
+  for (const [k, ns] of times.entries()) {
+    out.writeBigInt64LE(BigInt(Math.floor(ns / 1e9)), 16 * k);
+    out.writeBigInt64LE(BigInt(ns % 1e9), 16 * k + 8);
+  }
+  return out;
+}
+
+describe('IoUring', () => {
+  let ring: IoUring;
+  let other: IoUring;
+
+  beforeEach(function () {
+    const [first, second] = [tryOpenRing(), tryOpenRing()];
+    if (first === undefined || second === undefined) {
+      this.skip();
+    } else {
+      ring = first;
+      other = second;
+    }
+  });
+
+  afterEach(() => {
+    ring.close();
+    other.close();
+  });
+
+  it('completes a poll when the descriptor is readable', () => {
+    const event = openEventFd();
+    ring.poll(event, 7);
+    signalEventFd(event);
+    const seen: number[] = [];
+    ring.wait(({ tag }) => seen.push(tag));
+    assert.deepEqual(seen, [7]);
+    libc.close(event);
+  });
+
+  it('runs a chain of waits and sends, then notifies another ring', () => {
+    const receive = libc.socket(AF_INET, UDP, 0);
+    const address = inet(0);
+    libc.bind(receive, address, 16);
+    libc.getsockname(receive, address, Buffer.from([16, 0, 0, 0]));
+    const send = libc.socket(AF_INET, UDP, 0);
+    libc.connect(send, address, 16);
+    const start = monotonicNs() + 2e6;
+    const times = Array.from({ length: 5 }, (_, k) => start + k * 2e6);
+    const waits = timespecs(times);
+    const data = Buffer.from('0123456789');
+    for (let k = 0; k < 5; k++) {
+      ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);
+      ring.send(send, Number(bufferAddress(data)) + 2 * k, 2, 0, k);
+    }
+    ring.notify(other, 42);
+    ring.submit();
+    const notifications: number[] = [];
+    while (notifications.length === 0) other.wait(({ tag }) => notifications.push(tag));
+    assert.deepEqual(notifications, [42]);
+    assert.ok(monotonicNs() >= (times.at(-1) ?? 0), 'does not finish early');
+    const ownCompletions: number[] = [];
+    ring.take(({ tag }) => ownCompletions.push(tag));
+    assert.deepEqual(ownCompletions, [], 'successful requests produce no completion');
+    const got: string[] = [];
+    const buffer = Buffer.alloc(16);
+    for (let length; (length = libcUnchecked.recv(receive, buffer, 16, 0)) > 0;) {
+      got.push(buffer.toString('utf8', 0, length));
+    }
+    assert.deepEqual(got, ['01', '23', '45', '67', '89']);
+    libc.close(send);
+    libc.close(receive);
+  });
+
+  it('continues after a failed send and reports its tag', () => {
+    const receive = libc.socket(AF_INET, UDP, 0);
+    const address = inet(0);
+    libc.bind(receive, address, 16);
+    libc.getsockname(receive, address, Buffer.from([16, 0, 0, 0]));
+    const send = libc.socket(AF_INET, UDP, 0);
+    libc.connect(send, address, 16);
+    const waits = timespecs([1, 2, 3].map((k) => monotonicNs() + k * 5e6));
+    // no datagram is so long
+    const data = Buffer.alloc(70_000);
+    for (const [k, length] of [1, data.length, 1].entries()) {
+      ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);
+      ring.send(send, Number(bufferAddress(data)), length, 0, k);
+    }
+    ring.notify(other, 1);
+    ring.submit();
+    const ends: number[] = [];
+    while (ends.length === 0) other.wait(({ tag }) => ends.push(tag));
+    const failed: (readonly [number, number])[] = [];
+    ring.take(({ tag, result }) => failed.push([tag, result]));
+    assert.deepEqual(failed, [[1, -EMSGSIZE]]);
+    libc.close(send);
+    libc.close(receive);
+  });
+});

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { describeClusterMismatch } from '../../../../src/observe/clients/cluster-membership.ts';
+import { quorum } from '../../../../src/observe/quorum/quorum.ts';
+import { replication } from '../../../../src/observe/replication/replication.ts';
+import { lab, node, S } from '../two-site-lab.ts';
+
+const createLab = (...nodes: readonly ReturnType<typeof node>[]) => ({ ...lab, nodes });
+const member = (name: string, image: string, env = {}) => ({ ...node(name, image), env });
+const etcd = (name: string, ...members: string[]) =>
+  member(name, 'etcd', {
+    ETCD_INITIAL_CLUSTER: members.map((m) => `${m}=http://${m}:2380`).join(),
+  });
+
+describe('cluster membership', () => {
+  const params = { poll: S };
+
+  it('rejects nodes that run different daemons', () => {
+    const two = createLab(
+      etcd('e1', 'e1', 'e2'),
+      etcd('e2', 'e1', 'e2'),
+      member('db', 'mariadb', { GALERA_MEMBERS: '10.0.0.1' }),
+    );
+    assert.equal(
+      quorum.refuse?.(params, two)?.message,
+      'the nodes form several clusters: e1, e2 (etcd); db (mariadb); list the members of one cluster: nodes: [e1, e2]',
+    );
+    assert.equal(quorum.refuse?.({ ...params, nodes: ['e1', 'e2'] }, two), undefined);
+    const servers = createLab(node('pg', 'postgres'), node('cache', 'redis'));
+    assert.match(
+      replication.refuse?.(params, servers)?.message ?? '',
+      /^the nodes form several clusters: pg /,
+    );
+    assert.equal(replication.refuse?.({ ...params, nodes: ['cache'] }, servers), undefined);
+  });
+
+  it('distinguishes clusters of the same daemon by their configured members', () => {
+    const apart = createLab(etcd('a1', 'a1', 'a2'), etcd('a2', 'a1', 'a2'), etcd('b1', 'b1'));
+    assert.match(quorum.refuse?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
+    // one that joins later names more of them, and others say it elsewhere
+    const one = createLab(etcd('a1', 'a1', 'a2'), etcd('a3', 'a1', 'a2', 'a3'), node('a4', 'etcd'));
+    assert.equal(quorum.refuse?.(params, one), undefined);
+    // the one that has both in its list comes last
+    const late = createLab(etcd('a1', 'a1'), etcd('a2', 'a2'), etcd('a3', 'a1', 'a2', 'a3'));
+    assert.equal(quorum.refuse?.(params, late), undefined);
+  });
+
+  it('rejects identically configured clusters in two networks', () => {
+    const galera = (name: string, address: string) =>
+      member(name, 'mariadb', { GALERA_MEMBERS: '10.0.0.1,10.0.0.2', GALERA_ADDRESS: address });
+    const two = createLab(
+      galera('a1', '10.0.0.1'),
+      galera('a2', '10.0.0.2'),
+      galera('b1', '10.0.0.1'),
+      galera('b2', '10.0.0.2'),
+    );
+    assert.match(
+      quorum.refuse?.(params, two)?.message ?? '',
+      /^a1 and b1 both have the member ID 10\.0\.0\.1, /,
+    );
+    assert.equal(quorum.refuse?.({ ...params, nodes: ['b1', 'b2'] }, two), undefined);
+  });
+
+  it('detects different clusters from the memberships that daemons report', () => {
+    const one = { node: 'r1', marks: ['10.0.0.1', '10.0.0.2'], self: '1' };
+    assert.equal(
+      describeClusterMismatch([one, { node: 'r2', marks: ['10.0.0.2'], self: '2' }]),
+      undefined,
+    );
+    assert.equal(describeClusterMismatch([one, { node: 'r2', marks: [], self: '1' }]), undefined);
+    assert.match(
+      describeClusterMismatch([one, { node: 'r2', marks: ['10.0.0.3'], self: '2' }]) ?? '',
+      /^r1 and r2 are different clusters; .*: nodes: \[r1\]$/,
+    );
+    // two etcds that were never told of others have the same ids
+    assert.match(
+      describeClusterMismatch([one, { ...one, node: 'r2' }]) ?? '',
+      /^r1 and r2 both have the member ID /,
+    );
+  });
+});

@@ -1,0 +1,276 @@
+import assert from 'node:assert/strict';
+import { isSupportedFrrVersion } from '../../../../src/observe/clients/frr-dialect.ts';
+import { NeighborHistory } from '../../../../src/observe/clients/neighbor-history.ts';
+import { bfdd } from '../../../../src/observe/bfd/frr-bfd.ts';
+import { bgpd } from '../../../../src/observe/bgp/frr-bgp.ts';
+import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
+import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
+
+/** Times are milliseconds; an answer takes one. */
+function createHistory(dialect, first) {
+  const history = [];
+  const calls = { detected: [], gaps: 0, unexplained: 0 };
+  const unsupported = [];
+  const table = new NeighborHistory(dialect.table, {
+    onDetected: (description) => calls.detected.push(description),
+    onUnsupported: (reason) => unsupported.push(reason),
+    onUnexplained: () => calls.unexplained++,
+    onTable(rows, sinceNs, isGap) {
+      if (isGap) calls.gaps++;
+      const value = Array.isArray(rows) ? rows.map(({ state }) => state).join() : rows;
+      if (history.at(-1)?.[0] !== value) history.push([value, sinceNs / 1e6]);
+    },
+  });
+  const answer = (ms, text) => {
+    table.onQuerySent(ms * 1e6);
+    table.onResponse(text, (ms + 1) * 1e6);
+  };
+  answer(0, first);
+  return {
+    table,
+    heard: calls,
+    unsupported,
+    answer,
+    line: (ms, text) => table.onLine(text, ms * 1e6),
+    changes: () =>
+      history
+        .slice(1)
+        .map(([value, ms]) => `${value === '' ? 'empty' : value}@${ms}`)
+        .join(' '),
+  };
+}
+
+const full = (upTimeInMsec = 60_000) =>
+  JSON.stringify({
+    default: {
+      neighbors: { '2.2.2.2': [{ nbrState: 'Full/DR', ifaceName: 'eth1:10.0.0.1', upTimeInMsec }] },
+    },
+  });
+const nsm = (from, to) =>
+  `NSM[eth1:10.0.0.1:2.2.2.2:default]: State change ${from} -> ${to} (KillNbr)`;
+
+const adjacency = (ago, name = 'r2') => `Area a:
+ ${name.padEnd(20)}
+    Interface: eth1, Level: 3, State: Up, Expires in 2s
+    Adjacency flaps: 2, Last: ${ago} ago
+    Circuit type: L1L2, Speaks: IPv4
+    SNPA: 2020.2020.2020
+    Area Address(es):
+      49.0001
+
+`;
+const bfdPeer = (uptime) =>
+  JSON.stringify([
+    {
+      multihop: false,
+      peer: '10.0.0.2',
+      status: 'up',
+      uptime,
+      diagnostic: 'ok',
+      'receive-interval': 300,
+      'remote-transmit-interval': 300,
+      'remote-detect-multiplier': 3,
+    },
+  ]);
+const full6 = (duration) =>
+  JSON.stringify({
+    neighbors: [{ neighborId: '2.2.2.2', interfaceName: 'eth1', state: 'Full', duration }],
+  });
+const established = (portLocal) =>
+  JSON.stringify({ default: { eth1: { bgpState: 'Established', portLocal } } });
+
+describe('NeighborHistory', () => {
+  for (const [dialect, first, later] of [
+    [ospfd, full(500), full(61_400)],
+    [ospf6d, full6('00:00:00'), full6('00:01:00')],
+    [isisd, adjacency('-'), adjacency('1m')],
+    [bfdd, bfdPeer(0), bfdPeer(60)],
+  ]) {
+    it(`detects an unlogged ${dialect.daemon} flap from the uptime, and tolerates rounding`, () => {
+      const { table, answer, changes, heard: calls } = createHistory(dialect, first);
+      answer(60_900, later);
+      assert.ok(!table.needsQuery);
+      for (const ms of [62_000, 62_001, 62_100]) answer(ms, first);
+      assert.equal(changes(), `null@60900 ${dialect.table.up}@62002`);
+      assert.deepEqual([calls.gaps, calls.unexplained], [1, 1]);
+    });
+  }
+
+  it('detects an unlogged bgpd flap from the changed connection', () => {
+    const { answer, changes } = createHistory(bgpd, established(40_000));
+    for (const ms of [1000, 1001]) answer(ms, established(40_001));
+    assert.equal(changes(), 'null@1 established@1002');
+  });
+
+  it('does not treat a jump of a skewed clock as a flap', () => {
+    const { table, answer, changes } = createHistory(isisd, adjacency('9s'));
+    table.isSkewed = true;
+    for (const ms of [9000, 9001]) answer(ms, adjacency('1s'));
+    assert.equal(changes(), '');
+  });
+
+  it('reports unknown when a session that is already up comes up', () => {
+    const { line, answer, changes } = createHistory(bfdd, bfdPeer(0));
+    line(300, 'state-change: [mhop:no peer:10.0.0.2 vrf:default] init -> up');
+    answer(301, bfdPeer(0));
+    assert.equal(changes(), 'null@1 up@302');
+  });
+
+  it('continues with the log after a frozen daemon resumes', () => {
+    const { table, line, answer, changes, heard: calls } = createHistory(ospfd, full());
+    table.onSilence(1000e6);
+    line(9000, nsm('Full', 'Deleted'));
+    answer(9001, '{}');
+    assert.equal(changes(), 'null@1000 empty@9000');
+    assert.deepEqual([calls.detected.length, calls.gaps], [1, 0]);
+  });
+
+  it('does not backdate a late response to the time of its query', () => {
+    const { table, changes } = createHistory(ospfd, full());
+    table.onQuerySent(1000e6);
+    table.onSilence(1000e6);
+    table.onResponse(full(), 9000e6);
+    assert.equal(changes(), 'null@1000 full@9000');
+  });
+
+  it("attributes session losses to bgpd's shutdown only for the process that shut down", () => {
+    const { table, line, answer, heard: calls } = createHistory(bgpd, established(179));
+    line(100, 'Terminating on signal');
+    for (const ms of [101, 201]) {
+      line(ms, 'eth1 went from Established to Clearing');
+      table.onDown((ms + 1) * 1e6);
+      line(ms + 2, 'eth1 went from OpenConfirm to Established');
+      answer(ms + 3, established(179));
+    }
+    assert.deepEqual(
+      calls.detected.filter((description) => description.includes('down')),
+      ['session with eth1 went down: the daemon is ending', 'session with eth1 went down'],
+    );
+  });
+
+  it('parses an IS-IS neighbor with a long name', () => {
+    const name = 'frankfurt-core-router-02';
+    const rows = isisd.table.parse(adjacency('1s', name) + adjacency('1s'));
+    assert.deepEqual(rows.map(isisd.table.nameOf), [
+      `neighbor ${name} on eth1`,
+      'neighbor r2 on eth1',
+    ]);
+  });
+
+  it('reports a logged flap that no response shows', () => {
+    const { line, answer, changes } = createHistory(ospfd, full());
+    line(100, nsm('Full', 'ExStart'));
+    line(102, nsm('Exchange', 'Full'));
+    answer(200, full());
+    assert.equal(changes(), 'exstart@100 full@102');
+  });
+
+  it('waits for a log line that arrives just after the response', () => {
+    const { table, line, answer, changes } = createHistory(ospfd, full());
+    answer(100, '{}');
+    assert.ok(table.needsQuery);
+    line(99, nsm('Full', 'Deleted'));
+    answer(102, '{}');
+    assert.equal(changes(), 'empty@99');
+  });
+
+  it('reports unknown since the last response when no known log line explains a change', () => {
+    const { line, answer, changes } = createHistory(ospfd, full());
+    answer(1000, full());
+    line(1500, 'neighbor 2.2.2.2 is gone, in the words of a later release');
+    answer(2000, '{}');
+    answer(2001, '{}');
+    assert.equal(changes(), 'null@1000 empty@2002');
+  });
+
+  it('uses the poll time for a change when there is no log', () => {
+    const { table, answer, changes } = createHistory(ospfd, full());
+    table.isLogged = false;
+    answer(1000, '{}');
+    assert.equal(changes(), 'empty@1000');
+  });
+
+  it('recovers from lost log lines only if the neighbor stayed up', () => {
+    for (const [uptimeMs, expected] of [
+      [60_000, ''],
+      [50, 'null@100 full@501'],
+    ]) {
+      const { table, answer, changes } = createHistory(ospfd, full());
+      table.onLoss(100e6);
+      answer(500, full(uptimeMs));
+      assert.equal(changes(), expected);
+    }
+  });
+
+  it('keeps the last log lines of a daemon that exits', () => {
+    const { table, line, changes } = createHistory(ospfd, full());
+    line(100, nsm('Full', 'Init'));
+    table.onDown(150e6);
+    assert.equal(changes(), 'init@100 down@150');
+  });
+
+  it('reports unknown for an unparsable response, and between log lines that name no neighbor', () => {
+    const up = adjacency('1m5s');
+    const { line, answer, changes } = createHistory(isisd, up);
+    line(100, 'ISIS-Adj (a): Adjacency state change 2->3: holding time expired');
+    line(300, 'ISIS-Adj (a): Adjacency state change 1->2: unspecified');
+    answer(400, up);
+    answer(1000, '% Unknown command');
+    assert.equal(changes(), 'null@100 up@401 null@1000');
+  });
+
+  it('tracks the more advanced of two BGP connections, although the table shows the other', () => {
+    const peer = (bgpState) => JSON.stringify({ default: { eth1: { bgpState } } });
+    const { line, answer, changes } = createHistory(bgpd, peer('Active'));
+    line(100, 'eth1 fd 9 went from Idle to Active');
+    line(101, 'eth1 fd 9 went from Active to OpenSent');
+    answer(110, peer('Active'));
+    line(200, 'eth1 fd 9 went from OpenSent to OpenConfirm');
+    line(201, 'eth1 fd 9 went from OpenConfirm to Established');
+    line(202, 'eth1 fd -1 went from Active to Deleted');
+    answer(210, peer('Established'));
+    assert.equal(changes(), 'opensent@101 openconfirm@200 established@201');
+  });
+});
+
+describe('isSupportedFrrVersion', () => {
+  it('accepts 8.4 to 10.3', () => {
+    const releases = ['?', '7.5', '8.3', '8.4', '9.1', '10.3', '10.10', '11.0'];
+    assert.deepEqual(releases.filter(isSupportedFrrVersion), ['8.4', '9.1', '10.3']);
+  });
+});
+
+describe('NeighborHistory with unsupported responses', () => {
+  const bgp = (...states) =>
+    JSON.stringify(
+      Object.fromEntries(states.map((bgpState, i) => [`vrf${i}`, { '10.0.0.2': { bgpState } }])),
+    );
+
+  it('is unknown until the next valid response, and names the state or the command', () => {
+    const { answer, changes, unsupported } = createHistory(bgpd, bgp('Idle'));
+    answer(1000, bgp('Draining'));
+    answer(2000, '% Unknown command');
+    answer(3000, bgp('Idle'));
+    assert.equal(changes(), 'null@1000 idle@3001');
+    assert.deepEqual(unsupported, [
+      undefined,
+      "reports the unknown BGP state 'Draining'",
+      'answers `show bgp vrf all neighbors json` in an unknown format',
+      undefined,
+    ]);
+  });
+
+  it('detects the loss of one of two sessions with the same address', () => {
+    const { answer, line, heard: calls } = createHistory(bgpd, bgp('Established', 'Established'));
+    line(500, '10.0.0.2 went from Established to Clearing');
+    answer(501, bgp('Established', 'Idle'));
+    assert.deepEqual(calls.detected, ['session with 10.0.0.2 went down']);
+  });
+
+  it('dates the change of an OSPF neighbor in a VRF by its log line', () => {
+    const { answer, line, changes } = createHistory(ospfd, full().replace('default', 'red'));
+    line(500, nsm('Full', 'Deleted').replace('default', 'red'));
+    answer(501, '{}');
+    assert.equal(changes(), 'empty@500');
+  });
+});

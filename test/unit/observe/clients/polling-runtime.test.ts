@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { startPolling } from '../../../../src/observe/clients/polling-runtime.ts';
+
+interface PollSimulation {
+  readonly silentFrom: number;
+  readonly polls: number;
+  /** then it answers after all */
+  readonly lateAt?: number;
+  readonly isRound?: boolean;
+  readonly several?: string;
+}
+
+/** Daemons that answer at once, or owe their answer from a poll on until they are given up. */
+async function simulatePolling({
+  silentFrom,
+  polls,
+  lateAt,
+  isRound = true,
+  several,
+}: PollSimulation) {
+  const events: string[] = [];
+  let now = 0;
+  let tick = (): void => undefined;
+  let respond = (_: { name: string } | null): void => undefined;
+  const open = (name: string) => ({
+    query: () =>
+      name === 'b' && now >= silentFrom && now < (lateAt ?? Infinity)
+        ? new Promise<{ name: string } | null>((resolve) => (respond = resolve))
+        : Promise.resolve({ name }),
+    ...(isRound && { drop: () => respond(null) }),
+    close: () => respond(null),
+  });
+  const watch = startPolling(
+    {
+      nodes: ['a', 'b'],
+      pollNs: 1,
+      open: (node) => open(node as unknown as string),
+      reducer: {
+        several,
+        onAnswer(node, response, tNs, sinceNs) {
+          if (response === null) events.push(`${node} silent since ${sinceNs}, told at ${tNs}`);
+          else if (!isRound) events.push(`${node} at ${tNs}`);
+        },
+        ...(isRound && {
+          onRound: (tNs: number, sinceNs: number) =>
+            void events.push(`round of ${sinceNs} at ${tNs}`),
+        }),
+      },
+    },
+    {
+      id: 'db',
+      lab: { node: (name: string) => name },
+      linkNamespace: { now: () => now },
+      beforeTimeline: () => undefined,
+      every: (_: number, body: () => void) => (tick = body),
+      emit: (tNs: number, { message }: { message: string }) => events.push(`${tNs}: ${message}`),
+    } as unknown as Parameters<typeof startPolling>[1],
+  );
+  for (now = 1; now <= polls; now += 1) {
+    if (now === lateAt) respond({ name: 'b' });
+    tick();
+    await new Promise(setImmediate);
+  }
+  const explanation = watch.explain?.('db.leader');
+  await watch.stop();
+  return { told: events, because: explanation };
+}
+
+describe('startPolling', () => {
+  it('reports since when a member has not responded, and explains the unknown signal', async () => {
+    const { told: events, because: explanation } = await simulatePolling({
+      silentFrom: 3,
+      polls: 7,
+    });
+    assert.deepEqual(events.slice(0, 4), [
+      'round of 1 at 1',
+      'round of 2 at 2',
+      'b silent since 3, told at 6',
+      'round of 3 at 6',
+    ]);
+    assert.deepEqual(explanation, ['b does not respond']);
+  });
+
+  it('reports an overdue response at the end of a run', async () => {
+    const { told: events } = await simulatePolling({ silentFrom: 3, polls: 4 });
+    assert.deepEqual(events.slice(2), ['b silent since 3, told at 5', 'round of 3 at 5']);
+  });
+
+  it('does not treat a pending response as missing', async () => {
+    assert.deepEqual((await simulatePolling({ silentFrom: 3, polls: 3 })).told.length, 2);
+  });
+
+  it('warns once that the polled daemons do not belong together', async () => {
+    const several = 'a and b are different clusters';
+    const { told: events, because: explanation } = await simulatePolling({
+      silentFrom: 9,
+      polls: 2,
+      several,
+    });
+    assert.deepEqual(events, ['round of 1 at 1', `1: db: ${several}`, 'round of 2 at 2']);
+    assert.deepEqual(explanation, [several]);
+  });
+
+  it('polls each daemon independently without rounds, and accepts a late response', async () => {
+    const { told: events } = await simulatePolling({
+      silentFrom: 2,
+      lateAt: 6,
+      polls: 7,
+      isRound: false,
+    });
+    assert.deepEqual(events, [
+      ...['a at 1', 'b at 1', 'a at 2', 'a at 3', 'a at 4'],
+      ...['b silent since 2, told at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
+    ]);
+  });
+});

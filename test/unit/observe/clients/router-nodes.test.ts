@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { getRouterNodes } from '../../../../src/observe/clients/router-nodes.ts';
+import { findProtocolSpeaker } from '../../../../src/observe/clients/protocol-speakers.ts';
+import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
+import { createBirdOspfDialect } from '../../../../src/observe/ospf/bird-ospf.ts';
+import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
+import { lab, node } from '../two-site-lab.ts';
+
+describe('getRouterNodes', () => {
+  it('includes nodes that bind the configuration directory or add the package', () => {
+    const binding = (target) => ({ ...node(target, 'linux'), binds: [{ target }] });
+    const adding = (name) => ({ ...node(name, 'linux'), packages: [name] });
+    const nodes = [
+      ...['/etc/frr', '/etc/frr/frr.conf', '/etc/frrouting'].map(binding),
+      ...['frr', 'bird3', 'birdfont'].map(adding),
+    ];
+    assert.deepEqual(getRouterNodes(undefined, { ...lab, nodes }), [
+      '/etc/frr',
+      '/etc/frr/frr.conf',
+      'frr',
+      'bird3',
+    ]);
+  });
+});
+
+describe('unobserved routing daemons', () => {
+  it('are found by their sockets', () => {
+    assert.equal(
+      findProtocolSpeaker(['/run/frr/ospfd-1.vty'], ospfd),
+      'ospfd (/run/frr/ospfd-1.vty)',
+    );
+    assert.match(findProtocolSpeaker(['/run/frr/blue/ospf6d.vty'], ospf6d), /^ospf6d/);
+    assert.match(findProtocolSpeaker(['/run/bird/bird.ctl'], ospfd), /^BIRD/);
+    assert.match(findProtocolSpeaker(['/run/frr/fabricd.vty'], isisd), /^OpenFabric/);
+    assert.equal(
+      findProtocolSpeaker(['/run/bird/bird.ctl', '/run/frr/ospfd.vty'], isisd),
+      undefined,
+    );
+  });
+
+  it('include a BIRD OSPFv3 instance that carries IPv4', () => {
+    const table = (address) => () =>
+      `core:\n0.0.0.2\t  1\tFull/PtP  \t3.512\teth1       ${address}\n`;
+    assert.match(createBirdOspfDialect(3).hiddenIn(table('fe80::2')), /RFC 5838/);
+    assert.equal(createBirdOspfDialect(3).hiddenIn(table('10.0.0.2')), undefined);
+  });
+});

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { splitJsonObjects } from '../../../../src/observe/clients/split-json-objects.ts';
+
+describe('splitJsonObjects', () => {
+  it('finds the same objects for every split position, including strings with braces and quotes', () => {
+    const objects = [{ a: { b: '}"{' } }, { c: '\\', d: '}}' }, {}].map((each) =>
+      JSON.stringify(each),
+    );
+    const stream = objects.join('');
+    for (let at = 0; at <= stream.length; at += 1) {
+      const first = splitJsonObjects(stream.slice(0, at));
+      const second = splitJsonObjects(first.rest + stream.slice(at));
+      assert.deepEqual([...first.objects, ...second.objects, second.rest], [...objects, '']);
+    }
+  });
+});

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { findPitfalls } from '../../../src/plan/pitfalls.ts';
+import { base, replaceInBase, plan } from './fixture.ts';
+
+const getPitfallMessages = (text) => findPitfalls(plan(text)).map(({ message }) => message);
+const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
+
+describe('conditions that ready already makes true', () => {
+  const cases = [
+    ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
+    ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
+    ['the moment of the fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
+    ['a fault until all is well', replaceInBase('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
+    ['a trigger from the start of a fault on', replaceInBase('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
+  ]; // prettier-ignore
+  for (const [name, text, message] of cases) {
+    it(`warns about ${name}`, () => {
+      assert.match(getPitfallMessages(text).join('\n'), message);
+    });
+  }
+
+  it('accepts a check shortly before a fault if an earlier fault came first', () => {
+    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: deaf.start - 1s')), []);
+    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: bursts.start - 1s')), [
+      "'that' tests users-a.ok at bursts.start - 1s, but 'ready' already makes it true at that time",
+    ]);
+  });
+
+  it('does not claim that ready still applies after an earlier fault', () => {
+    assert.deepEqual(getPitfallMessages(expecting('that: users-a.ok, at: deaf.start')), [
+      "'that' tests users-a.ok at deaf.start, before this fault has any effect, so it is probably true already",
+    ]);
+  });
+
+  it('does not warn after the fault, for a new condition, or with back', () => {
+    assert.deepEqual(getPitfallMessages(base), []);
+    assert.deepEqual(
+      getPitfallMessages(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')),
+      [],
+    );
+    assert.deepEqual(
+      getPitfallMessages(expecting('eventually: gw.masters == 2, of: deaf.start, within: 5s')),
+      [],
+    );
+    assert.deepEqual(
+      getPitfallMessages(expecting('back: users-a.ok, of: deaf.start, within: 5s')),
+      [],
+    );
+  });
+});

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { listStoredImages } from '../../../../src/image/manage-images.ts';
+import { LabHostInstaller } from '../../../../src/remote/client/installer.ts';
+import { Interrupts } from '../../../../src/runner/interrupts.ts';
+import { useTempDirectory } from '../../../scratch.ts';
+
+describe('LabHostInstaller', () => {
+  const { path } = useTempDirectory();
+
+  it('continues with the next lab after a failed transfer', async () => {
+    const environment = { XDG_CACHE_HOME: path() };
+    const host = listStoredImages(environment).map(({ manifest: tree }) => tree);
+    const images = join(path(), 'chaos/trees/images');
+    const tree = { name: 'example/own:1', release: '', layers: [], packages: {}, config: {} };
+    mkdirSync(images, { recursive: true });
+    writeFileSync(join(images, 'own.json'), JSON.stringify(tree));
+
+    const installer = new LabHostInstaller({ name: 'labhost' }, { kernels: [], trees: { host } });
+    const install = (nodes, interrupts) =>
+      installer.installImages({ nodes }, 'host', { environment, interrupts, log: () => undefined });
+    const interrupted = new Interrupts();
+    interrupted.interrupt('SIGINT');
+    await assert.rejects(install([{ kind: 'linux', image: tree.name, foreign: {} }], interrupted), {
+      code: 'interrupted',
+    });
+    await install([], new Interrupts());
+  });
+});

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
+import { pack } from 'tar-stream';
+import {
+  listMembers,
+  packMembers,
+  receiveArchive,
+  sendArchive,
+} from '../../../src/remote/tar-stream.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { createChannelPair } from './channel-pair.ts';
+
+describe('file transfer to and from a lab host', () => {
+  const { path } = useTempDirectory();
+  const at = (...names) => join(path(), ...names);
+  beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(at(name))));
+
+  function receive(bytes, options = {}) {
+    const chunks = [bytes.toString('base64'), null];
+    return receiveArchive({ next: () => Promise.resolve(chunks.shift()) }, at('to'), options);
+  }
+
+  it('preserves files with any name and size', async () => {
+    const deep = at('from', 'ü'.repeat(100), 'a\nb');
+    mkdirSync(deep, { recursive: true });
+    for (const size of [0, 1, 512, 5_000_000])
+      writeFileSync(join(deep, `-${size}`), randomBytes(size), { mode: 0o750 });
+    symlinkSync(`/${'nowhere'.repeat(20)}`, at('from', 'link'));
+    symlinkSync('é'.repeat(60), at('from', 'other'));
+    const { home: client, far: server } = await createChannelPair();
+    await Promise.all([
+      sendArchive(client, listMembers(at('from'), 'x')),
+      receiveArchive(server, at('to')),
+    ]);
+    execFileSync('diff', ['-r', '--no-dereference', at('from'), at('to', 'x')]);
+    const modes = (root) =>
+      [...listMembers(root, '')].map(({ name, status }) => [name, status.mode]);
+    assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
+  });
+
+  it('rejects a truncated or modified archive', async () => {
+    writeFileSync(at('from', 'a'), randomBytes(100_000));
+    const archive = (name) => buffer(packMembers(listMembers(at('from'), name)));
+    await assert.rejects(receive((await archive('x')).subarray(0, 50_000)), /damaged/);
+    const changed = await archive('y');
+    changed[50_000] ^= 1;
+    await assert.rejects(receive(changed), /damaged/);
+  });
+
+  it('fails when a file shrinks during the transfer', async () => {
+    writeFileSync(at('from', 'a'), 'long');
+    const members = [...listMembers(at('from'), 'x')];
+    writeFileSync(at('from', 'a'), 'l');
+    await assert.rejects(buffer(packMembers(members)), /a changed while it was being read/);
+  });
+
+  for (const [description, headers] of Object.entries({
+    'above its directory': () => [{ name: '../from/a' }],
+    'at an absolute path': () => [{ name: at('from', 'a') }],
+    'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
+    'in the place of a link': () => [
+      { name: 'l', type: 'symlink', linkname: '../from/a' },
+      { name: 'l' },
+    ],
+    'that nobody expects': () => [{ name: 'report.html' }],
+  })) {
+    it(`rejects an entry ${description}`, async () => {
+      const archive = pack();
+      for (const header of headers()) archive.entry(header, '');
+      archive.finalize();
+      await assert.rejects(
+        receive(gzipSync(await buffer(archive)), { isExpected: (name) => name !== 'report.html' }),
+        /damaged/,
+      );
+      assert.deepEqual(readdirSync(at('from')), []);
+    });
+  }
+});

@@ -1,0 +1,160 @@
+import assert from 'node:assert/strict';
+import { resolve } from 'node:path';
+import { globSync } from 'tinyglobby';
+import type { Topology } from '../../../../../src/lab/topology.ts';
+import { pointOnLink } from '../../../../../src/report/html/layout/bends.ts';
+import { layoutLab, type LabLayout } from '../../../../../src/report/html/layout/layout-lab.ts';
+import { readLab } from '../../../../../src/runner/read/read-lab.ts';
+import { node } from '../../../observe/two-site-lab.ts';
+
+const labs = globSync('labs/*/*.clab.yml').sort();
+
+function makeLab(
+  names: readonly string[],
+  links: readonly (readonly [string, string])[],
+): Topology {
+  const end = (name: string, i: number) => ({ node: name, interface: `eth${String(i)}`, mac: '' });
+  const [position, common] = [{ file: '', line: 1, column: 1 }, { mtu: 1500, rateBitPerSec: 1e8, queueLimitPackets: 1000 }]; // prettier-ignore
+  return {
+    name: 'x',
+    file: '',
+    nodes: names.map((name) => node(name, 'linux')),
+    links: links.map(([a, b], i) => ({ id: `${a}~${b}`, a: end(a, i), b: end(b, i), position, ...common })), // prettier-ignore
+    notHonoured: [],
+  };
+}
+
+const ring = (size: number): Topology => {
+  const names = Array.from({ length: size }, (_, i) => `sw${String(i + 1)}`);
+  return makeLab(
+    names,
+    names.map((name, i) => [name, names[(i + 1) % size] ?? '']),
+  );
+};
+
+const fabric = (spines: number, leaves: number): Topology => {
+  const above = Array.from({ length: spines }, (_, i) => `spine${String(i)}`);
+  const below = Array.from({ length: leaves }, (_, i) => `leaf${String(i)}`);
+  return makeLab(
+    [...above, ...below],
+    above.flatMap((spine) => below.map((leaf): [string, string] => [spine, leaf])),
+  );
+};
+
+function assertNoOverlap({ width, height, places, boxes }: LabLayout): void {
+  for (const [i, a] of places.entries()) {
+    const box = boxes[i]!;
+    assert.ok(a.x - box.width / 2 >= 0 && a.x + box.width / 2 <= width, String(i));
+    assert.ok(a.y - box.height / 2 >= 0 && a.y + box.height / 2 <= height, String(i));
+    for (const [j, b] of places.entries()) {
+      if (j <= i) continue;
+      const [wide, high] = [(box.width + boxes[j]!.width) / 2, (box.height + boxes[j]!.height) / 2];
+      const isApart = Math.abs(a.x - b.x) >= wide || Math.abs(a.y - b.y) >= high;
+      assert.ok(isApart, `${String(i)} overlaps ${String(j)}`);
+    }
+  }
+}
+
+/** Names of the nodes, row by row from the top, each from left to right. */
+function nodeRows(topology: Topology, { places }: LabLayout): readonly string[] {
+  const rows = new Map<number, { name: string; x: number }[]>();
+  for (const [i, { name }] of topology.nodes.entries()) {
+    const { x, y } = places[i]!;
+    rows.set(y, [...(rows.get(y) ?? []), { name, x }]);
+  }
+  return [...rows]
+    .sort(([a], [b]) => a - b)
+    .map(([, row]) => row.sort((a, b) => a.x - b.x).map(({ name }) => name).join(' ')); // prettier-ignore
+}
+
+describe('layoutLab', () => {
+  for (const file of labs) {
+    it(`lays out ${file} deterministically, with no node on another node or a link`, () => {
+      const { topology } = readLab(resolve(file), {});
+      const layout = layoutLab(topology);
+      assertNoOverlap(layout);
+      assert.deepEqual(layoutLab(topology), layout);
+      const at = new Map(topology.nodes.map(({ name }, i) => [name, i]));
+      for (const [l, { a, b, id }] of topology.links.entries()) {
+        const [from, to] = [at.get(a.node)!, at.get(b.node)!];
+        for (let share = 0; share <= 1; share += 0.05) {
+          const { x, y } = pointOnLink(layout.places[from]!, layout.places[to]!, layout.bends[l]!, share);
+          for (const [i, place] of layout.places.entries()) {
+            const { width, height } = layout.boxes[i]!;
+            const isOn = Math.abs(x - place.x) < width / 2 && Math.abs(y - place.y) < height / 2;
+            assert.ok(!isOn || i === from || i === to, `${id} runs through ${topology.nodes[i]!.name}`);
+          }
+        }
+      }
+    }); // prettier-ignore
+  }
+
+  it('puts users at the top, sites side by side, and a witness between them', () => {
+    const rows = (name: string): readonly string[] => {
+      const { topology } = readLab(resolve(`labs/${name}/${name}.clab.yml`), {});
+      return nodeRows(topology, layoutLab(topology));
+    };
+    assert.deepEqual(rows('two-site-firewall'), [
+      'client-a client-b',
+      'sw-a sw-b',
+      'fw-a fw-b',
+      'r-a r-b',
+      'server',
+    ]);
+    assert.deepEqual(rows('etcd-sites'), ['users-a users-b', 'etcd-a etcd-b', 'witness']);
+  });
+
+  it('puts spines above their leaves', () => {
+    const lab = fabric(2, 4);
+    assert.deepEqual(nodeRows(lab, layoutLab(lab)), ['spine0 spine1', 'leaf0 leaf1 leaf2 leaf3']);
+    const large = layoutLab(fabric(4, 56));
+    assert.equal(large.isLarge, true);
+    assertNoOverlap(large);
+  });
+
+  it('draws a ring as a ring', () => {
+    const layout = layoutLab(ring(20));
+    assertNoOverlap(layout);
+    const lengths = layout.places.map((a, i) => {
+      const b = layout.places[(i + 1) % 20]!;
+      return Math.hypot(a.x - b.x, a.y - b.y);
+    });
+    assert.ok(Math.max(...lengths) < 2 * Math.min(...lengths), lengths.join(' '));
+  });
+
+  it('separates parallel links', () => {
+    const lab = makeLab(['a', 'b'], [['a', 'b'], ['b', 'a'], ['a', 'b']]); // prettier-ignore
+    const { bends } = layoutLab(lab);
+    const middles = bends.map((bend, i) => (i === 1 ? -bend : bend)).sort((a, b) => a - b);
+    assert.ok(middles[1]! - middles[0]! >= 20 && middles[2]! - middles[1]! >= 20, String(middles));
+  });
+
+  it('uses manual positions, scaled so that the names fit', () => {
+    const lab = ring(4);
+    const places = { sw1: { x: 0, y: 0 }, sw2: { x: 10, y: 0 }, sw3: { x: 10, y: 10 }, sw4: { x: 0, y: 10 } }; // prettier-ignore
+    const layout = layoutLab({ ...lab, drawing: { places } });
+    assertNoOverlap(layout);
+    assert.deepEqual(nodeRows(lab, layout), ['sw1 sw2', 'sw4 sw3']);
+    // labels say the same, where no editor's file does
+    const nodes = lab.nodes.map((each) => {
+      const { x, y } = places[each.name as keyof typeof places];
+      return { ...each, labels: { 'graph-posX': String(x), 'graph-posY': String(y) } };
+    });
+    assert.deepEqual(layoutLab({ ...lab, nodes }), layout);
+  });
+
+  it('puts an unpositioned node below the others, and ignores positions if few nodes have one', () => {
+    const lab = makeLab(['a', 'b', 'new'], [['a', 'b'], ['b', 'new']]); // prettier-ignore
+    const places = { a: { x: 0, y: 0 }, b: { x: 0, y: 50 } };
+    const layout = layoutLab({ ...lab, drawing: { places } });
+    assertNoOverlap(layout);
+    assert.deepEqual(nodeRows(lab, layout), ['a', 'b', 'new']);
+    const { a } = places;
+    assert.deepEqual(layoutLab({ ...lab, drawing: { places: { a } } }), layoutLab(lab));
+    // an editor that has saved every node at one place
+    assert.deepEqual(
+      layoutLab({ ...lab, drawing: { places: { a, b: a, new: a } } }),
+      layoutLab(lab),
+    );
+  });
+});

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { limitViolations } from '../../../../src/report/html/limit-violations.ts';
+import { renderReports } from '../../../../src/report/render-reports.ts';
+import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
+
+const [check] = renderReports(flakyWanRun(1)).report.checks;
+assert.ok(check);
+const run = { fromMs: 0, toMs: 300_000 };
+
+describe('limitViolations', () => {
+  it('keeps all violations if there are few', () => {
+    const limited = limitViolations(check, run);
+    assert.deepEqual(limited, { check, further: { count: 0, spans: [] } });
+  });
+
+  it('counts the violations beyond the limit, and merges those that are too close to draw', () => {
+    // 10 ms of each 20 ms, but for a rest of a second after 20 s
+    const violations = Array.from({ length: 5000 }, (_, i) => {
+      const fromMs = 20 * i + (i >= 1000 ? 1000 : 0);
+      return { fromMs, toMs: fromMs + 10 };
+    });
+    const { check: shown, further } = limitViolations({ ...check, violations }, run);
+    assert.equal(shown.violations.length + further.count, 5000);
+    assert.deepEqual(shown.violations.at(-1), { fromMs: 9980, toMs: 9990 });
+    assert.deepEqual(further.spans, [
+      { fromMs: 10_000, toMs: 19_990 },
+      { fromMs: 21_000, toMs: 100_990 },
+    ]);
+  });
+});

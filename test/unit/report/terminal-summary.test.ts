@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { renderReports } from '../../../src/report/render-reports.ts';
+import { renderSummaryMarkdown } from '../../../src/report/summary-markdown.ts';
+import { renderTerminalDetails } from '../../../src/report/terminal-details.ts';
+import {
+  renderTerminalHeader,
+  renderTerminalSummary,
+} from '../../../src/report/terminal-summary.ts';
+import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
+
+const { report } = renderReports(flakyWanRun(1));
+const plain = { color: false, reportPath: 'reports/x/report.html' };
+const answered = {
+  ...report,
+  verdict: {
+    ...report.verdict,
+    answer: 'Both were master for 42 s',
+    reason: 'Both were … 42 s. X',
+  },
+};
+const passed = {
+  ...answered,
+  checks: report.checks.filter(({ outcome }) => outcome !== 'fail'),
+  verdict: {
+    ...answered.verdict,
+    outcome: 'pass',
+    judgement: `4 of 5 checks passed, 1 expected failure: "site b is up through the flaps"; no traffic hit the fault in 'deaf'`,
+  },
+} as const;
+
+describe('the terminal summary', () => {
+  it("starts with the answer, and prints it only once", () => {
+    for (const [outcome, one] of [['FAIL', answered], ['PASS', passed]] as const) {
+      const text = renderTerminalSummary(one, plain);
+      assert.equal(text.split('\n')[0], `${outcome}  Both were master for 42 s.`);
+      assert.equal(text.match(/42 s/g)?.length, 1, text);
+    }
+  }); // prettier-ignore
+
+  it('shows failed checks in full with their chains, and counts the others in one line', () => {
+    const text = renderTerminalSummary(answered, plain);
+    assert.match(text, /^✗ {2}dual master stays within budget\n {3}expected {2}always.*\n {3}observed .*\n {3}when {6}31\.94 s/m); // prettier-ignore
+    assert.match(
+      text,
+      /5 consecutive VRRP advertisements from 10\.0\.0\.2 .*\n.*fw-b became master .*\n.*the violation begins/,
+    );
+    assert.match(text, /^✗ {2}the tree never loops$/m);
+    assert.match(text, /^4 other checks passed\.$/m);
+    assert.match(
+      text,
+      /^~ {2}expected failure: "site b is up through the flaps", violated for 29\.3 s\. Reason: probes/m,
+    );
+    assert.doesNotMatch(text, /one master again|Measures|Fault verification|margin/);
+  });
+
+  it('is short for a pass, and mentions a fault that no traffic hit', () => {
+    const text = renderTerminalSummary(passed, plain);
+    assert.ok(text.split('\n').length < 17, text);
+    assert.match(
+      text,
+      /^4 of 5 checks passed, 1 expected failure; no traffic hit the fault in 'deaf'\.$/m,
+    );
+  });
+
+  it('warns when an expected failure passes', () => {
+    const note = 'this check now passes but is marked as an expected failure ("x")';
+    const checks = passed.checks.map((check) => ({ ...check, outcome: 'pass', known: 'x', notes: [note] }) as const); // prettier-ignore
+    assert.match(
+      renderTerminalSummary({ ...passed, checks }, plain),
+      /^! {2}settled: this check now passes/m,
+    );
+  });
+
+  it('always lists problems with the faults and the host', () => {
+    const spoiled = {
+      ...passed,
+      dose: { outcome: 'unknown', problems: ['deaf: not counted'] },
+      host: { ...report.host, problems: ['it stood still for 3 s'] },
+    } as const;
+    const text = renderTerminalSummary(spoiled, plain);
+    assert.match(text, /^fault: deaf: not counted$/m);
+    assert.match(text, /^host: it stood still for 3 s$/m);
+    assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);
+  });
+
+  it("suggests a replay for the warp clock, and the original command for real time", () => {
+    assert.match(renderTerminalSummary(report, plain), /^reproduce {2}chaos replay reports\/x$/m);
+    const run = { ...report.run, clock: 'real', command: ['chaos', 'run', "it's $HOME.yml"] } as const;
+    assert.match(renderTerminalSummary({ ...report, run }, plain), /^reproduce {2}chaos run 'it'\\''s \$HOME\.yml'$/m); // prettier-ignore
+  }); // prettier-ignore
+
+  it('has no escape sequences without color, and the same text with color', () => {
+    for (const render of [renderTerminalSummary, renderTerminalDetails]) {
+      const text = render(report, plain);
+      const colored = render(report, { ...plain, color: true });
+      assert.doesNotMatch(text, /\u001b/);
+      assert.match(colored, /\u001b\[31m/);
+      assert.equal(colored.replace(/\u001b\[\d+m/g, ''), text);
+    }
+  });
+
+  it("says once why no check could be evaluated, and includes the engine's message", () => {
+    const { run } = flakyWanRun(1);
+    const message = "node 'fw-a': service 'zebra' ended\nCould not lock pid_file";
+    const ended = { t: 0, type: 'run-ended', reason: 'lab-failed', message };
+    const never = renderReports({ run, events: `${JSON.stringify(ended)}\n`, host: '' }).report;
+    for (const render of [renderTerminalSummary, renderTerminalDetails]) {
+      const text = render(never, plain);
+      assert.match(text, /^INCONCLUSIVE {2}.*[Tt]he lab could not be started: node 'fw-a'.* ended.?\n {2}Could not lock/); // prettier-ignore
+      assert.match(text, /\? +none of the 7 checks could be evaluated: the lab never became ready/);
+      assert.doesNotMatch(text, /expected/);
+    }
+  });
+
+  it('removes control characters that come from a daemon or a scenario', () => {
+    const evil = 'x\u001b[2Jy\u009b1m\rz';
+    const checks = report.checks.map((check) => ({
+      ...{ ...check, name: evil, observed: evil, known: evil, notes: [evil] },
+      excerpt: [` 1.000 s  ${evil}`, ' 1.000 s  ------ the violation begins'],
+      chain: { events: [{ atMs: 1, type: 'seen', by: evil, text: evil }], omitted: 0 },
+    }));
+    const one = {
+      ...{ ...report, checks, notes: [evil] },
+      run: { ...report.run, about: `${evil}?`, scenario: evil, variant: [evil] },
+      verdict: { ...report.verdict, answer: evil, reason: evil, details: [evil] },
+    };
+    const text =
+      renderTerminalHeader(one) +
+      renderTerminalSummary(one, plain) +
+      renderTerminalDetails(one, plain);
+    assert.doesNotMatch(text, /[\u001b\u009b\r]/);
+  });
+});
+
+describe('summary.md', () => {
+  it('escapes markup in names', () => {
+    const checks = report.checks.map((check) => ({ ...check, name: 'a|b <img src=x> `c` *d*' }));
+    const text = renderSummaryMarkdown({ ...report, checks });
+    assert.match(text, /\| a\\\|b &lt;img src=x&gt; \\`c\\` \\\*d\\\* \|/);
+  });
+});

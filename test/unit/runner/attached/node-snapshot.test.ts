@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import {
+  diffLabSnapshots,
+  type NodeSnapshot,
+} from '../../../../src/runner/attached/node-snapshot.ts';
+
+const lab = (nodes: Readonly<Record<string, NodeSnapshot>>): ReadonlyMap<string, NodeSnapshot> =>
+  new Map(Object.entries(nodes));
+
+describe('diffLabSnapshots', () => {
+  it('reports changes by node and category', () => {
+    const before = lab({ r1: { processes: ['ospfd', 'zebra'], routes: [] } });
+    const after = lab({ r1: { processes: ['stress-ng', 'zebra'], routes: [] } });
+    assert.deepEqual(diffLabSnapshots([before], [after]), ['r1: processes: - ospfd; + stress-ng']);
+  });
+
+  it('ignores transient processes such as check scripts', () => {
+    const at = (...processes: readonly string[]): ReadonlyMap<string, NodeSnapshot> =>
+      lab({ r1: { processes } });
+    const before = [at('keepalived', 'pidof haproxy'), at('keepalived', 'sleep 1')];
+    assert.deepEqual(diffLabSnapshots(before, [at('keepalived')]), []);
+    assert.deepEqual(diffLabSnapshots(before, [at('curl', 'keepalived'), at('keepalived')]), []);
+    const left = [at('curl', 'dd', 'keepalived'), at('dd', 'keepalived')];
+    assert.deepEqual(diffLabSnapshots(before, left), ['r1: processes: + dd']);
+  });
+
+  it('ignores an address that moved to another node', () => {
+    const node = (...addresses: readonly string[]): NodeSnapshot => ({ addresses });
+    const fixed = ['10.0.0.1/24 on eth1', '10.0.0.2/24 on eth1'];
+    const floating = '10.0.0.100/24 on eth1';
+    const before = lab({ a: node(fixed[0], floating), b: node(fixed[1]) });
+    const after = lab({ a: node(fixed[0]), b: node(fixed[1], floating) });
+    assert.deepEqual(diffLabSnapshots([before], [after]), []);
+    const both = lab({ a: node(fixed[0], floating), b: node(fixed[1], floating) });
+    assert.deepEqual(diffLabSnapshots([before], [both]), [`b: addresses: + ${floating}`]);
+    const none = lab({ a: node(fixed[0]), b: node(fixed[1]) });
+    assert.deepEqual(diffLabSnapshots([before], [none]), [`a: addresses: - ${floating}`]);
+  });
+
+  it('reports a change in the order of rules', () => {
+    const rules = (...lines: readonly string[]): ReadonlyMap<string, NodeSnapshot> =>
+      lab({ a: { rules: lines } });
+    const changes = diffLabSnapshots([rules('drop', 'accept')], [rules('accept', 'drop')]);
+    assert.deepEqual(changes, ['a: rules: the order has changed']);
+  });
+
+  it('reports only the status of a container that has stopped', () => {
+    const before = lab({
+      a: { container: ['running, pid 7'], addresses: ['10.0.0.1/24 on eth1'] },
+    });
+    const after = lab({ a: { container: ['exited'] } });
+    assert.deepEqual(diffLabSnapshots([before], [after]), [
+      'a: container: - running, pid 7; + exited',
+    ]);
+  });
+});

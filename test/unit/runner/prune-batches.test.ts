@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { lockRunDirectory } from '../../../src/runner/run-directory.ts';
+import { pruneBatches } from '../../../src/runner/prune-batches.ts';
+import { writeDashboard } from '../../../src/runner/write-dashboard.ts';
+import { readHistory } from '../../../src/runner/read-history.ts';
+import { renderReports } from '../../../src/report/render-reports.ts';
+import { useTempDirectory } from '../../scratch.ts';
+import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
+
+const { run } = flakyWanRun(1);
+const { report } = renderReports(flakyWanRun(1));
+const batchStart = (batch) => `2026-12-${String(batch).padStart(2, '0')}T01:00:00.000Z`;
+
+describe('pruneBatches', () => {
+  const directory = useTempDirectory();
+  const at = (...below) => join(directory.path(), ...below);
+  const keep = (count) => {
+    const env = { XDG_RUNTIME_DIR: directory.path() };
+    return pruneBatches(directory.path(), count, env, (name) => [`table-${name}.md`]);
+  };
+
+  /** As a run leaves it. */
+  function writeRun(
+    path,
+    batch,
+    { outcome = 'pass', scenario = 'flaky-wan', minute = 0, seed = 1 } = {},
+  ) {
+    mkdirSync(at(path, 'logs'), { recursive: true });
+    const startedAt = new Date(Date.parse(batchStart(batch)) + minute * 60e3).toISOString();
+    const times = { id: path, startedAt, invokedAt: startedAt };
+    const reportRun = { ...report.run, ...times, scenario, seed };
+    writeFileSync(at(path, 'run.json'), JSON.stringify({ ...run, ...times }));
+    writeFileSync(at(path, 'engine.json'), '{}');
+    writeFileSync(at(path, 'logs/daemon'), 'said');
+    const verdict = { ...report.verdict, outcome };
+    writeFileSync(at(path, 'report.json'), JSON.stringify({ ...report, run: reportRun, verdict }));
+  }
+
+  it('removes whole batches with their tables, and keeps their history', () => {
+    for (const batch of [1, 2, 3]) {
+      for (const seed of [1, 2]) writeRun(`n${String(batch)}/flaky-wan-${String(seed)}`, batch);
+      writeFileSync(at(`n${String(batch)}/table-flaky-wan.md`), 'a table');
+    }
+    const { removed, retained: left } = keep(2);
+    assert.deepEqual([removed, left], [['n1/flaky-wan-1', 'n1/flaky-wan-2'], []]);
+    assert.ok(!existsSync(at('n1')));
+    assert.ok(existsSync(at('n2/table-flaky-wan.md')));
+    const history = readHistory(directory.path());
+    assert.equal(history.length, 6);
+    assert.equal(history[0].report, null);
+    // what is gone is no night that could be removed
+    assert.deepEqual(keep(2).removed, []);
+  });
+
+  it('keeps a whole batch that consists of one command per scenario', () => {
+    for (const batch of [1, 2]) {
+      for (const [minute, scenario] of ['a', 'b', 'c'].entries())
+        writeRun(`${scenario}${String(batch)}`, batch, { scenario, minute });
+    }
+    assert.deepEqual(keep(1).removed, ['a1', 'b1', 'c1']);
+  });
+
+  it('does not remove a run that reuses the directory of an old run', () => {
+    writeRun('nightly/flaky-wan-1', 1);
+    writeDashboard(directory.path());
+    writeRun('nightly/flaky-wan-1', 2);
+    assert.equal(readHistory(directory.path()).length, 2);
+    assert.deepEqual(keep(1).removed, []);
+    assert.ok(existsSync(at('nightly/flaky-wan-1/report.json')));
+  });
+
+  it('keeps the last failure of each scenario', () => {
+    writeRun('a', 1, { outcome: 'fail' });
+    writeRun('b', 2, { outcome: 'fail' });
+    writeRun('c', 3, { outcome: 'fail', scenario: 'other' });
+    writeRun('d', 4);
+    const { removed, retained: left } = keep(1);
+    assert.deepEqual(removed, ['a']);
+    assert.deepEqual(
+      left.map(({ why }) => why),
+      ['it is the last failure of other', 'it is the last failure of flaky-wan'],
+    );
+  });
+
+  it('keeps every seed whose latest run did not pass', () => {
+    writeRun('a', 1, { outcome: 'fail', seed: 1 });
+    writeRun('b', 1, { outcome: 'not-clean', seed: 2 });
+    writeRun('c', 1, { outcome: 'inconclusive', seed: 3 });
+    writeRun('d', 1, { outcome: 'fail', seed: 4, minute: 1 });
+    writeRun('e', 2, { seed: 3 });
+    assert.deepEqual(keep(1).removed, ['c']);
+  });
+
+  it('does not touch other directories, foreign files or link targets', () => {
+    for (const batch of [1, 2, 3]) writeRun(`r${String(batch)}`, batch);
+    writeFileSync(at('r1/notes.txt'), 'mine');
+    mkdirSync(at('data'));
+    writeFileSync(at('data/run.json'), 'no run of ours');
+    mkdirSync(at('elsewhere'));
+    renameSync(at('r2'), at('elsewhere/.hidden'));
+    symlinkSync(at('elsewhere/.hidden'), at('r2'));
+    assert.deepEqual(keep(1).removed, ['r1']);
+    assert.equal(readFileSync(at('r1/notes.txt'), 'utf8'), 'mine');
+    assert.ok(!existsSync(at('r1/run.json')));
+    assert.ok(existsSync(at('data/run.json')));
+    assert.ok(existsSync(at('elsewhere/.hidden/run.json')));
+  });
+
+  it('keeps a run that is in use or has changes to undo', () => {
+    for (const batch of [1, 2, 3]) writeRun(`r${String(batch)}`, batch);
+    mkdirSync(at('chaos-runs'), { mode: 0o700 });
+    const acting = { runDirectory: at('r2'), runner: { pid: 1, startTicks: 1 }, engine: null };
+    writeFileSync(at('chaos-runs/1-1-1'), JSON.stringify(acting), { mode: 0o600 });
+    using _writer = lockRunDirectory(at('r1'));
+    const { removed, retained: left } = keep(1);
+    assert.deepEqual(removed, []);
+    assert.deepEqual(new Set(left.map(({ why }) => why)), new Set(['another process is writing to it', 'its changes have not been undone yet (run chaos cleanup)'])); // prettier-ignore
+    assert.ok(existsSync(at('r1/run.json')) && existsSync(at('r2/run.json')));
+  });
+});

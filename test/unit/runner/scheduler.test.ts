@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { setImmediate as settled } from 'node:timers/promises';
+import { Interrupts } from '../../../src/runner/interrupts.ts';
+import { Scheduler } from '../../../src/runner/scheduler.ts';
+
+const nodes = Array.from({ length: 2 }, () => ({ mappedImage: 'frr' }));
+const plan = { needs: {}, topology: { nodes } } as never;
+const onExistingLab = { needs: {}, topology: { nodes, attached: { lab: 'x' } } } as never;
+
+describe('Scheduler', () => {
+  /** Which of them have their turn, after each of them that ends. */
+  const traceActiveRuns = async (plans: readonly never[], machine) => {
+    const scheduler = new Scheduler(() => machine);
+    const running = new Map<number, Disposable>();
+    plans.forEach((one, index) => {
+      void scheduler.acquire(one, new Interrupts()).then((slot) => running.set(index, slot));
+    });
+    const trace: string[] = [];
+    for (;;) {
+      await settled();
+      const [first] = running;
+      if (first === undefined) return trace;
+      trace.push([...running.keys()].join(' '));
+      running.delete(first[0]);
+      first[1][Symbol.dispose]();
+    }
+  };
+
+  const cases = [
+    ['run one per core, in their order', [plan, plan, plan, plan], { cores: 2, freeMb: 2 ** 15 }, ['0 1', '1 2', '2 3', '3']],
+    ['run as far as there is memory for them', [plan, plan, plan], { cores: 8, freeMb: 1000 }, ['0 1', '1 2', '2']],
+    ['run, one at least', [plan, plan], { cores: 8, freeMb: 1 }, ['0', '1']],
+    ['have a lab that runs already for themselves', [plan, onExistingLab, plan, plan], { cores: 8, freeMb: 2 ** 15 }, ['0', '1', '2 3', '3']],
+  ] as const; // prettier-ignore
+  for (const [title, plans, machine, expected] of cases)
+    it(title, async () => assert.deepEqual(await traceActiveRuns(plans, machine), expected));
+
+  it('removes an interrupted run from the queue and starts the next one', async () => {
+    const scheduler = new Scheduler(() => ({ cores: 1, freeMb: 2 ** 15 }));
+    const first = await scheduler.acquire(plan, new Interrupts());
+    const interrupts = new Interrupts();
+    const second = scheduler.acquire(plan, interrupts);
+    const third = scheduler.acquire(plan, new Interrupts());
+    interrupts.interrupt('SIGINT');
+    await assert.rejects(second, { code: 'interrupted' });
+    await assert.rejects(scheduler.acquire(plan, interrupts), { code: 'interrupted' });
+    first[Symbol.dispose]();
+    (await third)[Symbol.dispose]();
+  });
+});

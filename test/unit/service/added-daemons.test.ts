@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { getNodeImageDefinition } from '../../../src/service/added-daemons.ts';
+import { images } from '../../../src/service/registry.ts';
+
+const CONFIGURATIONS = {
+  '/etc/haproxy/haproxy.cfg': 'defaults\n',
+  '/etc/keepalived/keepalived.conf': 'vrrp_instance a {}\n',
+  '/etc/frr/daemons': 'bgpd=yes\n',
+  '/etc/bird/bird.conf': 'protocol device {}\n',
+  '/etc/nginx/conf.d/app.conf': 'server {}\n',
+};
+
+/** Names of what is started in a node with these packages that binds these files. */
+function startedServices(mappedImage, packages, bound) {
+  const binds = bound.map((target) => ({ source: '/x', target, readOnly: false }));
+  const plain = { name: 'a', kind: 'linux', image: mappedImage, exec: [], env: {} };
+  const node = { ...plain, mappedImage, packages, binds };
+  const files = (path) => (bound.includes(path) ? CONFIGURATIONS[path] : undefined);
+  const start = getNodeImageDefinition(node)?.start(node, [], files);
+  return start?.services.filter(({ ifPresent }) => !ifPresent).map(({ name }) => name);
+}
+
+const KEEPALIVED = '/etc/keepalived/keepalived.conf';
+const HAPROXY = '/etc/haproxy/haproxy.cfg';
+
+describe('daemons of added packages', () => {
+  it('starts a daemon like its built-in image if its configuration is bound', () => {
+    const pair = ['haproxy', 'keepalived'];
+    assert.deepEqual(startedServices('linux', pair, [KEEPALIVED, HAPROXY]), [
+      'haproxy',
+      'keepalived',
+    ]);
+    assert.deepEqual(startedServices('linux', pair, [HAPROXY]), ['haproxy']);
+    assert.deepEqual(startedServices('linux', pair, []), []);
+    assert.deepEqual(startedServices('keepalived', ['haproxy'], [HAPROXY]), [
+      'keepalived',
+      'haproxy',
+    ]);
+    const all = ['frr', 'bird2', 'nginx'];
+    assert.deepEqual(startedServices('linux', all, Object.keys(CONFIGURATIONS)), [
+      'zebra',
+      'bgpd',
+      'bird',
+      'nginx',
+    ]);
+  });
+
+  it('starts a daemon only once if the image already has it', () => {
+    assert.deepEqual(startedServices('keepalived', ['keepalived'], [KEEPALIVED]), ['keepalived']);
+    assert.deepEqual(startedServices('firewall', ['keepalived'], [KEEPALIVED]), ['keepalived']);
+    assert.deepEqual(startedServices('haproxy', ['haproxy'], [HAPROXY]), ['haproxy']);
+  });
+
+  it("adds the daemon's sysctls below those of the image", () => {
+    const sysctls = getNodeImageDefinition({
+      mappedImage: 'linux',
+      packages: ['keepalived'],
+    })?.sysctls;
+    assert.deepEqual(sysctls, images['keepalived']?.sysctls);
+  });
+
+  it('leaves the image unchanged if no added package is a known daemon', () => {
+    assert.equal(
+      getNodeImageDefinition({ mappedImage: 'linux', packages: ['zsh'] }),
+      images['linux'],
+    );
+    assert.equal(getNodeImageDefinition({ mappedImage: '', packages: ['haproxy'] }), undefined);
+  });
+});

@@ -1,0 +1,306 @@
+import assert from 'node:assert/strict';
+import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
+import { composeStates } from '../../../../src/desired-state/compose.ts';
+import { TABLE_SCALE } from '../../../../src/desired-state/delay-table.ts';
+import { expectedTransit, type LinkRate } from '../../../../src/wire/meter/expected-transit.ts';
+import { MeterStats } from '../../../../src/wire/meter/meter-stats.ts';
+import { MeterWindow, type TransitEpoch } from '../../../../src/wire/meter/meter-window.ts';
+import { expectedBlockedDelay } from '../../../../src/wire/meter/netem-delay.ts';
+import { jitterTable } from '../../../../src/wire/queue/netem-options.ts';
+import type { VerificationReport } from '../../../../src/wire/link-namespace.ts';
+import { assignClassBits, type SteeredState } from '../../../../src/desired-state/steering.ts';
+import type {
+  FrameClass,
+  Impairment,
+  DesiredEffect,
+} from '../../../../src/desired-state/desired-effect.ts';
+
+const at = { link: 'dci', direction: 'a>b' } as const;
+const impair = (fault: string, impairment: Impairment, match: FrameClass = {}): DesiredEffect => ({
+  ...at,
+  kind: 'impair',
+  fault,
+  match,
+  impairment,
+});
+
+function composeState(effects: readonly DesiredEffect[]): SteeredState {
+  const [state] = composeStates(effects).values();
+  assert.ok(state);
+  return { ...state, steered: assignClassBits([], state) };
+}
+
+interface SentFrame {
+  readonly tNs: number;
+  readonly bytes?: number;
+  readonly mark?: number;
+  readonly key?: string;
+}
+
+/** What the wire really does: netem that keeps the order, then the token bucket of the link. */
+interface SimulatedWire {
+  readonly delayNs?: number;
+  readonly jitters?: Parameters<typeof jitterTable>[0];
+  readonly classDelayNs?: number;
+  readonly rateBitPerSec?: number;
+}
+
+const LINK: LinkRate = { rateBitPerSec: 100e6, burstBytes: 12_500 };
+
+/** Frames through a wire, watched by a window; the doses that come of it. */
+function simulate(
+  effects: readonly DesiredEffect[],
+  wire: SimulatedWire,
+  sent: readonly SentFrame[],
+): VerificationReport[] {
+  const { delayNs = 0, jitters = [], classDelayNs = 0, rateBitPerSec = LINK.rateBitPerSec } = wire;
+  const random = xoroshiro128plus(7);
+  const { jitterNs, table } = jitterTable(jitters);
+  const window = new MeterWindow(0);
+  const left: { tNs: number; key: string; bytes: number; mark: number }[] = [];
+  let lastNs = 0;
+  for (const [k, { tNs, bytes = 100, mark = 0, key = String(k) }] of sent.entries()) {
+    const t = table[(random.next() >>> 0) % Math.max(1, table.length)] ?? 0;
+    const frameDelayNs = Math.max(0, delayNs + (jitterNs * t) / TABLE_SCALE);
+    lastNs = Math.max(lastNs, tNs + frameDelayNs);
+    window.entered(tNs, key);
+    left.push({ tNs: lastNs + (mark === 0 ? 0 : classDelayNs), key, bytes, mark });
+  }
+  left.sort((a, b) => a.tNs - b.tNs);
+  const bytesPerNs = rateBitPerSec / 8e9;
+  let [tokens, tokensAt] = [LINK.burstBytes, 0];
+  for (const frame of left) {
+    const ready = Math.max(frame.tNs, tokensAt);
+    const filled = Math.min(LINK.burstBytes, tokens + bytesPerNs * (ready - tokensAt));
+    const waits = Math.max(0, (frame.bytes - filled) / bytesPerNs);
+    tokensAt = ready + waits;
+    tokens = filled + waits * bytesPerNs - frame.bytes;
+    window.left({ ...frame, tNs: tokensAt });
+  }
+  return evaluateWindow(effects, window);
+}
+
+function evaluateWindow(
+  effects: readonly DesiredEffect[],
+  window: MeterWindow,
+): VerificationReport[] {
+  const state = composeState(effects);
+  const link = { ...LINK, rateBitPerSec: state.rateBitPerSec || LINK.rateBitPerSec };
+  const expected = expectedTransit(state, link);
+  const stats = new MeterStats();
+  for (const part of expected?.parts ?? []) stats.register(at, part);
+  const epochs: readonly TransitEpoch[] = [{ fromNs: 0, untilNs: Infinity, expected }];
+  window.evaluate(epochs, stats.createSink(at));
+  return stats.verifications(() => true);
+}
+
+const every = (ns: number, n: number, more: Omit<SentFrame, 'tNs'> = {}): readonly SentFrame[] =>
+  Array.from({ length: n }, (_, k) => ({ ...more, tNs: k * ns }));
+
+/** at random times, so many a second */
+function poisson(perSecond: number, n: number): readonly SentFrame[] {
+  const random = xoroshiro128plus(3);
+  let tNs = 0;
+  return Array.from({ length: n }, () => {
+    tNs += (-Math.log(((random.next() >>> 0) + 1) / 2 ** 32) / perSecond) * 1e9;
+    return { tNs };
+  });
+}
+
+function findReport(
+  reports: readonly VerificationReport[],
+  quantity: string,
+  fault = 'f',
+): VerificationReport {
+  const found = reports.find((each) => each.quantity === quantity && each.fault === fault);
+  assert.ok(found, `no ${quantity} of ${fault}`);
+  return found;
+}
+
+function assertInInterval({ interval, asked }: VerificationReport, value = asked ?? NaN): void {
+  const [low, high] = interval ?? [NaN, NaN];
+  assert.ok(low <= value && value <= high, `${String(value)} in ${String(low)}..${String(high)}`);
+}
+
+describe('delay and jitter measurement', () => {
+  const jittered = { delayNs: 20e6, jitterNs: 5e6 } as const;
+  const uniform = [{ jitterNs: 5e6, distribution: 'uniform' }] as const;
+
+  it("measures a constant delay exactly", () => {
+    const [only, ...others] = simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, every(1e6, 500));
+    assert.deepEqual(others, []);
+    assert.deepEqual([only?.quantity, only?.asked, only?.seen], ['delay', 20e6, 500]);
+    // the rate that keeps the order takes 8 ns for a frame of 100 bytes; the bucket may have been empty at first
+    assert.ok(Math.abs((only?.measured ?? 0) - 20e6) < 100 && (only?.hit ?? 0) > 490);
+  }); // prettier-ignore
+
+  for (const [distribution, perSecond] of [
+    ['uniform', 50],
+    ['uniform', 1000],
+    ['normal', 50],
+    ['pareto', 50],
+    ['paretonormal', 20],
+  ] as const) {
+    it(`finds the configured values within the intervals: ${distribution}, Poisson traffic at ${String(perSecond)}/s`, () => {
+      const effect = impair('f', { ...jittered, distribution });
+      const wire = { delayNs: 20e6, jitters: [{ jitterNs: 5e6, distribution }] };
+      const reports = simulate([effect], wire, poisson(perSecond, 20_000));
+      const [delay, jitter] = [findReport(reports, 'delay'), findReport(reports, 'jitter')];
+      assert.ok(delay.hit > 100, String(delay.hit));
+      assert.deepEqual([delay.asked, jitter.asked], [20e6, 5e6]);
+      // what the cut of a long tail takes from the mean is the distribution's, and is expected
+      assertInInterval(delay);
+      assertInInterval(jitter);
+    });
+  }
+
+  for (const distribution of ['uniform', 'normal', 'pareto'] as const) {
+    it(`finds the configured delay in dense traffic, where the mean is biased: ${distribution}`, () => {
+      const effect = impair('f', { ...jittered, distribution });
+      const jitters = [{ jitterNs: 5e6, distribution }];
+      const denseTraffic = every(1e6, 5000);
+      const delay = findReport(
+        simulate([effect], { delayNs: 20e6, jitters }, denseTraffic),
+        'delay',
+      );
+      assert.ok(delay.hit > 500, String(delay.hit));
+      assertInInterval(delay);
+      const [low = 0, high = 0] = delay.interval ?? [];
+      assert.ok(high - low < 4e6, String(high - low));
+      const late = findReport(
+        simulate([effect], { delayNs: 24e6, jitters }, denseTraffic),
+        'delay',
+      );
+      assert.ok((late.interval?.[0] ?? 0) > 20.5e6, String(late.interval));
+    });
+  }
+
+  it("detects a wire that differs from the configuration", () => {
+    const effects = [impair('f', jittered)];
+    const late = simulate(effects, { delayNs: 22e6, jitters: uniform }, poisson(50, 2000));
+    assertInInterval(findReport(late, 'delay'), 22e6);
+    const [low] = findReport(late, 'delay').interval ?? [0];
+    assert.ok(low > 21e6);
+    const lowJitter = simulate(effects, { delayNs: 20e6, jitters: [{ jitterNs: 2e6, distribution: 'uniform' }] }, poisson(50, 2000));
+    assertInInterval(findReport(lowJitter, 'jitter'), 2e6);
+    assertInInterval(findReport(lowJitter, 'delay'), 20e6);
+  }); // prettier-ignore
+
+  it("attributes the error of the total delay to each of several faults", () => {
+    const effects = [impair('a', { delayNs: 20e6 }), impair('b', jittered)];
+    const reports = simulate(effects, { delayNs: 41e6, jitters: uniform }, poisson(50, 4000));
+    assert.deepEqual([findReport(reports, 'delay', 'a').asked, findReport(reports, 'delay', 'b').asked], [20e6, 20e6]);
+    for (const fault of ['a', 'b']) assertInInterval(findReport(reports, 'delay', fault), 21e6);
+    assertInInterval(findReport(reports, 'jitter', 'b'));
+  }); // prettier-ignore
+
+  it("measures a traffic class only from its own frames", () => {
+    const effects = [impair('f', { delayNs: 20e6 }), impair('c', { delayNs: 7e6 }, { protocol: 'vrrp' })];
+    const sent = [...every(10e6, 200), ...every(10e6, 100, { mark: 1 })].map((frame, k) => ({ ...frame, key: String(k) }));
+    sent.sort((a, b) => a.tNs - b.tNs);
+    const reports = simulate(effects, { delayNs: 20e6, classDelayNs: 7e6 }, sent);
+    assert.deepEqual([findReport(reports, 'delay', 'f').seen, findReport(reports, 'delay', 'c').seen], [300, 100]);
+    assert.ok(Math.abs((findReport(reports, 'delay', 'c').measured ?? 0) - 7e6) < 200);
+    const without = simulate(effects, { delayNs: 20e6 }, every(10e6, 100));
+    assert.deepEqual([findReport(without, 'delay', 'c').seen, findReport(without, 'delay', 'c').measured], [0, null]);
+  }); // prettier-ignore
+
+  it("ignores frames that cannot be told apart", () => {
+    const sent = every(10e6, 50, { key: 'the same' });
+    const { seen, hit, measured } = findReport(simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, sent), 'delay');
+    assert.deepEqual([seen, hit, measured], [0, 0, null]);
+  }); // prettier-ignore
+
+  it("ignores frames that waited for the rate limit", () => {
+    const effects = [impair('f', { delayNs: 20e6 })];
+    // 12 Mbit/s into a link of 10: after the bucket is empty every frame waits
+    const link = { delayNs: 20e6, rateBitPerSec: 10e6 };
+    const slow = [...effects, impair('r', { rateBitPerSec: 10e6 })];
+    const reports = simulate(slow, link, every(1e6, 2000, { bytes: 1500 }));
+    const { measured, hit } = findReport(reports, 'delay');
+    assert.ok(hit < 100 && Math.abs((measured ?? 20e6) - 20e6) < 1e3, `${String(measured)} ${String(hit)}`);
+  }); // prettier-ignore
+
+  it('takes no samples when frames are reordered', () => {
+    const effect = impair('f', { delayNs: 20e6, reorderRatio: 0.1, reorderGap: 1 });
+    const { seen, hit } = findReport(
+      simulate([effect], { delayNs: 20e6 }, every(1e6, 100)),
+      'delay',
+    );
+    assert.deepEqual([seen, hit], [100, 0]);
+  });
+});
+
+describe('rate measurement', () => {
+  it('derives the rate from the gaps between queued frames', () => {
+    const effects = [impair('f', { rateBitPerSec: 10e6 })];
+    for (const rateBitPerSec of [10e6, 8e6, 20e6]) {
+      const reports = simulate(effects, { rateBitPerSec }, every(0.5e6, 2000, { bytes: 1500 }));
+      const { asked, measured, hit } = findReport(reports, 'rate');
+      assert.equal(asked, 10e6);
+      assert.ok(hit > 1000, String(hit));
+      assert.ok(Math.abs((measured ?? 0) - rateBitPerSec) < 1e-6 * rateBitPerSec, String(measured));
+      assertInInterval(findReport(reports, 'rate'), rateBitPerSec);
+    }
+  });
+
+  it("returns no value if the link is never saturated", () => {
+    const reports = simulate([impair('f', { rateBitPerSec: 10e6 })], { rateBitPerSec: 10e6 }, every(10e6, 500));
+    const { seen, hit, measured } = findReport(reports, 'rate');
+    assert.deepEqual([seen, hit, measured], [500, 0, null]);
+  }); // prettier-ignore
+
+  it("reports only the fault with the lowest rate", () => {
+    const effects = [impair('f', { rateBitPerSec: 10e6 }), impair('g', { rateBitPerSec: 20e6 })];
+    const reports = simulate(effects, { rateBitPerSec: 10e6 }, every(0.5e6, 2000, { bytes: 1500 }));
+    assert.deepEqual(reports.map(({ fault, quantity }) => `${fault} ${quantity}`), ['f rate']);
+  }); // prettier-ignore
+});
+
+describe('expectedTransit', () => {
+  it('returns undefined without a delay or rate', () => {
+    for (const impairment of [{ lossRatio: 0.1 }, { corruptRatio: 0.1 }]) {
+      assert.equal(expectedTransit(composeState([impair('f', impairment)]), LINK), undefined);
+    }
+    assert.equal(
+      expectedTransit(composeState([{ ...at, kind: 'cut', fault: 'f' }]), LINK),
+      undefined,
+    );
+  });
+
+  it('is cached for equal impairments, and differs for another link rate', () => {
+    const state = composeState([impair('f', { delayNs: 1e6 })]);
+    const expected = expectedTransit(state, LINK);
+    assert.equal(expectedTransit({ ...state }, LINK), expected);
+    assert.notEqual(expectedTransit(state, { ...LINK, rateBitPerSec: 1e6 })?.key, expected?.key);
+  });
+});
+
+describe('expectedBlockedDelay', () => {
+  it('matches a brute-force computation over the whole table', () => {
+    const jitter = (jitterNs, distribution) => ({ jitterNs, distribution });
+    const tables = [
+      [jitter(5e6, 'uniform')],
+      [jitter(5e6, 'normal')],
+      [jitter(8e6, 'pareto'), jitter(3e6, 'paretonormal')],
+    ];
+    for (const jitters of tables) {
+      const { jitterNs, table } = jitterTable(jitters);
+      for (const heldNs of [1e3, 12e6, 20e6, 23e6, 80e6]) {
+        const left = [...table].map((t) => Math.max(heldNs, 20e6 + (jitterNs * t) / TABLE_SCALE));
+        const mean = left.reduce((sum, ns) => sum + ns) / left.length;
+        const variance = left.reduce((sum, ns) => sum + (ns - mean) ** 2, 0) / left.length;
+        const held = expectedBlockedDelay({ delayNs: 20e6, jitters }, heldNs);
+        assert.equal(
+          held.unblockedProbability,
+          left.filter((ns) => ns > heldNs).length / left.length,
+        );
+        assert.ok(Math.abs(held.meanNs - mean) < 1, `${held.meanNs} ${mean}`);
+        assert.ok(
+          Math.abs(held.varianceNs2 - variance) <= 1e-6 * variance + 1,
+          `${held.varianceNs2} ${variance}`,
+        );
+      }
+    }
+  });
+});
